@@ -1098,13 +1098,17 @@ public final class Database implements JsonConvertible {
     return warnings;
   }
 
-  /**
-   * Returns the {@code _id} of a document, or empty if the document is deleted, missing or corrupt.
-   */
+  /** Returns the {@code _id} of a document, or empty if the document is missing or corrupt. */
   private Optional<Value> findId(DocumentIdMapper ids, DocumentId document) {
     return executor
         .await(() -> replica.read(document).exceptionally(failure -> Optional.empty()))
-        .flatMap(state -> ids.findIdInState(document, state));
+        .flatMap(state -> ids.findIdInState(document, state))
+        .or(
+            () ->
+                ids.findIdInHistory(
+                    document,
+                    executor.await(
+                        () -> replica.history(document).exceptionally(failure -> List.of()))));
   }
 
   /** Returns a map with the keys {@code name} and {@code isPrivate}, and without the secret id. */

@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
@@ -9,8 +10,17 @@ import java.util.Optional;
  * The reason why a purge of one document is not complete, or has changed what the document shows.
  *
  * @param peer the peer that the problem concerns; present only for {@link Kind#WITHHELD_FROM_PEER}
+ * @param purger the id of the member whose revoked purge hides valid writes of the document;
+ *     present only for {@link Kind#REVOKED}. {@link MembersHandle#acceptWrites} restores these
+ *     writes.
  */
-public record PurgeProblem(Kind kind, ScopeId scope, DocumentId document, Optional<PeerId> peer) {
+public record PurgeProblem(
+    Kind kind, ScopeId scope, DocumentId document, Optional<PeerId> peer, Optional<Cid> purger) {
+  /** Creates a problem that hides no writes. */
+  public PurgeProblem(Kind kind, ScopeId scope, DocumentId document, Optional<PeerId> peer) {
+    this(kind, scope, document, peer, Optional.empty());
+  }
+
   /** The kinds of problems. Later releases may add kinds. */
   public enum Kind {
     /**
@@ -21,7 +31,8 @@ public record PurgeProblem(Kind kind, ScopeId scope, DocumentId document, Option
 
     /**
      * The device that purged has lost the right to do so. This device requests the original commits
-     * from its peers, and shows the purged commits until the originals arrive.
+     * from its peers. Until they arrive, a purged commit counts if a member who may write its
+     * content has signed that content. Otherwise the problem has a {@link PurgeProblem#purger}.
      */
     REVOKED,
 

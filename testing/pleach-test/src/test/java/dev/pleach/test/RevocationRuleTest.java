@@ -195,7 +195,7 @@ class RevocationRuleTest {
 
   @Test
   void contentOfARevokedPurge_isHiddenUntilItIsAccepted() {
-    grantBob(Role.WRITE);
+    grantBob(Role.READ);
     notes(bob).updateOne(A, Update.combine(Update.set("kept", 1), Update.set("old", "secret")));
     notes(bob).updateOne(A, Update.set("old", ""));
     notes(bob).purgeHistory(A);

@@ -262,6 +262,10 @@ public final class StatusFormatter {
       case "revoked" -> {
         lines.add(document + " was purged by a device that has lost the right to purge");
         remedy("sync with a device that still has the former values");
+        if (problem.has("purger")) {
+          lines.add(document + " lacks valid writes that only this purge contains");
+          remedy("if they do not return, accept the writes of " + sanitize(problem.path("purger")));
+        }
       }
       case "needs_admin" -> {
         lines.add(document + " keeps a former value after concurrent purges");

@@ -78,6 +78,13 @@ record CheckedWrite(Block block, Payload payload, Cid member, Role role) {
                         && topLevelKey(op).filter(key -> key instanceof Value.Text).isPresent()));
   }
 
+  /** Returns true if a purge has replaced the name of a written field with a token. */
+  boolean writesToken() {
+    return payload.ops().stream()
+        .flatMap(op -> topLevelKey(op).stream())
+        .anyMatch(payload::isToken);
+  }
+
   private boolean writes(String field) {
     Value name = Value.of(field);
     return payload.ops().stream()

@@ -153,7 +153,9 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public Block authorizeErasure(Block block) {
-    requireAdmin();
+    if (block.payloadType() != Block.TYPE_PURGE) {
+      requireAdmin(); // A writer may write an attestation.
+    }
     BlockFields fields = block.fields();
     return Block.of(
         new BlockFields(
@@ -210,6 +212,35 @@ final class PrivateScopeAccess implements ScopeAccess {
   public boolean trustsStubsOf(Block record) {
     return revocations.reducedRoles(List.of(record)).values().stream().allMatch(Role::mayInvite)
         || revocations.rights(record.author()).isAccepted(record.cid());
+  }
+
+  @Override
+  public StubTrust trustIn(Block record, Block stub, Supplier<Optional<Block>> view) {
+    if (isFromAdmin(record) && trustsStubsOf(record)) {
+      return StubTrust.ADMIN;
+    }
+    if (!authorizedBlocks(record.author()).names(record.cid())) {
+      // A device shows its own revoked writes, and a removed device receives no attestations.
+      boolean isShown = isLocalAuthor(stub.author()) || log.role().isEmpty();
+      return isShown && isLocalAuthor(record.author()) ? StubTrust.WRITER : StubTrust.NONE;
+    }
+    if (hasRules()
+        && !rules.allowsContent(record, revocations.reducedRoles(List.of(record)), view)) {
+      return StubTrust.NONE;
+    }
+    MemberState now = log.state();
+    return now.memberId(record.author()).equals(now.memberId(stub.author()))
+        ? StubTrust.AUTHOR
+        : StubTrust.WRITER;
+  }
+
+  @Override
+  public boolean mayWrite() {
+    return log.role().filter(Role::mayWrite).isPresent()
+        && log.state()
+            .member(log.self())
+            .filter(member -> member.only().isEmpty() || member.only().contains(scope))
+            .isPresent();
   }
 
   @Override

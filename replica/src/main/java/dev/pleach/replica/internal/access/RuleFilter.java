@@ -43,6 +43,9 @@ final class RuleFilter {
   private @Nullable MemberState cachedState;
   private boolean hasUnreadableRow;
 
+  /** True during {@link #allowsContent}, whose search for the {@code _id} opens further stubs. */
+  private boolean isCheckingContent;
+
   /** The extensions that concern this scope and are in effect in the cached state. */
   private Set<Cid> effective = Set.of();
 
@@ -134,6 +137,43 @@ final class RuleFilter {
     return violations;
   }
 
+  /**
+   * Returns true if the rules would allow the signer of a purge record to write the ops that the
+   * record gives a stub. The signer chooses the header of the stub, so the author and the role come
+   * from the record.
+   */
+  boolean allowsContent(Block record, Map<Cid, Role> reducedRoles, Supplier<Optional<Block>> view) {
+    if (isCheckingContent) {
+      return true; // The hash verifies an _id, whichever record supplies the _id.
+    }
+    isCheckingContent = true;
+    try {
+      Optional<Role> reducedRole = Optional.ofNullable(reducedRoles.get(record.cid()));
+      return view.get().filter(stub -> allowsContent(record, reducedRole, stub)).isPresent();
+    } finally {
+      isCheckingContent = false;
+    }
+  }
+
+  private boolean allowsContent(Block record, Optional<Role> reducedRole, Block view) {
+    NamedState signed = stateAt(record.fields().authority());
+    Optional<Cid> member = signed.members().memberId(record.author());
+    Optional<Role> role = reducedRole.or(() -> signed.members().role(record.author()));
+    if (member.isEmpty() || role.isEmpty()) {
+      return false;
+    }
+    CheckedWrite write = new CheckedWrite(view, Payload.of(view), member.get(), role.get());
+    Function<ScopeSecret, Optional<Value>> id = ids.search(List.of(view), Optional.empty());
+    // The write rule cannot tell which field a token stands for.
+    if (writeRule.isPresent() && (write.writesToken() || violatesWriteRule(write, id, true))) {
+      return false;
+    }
+    // The signer could have named the same state in a block of its own.
+    NamedState written = stateAt(view.fields().authority());
+    NamedState named = written.members().mayWrite(record.author(), scope) ? written : signed;
+    return findStoredViolation(write, named, reducedRole, id).isEmpty();
+  }
+
   private Optional<String> findViolation(
       Block block,
       UnaryOperator<Block> opener,
@@ -157,8 +197,18 @@ final class RuleFilter {
               + role.get().word()
               + "'");
     }
-    // A writer may rely on the rules that the writer saw. A demoted admin may not, because that
-    // admin may have changed the rules.
+    return findStoredViolation(write, named, reducedRole, id);
+  }
+
+  /**
+   * A writer may rely on the rules that the writer saw. A demoted admin may not, because that admin
+   * may have changed the rules.
+   */
+  private Optional<String> findStoredViolation(
+      CheckedWrite write,
+      NamedState named,
+      Optional<Role> reducedRole,
+      Function<ScopeSecret, Optional<Value>> id) {
     return findStoredViolation(write, named.valid(), id)
         .filter(
             any ->

@@ -75,9 +75,10 @@ public interface ScopeAccess {
   }
 
   /**
-   * Converts a locally created block of an erasure list to the form in which it is stored and sent.
+   * Converts a locally created block of an erasure list or a purge record to the form in which it
+   * is stored and sent.
    *
-   * @throws dev.pleach.replica.NotAllowedException if this device may not erase
+   * @throws dev.pleach.replica.NotAllowedException if this device may not write the erasure
    */
   default Block authorizeErasure(Block block) {
     return block;
@@ -152,6 +153,21 @@ public interface ScopeAccess {
    * Returns false if a purge record is revoked, and no admin has accepted the content of its stubs.
    */
   default boolean trustsStubsOf(Block record) {
+    return true;
+  }
+
+  /**
+   * Returns why a purge record may supply the content of a stub. The result is never {@link
+   * StubTrust#LOCAL}.
+   *
+   * @param view supplies the stub with the ops of the record, or empty if they are unreadable
+   */
+  default StubTrust trustIn(Block record, Block stub, Supplier<Optional<Block>> view) {
+    return StubTrust.ADMIN;
+  }
+
+  /** Returns true if this device may write in the scope now. */
+  default boolean mayWrite() {
     return true;
   }
 

@@ -20,9 +20,12 @@ import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -55,17 +58,52 @@ public final class RevokedWriteScan {
     this.log = log;
   }
 
-  /** Finds the writes of this device. Collections without a finding are omitted. */
+  /**
+   * Finds the writes of this device, including those that a revoked purge hides. Collections
+   * without a finding are omitted.
+   */
   public CompletionStage<Map<ScopeId, List<Finding>>> ofThisDevice() {
-    return scan(
-        scope ->
+    return scan(scope ->
             scopes
                 .access(scope)
                 .revokedLocalTips()
                 .map(
                     isRevoked ->
                         (document, tip) ->
-                            Optional.of(document).filter(any -> isRevoked.test(tip))));
+                            Optional.of(document).filter(any -> isRevoked.test(tip))))
+        .thenCompose(revoked -> scanPurgedDocuments());
+  }
+
+  private CompletionStage<Map<ScopeId, List<Finding>>> scanPurgedDocuments() {
+    Deque<PurgeIndex.Target> targets = new ArrayDeque<>();
+    scopes
+        .scopesOf(log.database())
+        .forEach(scope -> targets.addAll(local.purges().unfinished(scope.bytes())));
+    if (targets.isEmpty()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    return run(
+        () -> {
+          PurgeIndex.Target target = targets.remove();
+          check(
+              target.scope(),
+              (document, tip) -> Optional.of(document).filter(any -> isHiddenByPurge(target, tip)),
+              target.document());
+          return !targets.isEmpty();
+        });
+  }
+
+  /** Returns true if a revoked purge hides a write of this device that is not itself revoked. */
+  private boolean isHiddenByPurge(PurgeIndex.Target target, Tip tip) {
+    ScopeAccess access = scopes.access(target.scope());
+    if (!access.isLocalAuthor(tip.author())
+        || !log.state().counting(tip.author(), target.scope()).names(tip.cid())
+        || local.corruption().isCorrupt(target.document())) {
+      return false;
+    }
+    BlockOpener opener = new HistoryReader(local, scopes).opener(target.scope());
+    return local.blocks().history(target.document()).stream()
+        .anyMatch(block -> block.author().equals(tip.author()) && opener.isRevokedStub(block));
   }
 
   /**

@@ -1,13 +1,10 @@
 package dev.pleach.replica.internal.purge;
 
-import dev.pleach.crdt.Payload;
-import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
@@ -28,7 +25,6 @@ import dev.pleach.replica.internal.store.PurgeIndex.Entry;
 import dev.pleach.replica.internal.store.PurgeIndex.State;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Duration;
@@ -192,9 +188,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     return Collections.unmodifiableMap(unfinished);
   }
 
-  /** Examines a target again after rights have changed. */
+  /** Examines a target again after rights have changed, and merges the target again. */
   void enqueueReauthorized(Target target) {
     missingHeads.clear();
+    unfinished.remove(target);
     enqueue(target);
   }
 
@@ -327,14 +324,6 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     return true;
   }
 
-  /**
-   * Thrown if this device can read an original, but cannot decrypt the record that would replace
-   * it.
-   */
-  private static final class MissingKeyException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
-
   /** The work for one target in one commit. */
   private final class Examination {
     private final Target target;
@@ -402,6 +391,8 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       Block block = record.block();
       if (!access.canValidate(block, block.author().key())) {
         setState(entry, State.PENDING);
+      } else if (record.isAttestation()) {
+        setState(entry, State.REVOKED);
       } else if (!access.isFromAdmin(block)) {
         LOG.warn("a purge by {} is ignored, because its author was no admin", block.author().hex());
         commit.removal().deletePurgeRecord(entry);
@@ -450,11 +441,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       }
       try {
         long from = Objects.requireNonNullElse(cursors.remove(entry.id()), 0L);
+        StubReplacer replacer = new StubReplacer(local.purges(), access, target, record);
         OptionalLong next =
-            commit
-                .replace(
-                    name.orElseThrow(), entry.heights(), from, stored -> toStub(stored, record))
-                .next();
+            commit.replace(name.orElseThrow(), entry.heights(), from, replacer::toStub).next();
+        replacer.verifiedRow().ifPresent(commit.removal()::put);
         hasReplaced = true;
         if (next.isPresent()) {
           cursors.put(entry.id(), next.getAsLong());
@@ -463,42 +453,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
           copier.onApplied(record);
         }
         return next.isEmpty();
-      } catch (MissingKeyException e) {
+      } catch (StubReplacer.MissingKeyException e) {
         setState(entry, State.PENDING);
         return true;
       }
-    }
-
-    /**
-     * A device that can read an original checks that the row differs from the original only by its
-     * mask.
-     */
-    private SignedBlock toStub(SignedBlock stored, PurgeRecord record) {
-      Block original = stored.block();
-      if (original.isStub()) {
-        return stored;
-      }
-      StubKey key = StubKey.of(original);
-      Optional<PurgeMask> mask = record.maskOf(key);
-      if (mask.isEmpty()) {
-        return stored;
-      }
-      Block stub = original.toStub();
-      Block plain = access.decrypt(original);
-      if (plain.payloadType() != Block.TYPE_SEALED) {
-        Payload row =
-            Payload.of(
-                record.open(stub, key, access::decrypt).orElseThrow(MissingKeyException::new));
-        Payload payload = Payload.of(plain);
-        if (payload.isVoid() || !row.equals(payload.blank(target.document(), mask.get()))) {
-          LOG.warn(
-              "commit {} is kept, because the purge by {} changes its content",
-              original.cid(),
-              record.block().author().hex());
-          return stored;
-        }
-      }
-      return new SignedBlock(stub, stored.signature());
     }
 
     private void setState(Entry entry, State state) {

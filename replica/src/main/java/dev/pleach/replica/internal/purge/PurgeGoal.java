@@ -23,4 +23,10 @@ sealed interface PurgeGoal {
    * blanked.
    */
   record Consolidation() implements PurgeGoal {}
+
+  /**
+   * Blanks nothing, but repeats the rows of revoked records that this device has compared with
+   * their originals. This goal needs no admin.
+   */
+  record Attestation() implements PurgeGoal {}
 }

@@ -11,6 +11,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.replica.internal.access.StubTrust;
 import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
@@ -56,6 +57,7 @@ final class PurgePlan {
   private final DocumentName name;
   private final Frontier heads;
   private final DeadContent dead;
+  private final boolean isAttestation;
   private final Set<DocumentId> replacedRecords = new HashSet<>();
 
   /** The applied records that have a row that belongs to a stub and is not superseded. */
@@ -98,7 +100,8 @@ final class PurgePlan {
     Events<Payload> events = document.events();
     ContainerType rootType = ContainerType.of(name.rootType()).orElseThrow();
     dead = new DeadContent(rootType, events);
-    if (!(goal instanceof PurgeGoal.Consolidation)) {
+    isAttestation = goal instanceof PurgeGoal.Attestation;
+    if (!isAttestation && !(goal instanceof PurgeGoal.Consolidation)) {
       retainLiveContent(document, rootType, goal);
     }
     BlockOpener opener = histories.opener(name.scope());
@@ -149,7 +152,16 @@ final class PurgePlan {
 
   private void examine(Events<Payload> events, int event, BlockOpener opener, PurgeGoal goal) {
     Block stored = local.blocks().require(name.documentId(), events.id(event)).block();
-    // Only an explicit acceptance gives the content of a revoked purge effect.
+    if (isAttestation) {
+      required.set(
+          event,
+          events.counts(event)
+              && opener.isProvisional(stored)
+              && opener.trustIn(stored) == StubTrust.LOCAL);
+      candidates.set(event, required.get(event));
+      return;
+    }
+    // A purge must not give effect to content that nobody attests.
     Payload payload = readPayload(stored, opener);
     if (payload.isVoid() || opener.isRevokedStub(stored)) {
       return;
@@ -219,7 +231,8 @@ final class PurgePlan {
     // An outdated record also remains if it lists a block that is no stub here. Repeating its other
     // rows again would not help.
     boolean isUseless =
-        blanked.isEmpty()
+        !isAttestation
+            && blanked.isEmpty()
             && !hasProvisional
             && Collections.disjoint(replacedRecords, neededRecords);
     if (required.isEmpty() || isUseless) {
@@ -251,6 +264,10 @@ final class PurgePlan {
 
   Frontier heads() {
     return heads;
+  }
+
+  boolean isAttestation() {
+    return isAttestation;
   }
 
   long generation() {

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.purge;
 
 import com.google.common.base.Throwables;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Entropy;
@@ -34,6 +35,7 @@ import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +71,10 @@ public final class PurgeService implements ReplicaEvents.Listener {
   private final MissingValueTracker missingValues;
   private final RetentionScheduler retentions;
   private final RecordCatalog catalog;
+  private final RevokedPurgeTracker revokedPurges;
+  private final JobRunner.Handle attestation;
   private Scheduler.Cancellation consolidation = () -> {};
+  private boolean hasFailedAttestation;
 
   public PurgeService(
       ReplicaPorts ports,
@@ -84,7 +89,8 @@ public final class PurgeService implements ReplicaEvents.Listener {
       Committer committer,
       LocalCommitQueue commits,
       PeerLinks links,
-      LinkUpdater updater) {
+      LinkUpdater updater,
+      ReplicaEvents events) {
     this.executor = executor;
     this.jobs = jobs;
     this.entropy = ports.entropy();
@@ -111,6 +117,8 @@ public final class PurgeService implements ReplicaEvents.Listener {
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
     retentions = new RetentionScheduler(ports, executor, local, scopes, gate, this::writeAndApply);
     catalog = new RecordCatalog(jobs, local, applier);
+    revokedPurges = new RevokedPurgeTracker(scopes, histories, events);
+    attestation = jobs.register(JobRunner.Policy.CONTINUOUS, this::attest);
   }
 
   /** Registers the components of this service for events. */
@@ -229,12 +237,22 @@ public final class PurgeService implements ReplicaEvents.Listener {
             .filter(name -> name.scope().equals(target.scope()))
             .isPresent()) {
       fetcher.start(target);
+      revokedPurges.check(target);
     } else {
       fetcher.stop(target);
+      revokedPurges.remove(target);
+    }
+    if (revokedPurges.hasTargetsToAttest()) {
+      attestation.start();
     }
     if ((reason.isPresent() && applier.isOutdated(target)) || local.ownPurges().isDue(target)) {
       scheduleConsolidation();
     }
+  }
+
+  private boolean attest() {
+    purgeInBackground(revokedPurges.drainTargetsToAttest(), new PurgeGoal.Attestation());
+    return false;
   }
 
   private void scheduleConsolidation() {
@@ -251,6 +269,10 @@ public final class PurgeService implements ReplicaEvents.Listener {
         applier.unfinished().keySet().stream().filter(applier::isOutdated).toList(),
         new PurgeGoal.Consolidation());
     purgeInBackground(local.ownPurges().due(), new PurgeGoal.Repetition());
+    if (hasFailedAttestation) {
+      hasFailedAttestation = false;
+      applier.enqueueUnfinished(new byte[0]);
+    }
   }
 
   private void purgeInBackground(List<Target> targets, PurgeGoal goal) {
@@ -269,6 +291,7 @@ public final class PurgeService implements ReplicaEvents.Listener {
                               "no purge records are written for scope {} now", scope, failure);
                           if (Throwables.getCausalChain(failure).stream()
                               .anyMatch(StoreException.class::isInstance)) {
+                            hasFailedAttestation |= goal instanceof PurgeGoal.Attestation;
                             scheduleConsolidation();
                           }
                         }
@@ -285,12 +308,9 @@ public final class PurgeService implements ReplicaEvents.Listener {
 
   private List<PurgeProblem> problems(List<Target> lackingValues) {
     List<PurgeProblem> problems = new ArrayList<>();
-    applier
-        .unfinished()
-        .forEach(
-            (target, kind) ->
-                problems.add(
-                    new PurgeProblem(kind, target.scope(), target.document(), Optional.empty())));
+    applier.unfinished().forEach((target, kind) -> problems.add(problemOf(target, kind)));
+    // Callers may list only the first problems.
+    problems.sort(Comparator.comparing(problem -> problem.purger().isEmpty()));
     lackingValues.forEach(
         target ->
             problems.add(
@@ -312,6 +332,16 @@ public final class PurgeService implements ReplicaEvents.Listener {
                                     Optional.of(peer)))));
     problems.removeIf(problem -> scopes.find(problem.scope()).isEmpty());
     return problems;
+  }
+
+  private PurgeProblem problemOf(Target target, Kind kind) {
+    Optional<Cid> purger = revokedPurges.purgerOf(target);
+    return new PurgeProblem(
+        purger.isPresent() ? Kind.REVOKED : kind,
+        target.scope(),
+        target.document(),
+        Optional.empty(),
+        purger);
   }
 
   public List<PeerId> peersRetainingValues() {

@@ -214,7 +214,7 @@ final class PurgeWriter {
     PurgePlan plan = request.plan;
     DocumentName name = plan != null ? plan.name() : request.names.remove();
     if (request.checkedScopes.add(name.scope())) {
-      prepareScope(name.scope());
+      prepareScope(name.scope(), request.goal);
     }
     name = plan != null ? name : local.tombstones().current(name);
     request.plan = null;
@@ -235,7 +235,7 @@ final class PurgeWriter {
    * An empty edit checks the write permission, and writes the member log entries that must precede
    * a write, such as a new key.
    */
-  private void prepareScope(ScopeId scope) {
+  private void prepareScope(ScopeId scope, PurgeGoal goal) {
     commits.commitNow(
         List.of(
             new LocalEdit<>(
@@ -243,6 +243,9 @@ final class PurgeWriter {
                 document -> List.of(),
                 (document, blocks) -> blocks)),
         List.of());
+    if (goal instanceof PurgeGoal.Attestation) {
+      return;
+    }
     histories.access(scope).requireAdmin();
     if (histories.access(scope).hasOtherWriteRule()) {
       throw new NotAllowedException(ScopeAccess.OTHER_WRITE_RULE);
@@ -263,7 +266,8 @@ final class PurgeWriter {
       throw new PurgePostponedException(
           "the document has a custom data type; erase the document instead");
     }
-    boolean blanksValues = !(goal instanceof PurgeGoal.Consolidation);
+    boolean blanksValues =
+        !(goal instanceof PurgeGoal.Consolidation || goal instanceof PurgeGoal.Attestation);
     if (blanksValues && gate.contains(name.documentId())) {
       throw new PurgePostponedException(
           "the document waits for the rest of a transaction; sync, and purge again");
@@ -303,7 +307,7 @@ final class PurgeWriter {
         PurgeRecord.encode(
             target.documentId(),
             plan.generation(),
-            plan.heads(),
+            plan.isAttestation() ? PurgeRecord.ATTESTATION_HEADS : plan.heads(),
             rows,
             author.id(),
             histories.access(target.scope())::encryptPurgeContents);

@@ -8,9 +8,12 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.access.BlockViews;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.access.StubTrust;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
+import dev.pleach.replica.internal.store.VerifiedRows;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,11 @@ public final class BlockOpener {
   private final ScopeAccess access;
   private @Nullable DocumentId document;
   private List<PurgeIndex.Entry> entries = List.of();
+
+  /** The verified rows of the last document, which are read at the first use. */
+  private @Nullable VerifiedRows verified;
+
+  private boolean mayWrite;
 
   BlockOpener(PurgeIndex purges, ScopeId scope, ScopeAccess access) {
     this.purges = purges;
@@ -47,19 +55,77 @@ public final class BlockOpener {
 
   /**
    * Returns the records that determine the content of a stub. These are the applied records that
-   * list the stub. If there is none, the stub is <i>provisional</i>, and the other records of
-   * admins apply, because the stub may be the only copy of an edit.
+   * list the stub. If there is none, the stub is <i>provisional</i>, and the most trusted of the
+   * other records apply, because the stub may be the only copy of an edit.
    */
   public List<PurgeIndex.Listing> recordsOf(Block stub, StubKey key) {
+    List<PurgeIndex.Listing> records = listings(stub, key);
+    if (records.size() > 1 && !records.get(0).isApplied()) {
+      List<PurgeIndex.Listing> all = List.copyOf(records);
+      StubTrust best = trustIn(stub, key, all);
+      records.removeIf(one -> trustIn(stub, key, one, all) != best);
+    }
+    return records;
+  }
+
+  private List<PurgeIndex.Listing> listings(Block stub, StubKey key) {
     if (!stub.document().equals(document)) {
       entries = purges.entries(new PurgeIndex.Target(scope, stub.document()));
+      verified = null;
       document = stub.document();
     }
     List<PurgeIndex.Listing> records = purges.listing(entries, stub, key);
     boolean isApplied = records.stream().anyMatch(PurgeIndex.Listing::isApplied);
     records.removeIf(
-        one -> isApplied ? !one.isApplied() : !access.isFromAdmin(one.record().block()));
+        one ->
+            isApplied
+                ? !one.isApplied()
+                : !one.record().isAttestation() && !access.isFromAdmin(one.record().block()));
     return records;
+  }
+
+  /** Returns the strongest reason to trust the content of a block. */
+  public StubTrust trustIn(Block block) {
+    if (!block.isStub() || access == ScopeAccess.PUBLIC) {
+      return StubTrust.ADMIN;
+    }
+    StubKey key = StubKey.of(block);
+    return trustIn(block, key, listings(block, key));
+  }
+
+  private StubTrust trustIn(Block stub, StubKey key, List<PurgeIndex.Listing> records) {
+    return records.stream()
+        .map(one -> trustIn(stub, key, one, records))
+        .min(Comparator.naturalOrder())
+        .orElse(StubTrust.ADMIN); // A stub without a record has no ops.
+  }
+
+  /**
+   * A verified row counts until this device has attested the row, so that the document does not
+   * change between the revocation and the attestation.
+   */
+  private StubTrust trustIn(
+      Block stub, StubKey key, PurgeIndex.Listing one, List<PurgeIndex.Listing> all) {
+    PurgeRecord record = one.record();
+    StubTrust trust =
+        access.trustIn(record.block(), stub, () -> record.open(stub, key, access::decrypt));
+    if (trust != StubTrust.NONE) {
+      return trust;
+    }
+    if (verified == null) {
+      verified = purges.verifiedRows(new PurgeIndex.Target(scope, stub.document()));
+      mayWrite = access.mayWrite();
+    }
+    return mayWrite
+            && verified.contains(record, key)
+            && all.stream().noneMatch(this::isLocalAttestation)
+        ? StubTrust.LOCAL
+        : StubTrust.NONE;
+  }
+
+  private boolean isLocalAttestation(PurgeIndex.Listing one) {
+    Block block = one.record().block();
+    return one.record().isAttestation() && access.isLocalAuthor(block.author());
   }
 
   /** Returns true if a block is a stub that no applied record lists. */
@@ -69,23 +135,23 @@ public final class BlockOpener {
   }
 
   /**
-   * Returns true for a stub that only revoked purge records list. Nobody else attests its content,
-   * so the stub has no effect.
+   * Returns true for a stub of a revoked purge whose content nobody attests who may write that
+   * content. Such a stub has no effect.
    */
   public boolean isRevokedStub(Block block) {
-    if (!block.isStub() || access == ScopeAccess.PUBLIC) {
-      return false;
-    }
-    List<PurgeIndex.Listing> records = recordsOf(block, StubKey.of(block));
-    return !records.isEmpty()
-        && records.stream().noneMatch(one -> access.trustsStubsOf(one.record().block()));
+    return trustIn(block) == StubTrust.NONE;
   }
 
-  /** Returns the author of a purge record that determines the content of a stub. */
+  /**
+   * Returns the author of a record that determines the content of a stub. A purge precedes an
+   * attestation.
+   */
   public Optional<AuthorId> purgerOf(Block block) {
     return block.isStub()
         ? recordsOf(block, StubKey.of(block)).stream()
-            .map(one -> one.record().block().author())
+            .map(PurgeIndex.Listing::record)
+            .sorted(Comparator.comparing(PurgeRecord::isAttestation))
+            .map(record -> record.block().author())
             .findFirst()
         : Optional.empty();
   }

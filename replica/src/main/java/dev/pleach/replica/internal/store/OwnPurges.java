@@ -22,12 +22,14 @@ import java.util.Optional;
  *   <li>Table {@code purge-own}: 00 scope(32) document(32) → the digests of the heads (32 each)
  *   <li>Table {@code purge-own}: 01 scope(32) document(32) → empty, while the purge must be
  *       repeated
+ *   <li>Table {@code purge-own}: 02 scope(32) document(32) → the {@link VerifiedRows}
  * </ul>
  */
 public final class OwnPurges {
   private static final String TABLE = StoreSchema.Tables.OWN_PURGES;
   private static final byte HEADS = 0;
   private static final byte DUE = 1;
+  static final byte VERIFIED = 2;
   private static final int DIGEST_BYTES = 32;
 
   private final IndexStore index;
@@ -36,7 +38,7 @@ public final class OwnPurges {
     this.index = index;
   }
 
-  private static byte[] key(byte kind, Target target) {
+  static byte[] key(byte kind, Target target) {
     byte[] key = target.key();
     return ByteBuffer.allocate(1 + key.length).put(kind).put(key).array();
   }
@@ -63,7 +65,10 @@ public final class OwnPurges {
 
   /** Returns the deletions for a document that leaves the store. */
   public static List<IndexRow> deletions(Target target) {
-    return List.of(IndexRow.delete(TABLE, key(HEADS, target)), markDue(target, false));
+    return List.of(
+        IndexRow.delete(TABLE, key(HEADS, target)),
+        markDue(target, false),
+        IndexRow.delete(TABLE, key(VERIFIED, target)));
   }
 
   /**

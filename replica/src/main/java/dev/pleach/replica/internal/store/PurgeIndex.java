@@ -47,7 +47,7 @@ public final class PurgeIndex {
     /** The record takes effect, and its blocks are stubs. */
     APPLIED,
 
-    /** The signer has lost the right to purge. */
+    /** The signer has lost the right to purge, or the record is an attestation. */
     REVOKED,
 
     /** The record is no longer needed, and its name has a tombstone. */
@@ -161,6 +161,10 @@ public final class PurgeIndex {
 
   public boolean isUnfinished(Target target) {
     return store.indexes().get(UNFINISHED, target.key()).isPresent();
+  }
+
+  public VerifiedRows verifiedRows(Target target) {
+    return new VerifiedRows(store.indexes(), target);
   }
 
   /** Returns the unfinished targets whose keys start with a prefix. */

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -42,6 +43,14 @@ public final class PurgeRecord {
   private static final String TOO_LARGE =
       "the remaining content of a commit is too large for a purge record";
   private static final int ID_BYTES = 32;
+
+  /**
+   * The heads of an attestation. No block has this digest, so an earlier release never applies an
+   * attestation as a purge.
+   */
+  public static final Frontier ATTESTATION_HEADS =
+      Frontier.of(List.of(Cid.ofBlock(Digest.of(new byte[ID_BYTES]))));
+
   private static final int KEY_BYTES = 16;
   private static final int ROW_WEIGHT = 200;
 
@@ -284,6 +293,16 @@ public final class PurgeRecord {
   /** Returns the heads of the target at which the blanked items were dead. */
   public List<Cid> heads() {
     return heads;
+  }
+
+  /** Returns true if this record only supplies the content of stubs, and replaces no original. */
+  public boolean isAttestation() {
+    return heads.equals(ATTESTATION_HEADS.heads());
+  }
+
+  /** Returns the number of the row of a listed stub. */
+  public int rowOf(StubKey key) {
+    return Objects.requireNonNull(indexes.get(key));
   }
 
   /** Returns the heights of the listed blocks. */
