@@ -73,7 +73,20 @@ enum Action {
   FAIL_AFTER_WRITE(4, DeviceActions::failAfterWrite, Feature.IN_DOUBT_COMMITS),
   LIMIT_BANDWIDTH(3, NetworkActions::limitBandwidth, Feature.BANDWIDTH),
   SET_RULES(4, RuleActions::setRules, Feature.STORED_RULES),
-  WRITE_UNDER_RULES(14, RuleActions::write, Feature.STORED_RULES);
+  WRITE_UNDER_RULES(14, RuleActions::write, Feature.STORED_RULES),
+  ADD_DEVICE(2, AccountActions::addDevice, Feature.ADDED_DEVICES),
+  SIGN_OUT(2, AccountActions::signOut, Feature.SIGN_OUTS),
+  SIGN_IN(3, AccountActions::signIn, Feature.SIGN_OUTS),
+  REMOVE_DEVICE(2, AccountActions::removeDevice, Feature.DEVICE_REMOVALS),
+  JOIN_AFTER_REMOVAL(3, AccountActions::signIn, Feature.DEVICE_REMOVALS),
+  ACCEPT_WRITES(1, AccountActions::acceptWrites, Feature.DEVICE_REMOVALS),
+  LEAVE_OR_STEP_DOWN(2, AccountActions::leaveOrStepDown, Feature.LEAVING),
+  REINSTATE(1, AccountActions::reinstate, Feature.LEAVING),
+  JOIN_AFTER_LEAVING(1, AccountActions::signIn, Feature.LEAVING),
+  RECOVER(1, AccountActions::recover, Feature.RECOVERY),
+  SYNC_WITH_HOST(7, HostActions::sync, Feature.PRIVATE_HOST),
+  MEET_HOST_CUT_OFF(3, HostActions::meetInterrupted, Feature.PRIVATE_HOST),
+  WRITE_BETWEEN_SIGN_INS(6, EditActions::write, Feature.SIGN_OUTS);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

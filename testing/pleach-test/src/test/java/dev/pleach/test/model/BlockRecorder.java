@@ -39,6 +39,7 @@ final class BlockRecorder {
   private final Map<DocumentId, List<PurgeRecord>> recordsByTarget = new LinkedHashMap<>();
   private final Map<Cid, PurgeRecord> records = new HashMap<>();
   private final List<Block> order = new ArrayList<>();
+  private final Map<Cid, Integer> positions = new HashMap<>();
   private final Map<Cid, Set<String>> devicesByBlock = new HashMap<>();
   private final Map<String, Keyring> keyrings = new HashMap<>();
   private final Map<SimulatedDisk, Set<Cid>> stubs = new HashMap<>();
@@ -90,6 +91,7 @@ final class BlockRecorder {
     if (block.isStub() || originals.putIfAbsent(block.cid(), block) != null) {
       return;
     }
+    positions.put(block.cid(), order.size());
     order.add(block);
     times.put(block.cid(), network.elapsed());
     if (block.payloadType() == Block.TYPE_MEMBERS) {
@@ -122,6 +124,24 @@ final class BlockRecorder {
   /** Returns the blocks in the order of their creation, without the first {@code count} blocks. */
   List<Block> blocksSince(int count) {
     return order.subList(count, order.size());
+  }
+
+  int size() {
+    return order.size();
+  }
+
+  /** Returns the number of blocks that were created before a block. */
+  int positionOf(Cid block) {
+    return Objects.requireNonNull(positions.get(block));
+  }
+
+  String describe(Cid cid) {
+    Block block = order.get(positionOf(cid));
+    return (block.payloadType() == Block.TYPE_MEMBERS
+            ? "a member log entry of kind " + block.payload()[1]
+            : "a block of type " + block.payloadType())
+        + " by "
+        + firstDeviceOf(cid);
   }
 
   Set<Cid> withAncestors(List<Cid> heads) {

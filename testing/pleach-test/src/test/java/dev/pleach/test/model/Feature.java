@@ -84,7 +84,22 @@ enum Feature {
   IN_DOUBT_COMMITS,
   BANDWIDTH,
   /** Changes the stored rules of an additional collection, and writes in that collection. */
-  STORED_RULES;
+  STORED_RULES,
+  /** Lets admins add devices to members with {@code inviteDevice}. */
+  ADDED_DEVICES,
+  /** Signs devices out, and signs them in again for any member. */
+  SIGN_OUTS,
+  /** Lets admins and members remove devices, which may join again. */
+  DEVICE_REMOVALS,
+  /** Lets members leave or lower their own role. */
+  LEAVING,
+  /** Joins with the recovery link. */
+  RECOVERY,
+  /** Adds a host that cannot read and has enough quota, with which devices sync briefly. */
+  PRIVATE_HOST;
+
+  /** The features of docs/how-to/accounts.md, which use a private database. */
+  static final Set<Feature> ACCOUNTS = EnumSet.range(ADDED_DEVICES, PRIVATE_HOST);
 
   /** The features with which a device cannot always sync, or no device keeps all documents. */
   private static final Set<Feature> NOT_SEQUENTIAL =
@@ -96,7 +111,13 @@ enum Feature {
           ADMINS,
           DROP_COLLECTION,
           DROP_EVERYWHERE,
-          ERASE_COLLECTION);
+          ERASE_COLLECTION,
+          ADDED_DEVICES,
+          SIGN_OUTS,
+          DEVICE_REMOVALS,
+          LEAVING,
+          RECOVERY,
+          PRIVATE_HOST);
 
   boolean isCompatibleWith(Feature other) {
     return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))

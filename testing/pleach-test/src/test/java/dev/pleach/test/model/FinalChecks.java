@@ -48,20 +48,27 @@ final class FinalChecks {
     if (run.has(Feature.RETENTION)) {
       PurgeActions.finishRetention(run);
     }
+    if (run.hasAccounts()) {
+      run.accounts.checkMemberList();
+    }
     List<Peer> writers = writers();
     if (writers.size() < run.peers.size()) {
       checkState(writers, false);
       run.log(Run.OWNER + " gives all members their rights back");
       restoreRights();
     }
+    if (run.hasAccounts()) {
+      run.accounts.readmitAll();
+    }
 
     run.log("a fresh device joins");
     Peer fresh = run.join(FRESH, Role.WRITE, "*");
     run.network.settle();
-    if (run.isPrivate() && run.has(Feature.HOSTING) && run.has(Feature.ATTACHMENTS)) {
+    if (run.isPrivate() && run.hasHost() && run.has(Feature.ATTACHMENTS)) {
       checkHostedAttachments(fresh);
     }
     checkState(writers(), true);
+    run.accounts.checkJoins();
     if (run.has(Feature.CONFLICT_HANDLER)) {
       ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
     }

@@ -30,6 +30,10 @@ enum Invariant {
    * Only the scenario's role changes revoke writes, and a device writes only what its role allows.
    */
   RIGHTS,
+  /** A device belongs to the member of its sign-in, and joins only when its user asks. */
+  IDENTITY,
+  /** After a complete sync, staying online changes nothing. */
+  COMPLETE_IS_FINAL,
   /** A collection or a result that is reported as complete is complete. */
   COMPLETE,
   /** Devices that are reported as in sync have each other's edits. */

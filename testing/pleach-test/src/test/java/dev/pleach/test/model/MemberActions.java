@@ -61,11 +61,14 @@ final class MemberActions {
     if (run.peers.size() < Run.PEERS_MAX) {
       String name = member.name() + run.peers.size();
       run.log(member + " adds the device " + name);
-      run.model.members.put(name, member.name());
       Peer added =
           run.join(
               name,
-              member.database().members().inviteOwnDevice(Optional.empty()),
+              run.signIns.invite(
+                  member,
+                  run.signIns.current(member).member(),
+                  SignIn.Kind.OWN_DEVICE,
+                  () -> member.database().members().inviteOwnDevice(Optional.empty())),
               member.initialRole,
               "*");
       NetworkActions.meetInterrupted(run, added, member, random.between(10, 60));

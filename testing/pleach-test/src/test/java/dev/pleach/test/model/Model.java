@@ -4,6 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,8 +55,7 @@ final class Model {
   /** The conflicting lists of tags that each write has replaced, with the visible list first. */
   final Map<Write, List<Value>> replacedTags = new HashMap<>();
 
-  /** The member of each additional device. Every other device has the name of its member. */
-  final Map<String, String> members = new HashMap<>();
+  Optional<Invite> recoveryLink = Optional.empty();
 
   /** The names of the collections that a device has dropped everywhere or erased. */
   final Set<String> dropped = new HashSet<>();
@@ -102,9 +102,5 @@ final class Model {
         .filter(token -> token instanceof Value.Text) // A purged element that returns is null.
         .map(token -> writes.get(((Value.Text) token).value()))
         .toList();
-  }
-
-  String memberOf(String device) {
-    return members.getOrDefault(device, device);
   }
 }

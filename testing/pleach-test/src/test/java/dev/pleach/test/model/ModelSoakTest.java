@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
  * Tests random scenarios for {@code -Dpleach.soak.minutes}, or until {@code -Dpleach.soak.count}
  * scenarios have run, and continues after a failure. The first seed is new in each run, unless
  * {@code -Dpleach.soak.from} sets the seed. {@code -Dpleach.model.features=A+B} replaces the
- * randomly selected features, and {@code -Dpleach.model.with=A+B} adds to them.
+ * randomly selected features, and {@code -Dpleach.model.with=A+B} adds to them. {@code
+ * -Dpleach.model.accounts=true} adds a random part of {@link Feature#ACCOUNTS} to each scenario.
+ * {@code -Dpleach.soak.brief=true} prints one line for a failure, instead of shrinking the
+ * scenario.
  *
  * <p>Without a count and a time, the test runs 10,000 scenarios, which take about an hour.
  */
@@ -44,6 +47,10 @@ class ModelSoakTest {
       features.removeIf(one -> !one.isCompatibleWith(required));
       features.add(required);
     }
+    if (Boolean.getBoolean("pleach.model.accounts")) {
+      features.remove(Feature.SEQUENTIAL);
+      features.addAll(Scenario.accountFeaturesOf(seed));
+    }
     return Scenario.draw(seed, features);
   }
 
@@ -69,7 +76,8 @@ class ModelSoakTest {
   }
 
   private void run(Scenario scenario) {
-    Set<Violation> violations = Run.execute(scenario).violations().keySet();
+    Map<Violation, String> messages = Run.execute(scenario).violations();
+    Set<Violation> violations = messages.keySet();
     violations.stream()
         .filter(KnownFailure::isKnown)
         .map(one -> one.cause().orElseThrow())
@@ -81,7 +89,15 @@ class ModelSoakTest {
         .ifPresent(
             violation -> {
               failed.add(scenario.seed());
-              System.out.println(ModelTester.report(scenario, violation));
+              System.out.println(
+                  Boolean.getBoolean("pleach.soak.brief")
+                      ? String.format(
+                          "%d %s %s: %.400s",
+                          scenario.seed(),
+                          ModelTester.format(scenario.features()),
+                          violation,
+                          Checks.abbreviate(messages.get(violation)))
+                      : ModelTester.report(scenario, violation));
             });
   }
 }

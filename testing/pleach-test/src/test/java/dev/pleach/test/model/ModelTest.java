@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int CANDIDATE_SEEDS = 2 * Scenario.FIRST_SEED_WITH_RULES;
+  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_ACCOUNTS + 6_000;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   /** Selects few seeds whose scenarios together contain every compatible pair of features. */
@@ -33,19 +33,18 @@ class ModelTest {
             .mapToObj(seed -> pairsOf(Scenario.featuresOf(seed)))
             .toList();
     LongStream.Builder seeds = LongStream.builder();
-    List<Set<Set<Feature>>> preferred = uncovered.subList(0, Scenario.FIRST_SEED_WITH_RULES);
-    while (true) {
-      Set<Set<Feature>> best =
-          Set.copyOf(
-              Collections.max(
-                  preferred.stream().allMatch(Set::isEmpty) ? uncovered : preferred,
-                  Comparator.comparingInt(Set::size)));
-      if (best.isEmpty()) {
-        return seeds.build();
+    for (int end :
+        List.of(
+            Scenario.FIRST_SEED_WITH_RULES, Scenario.FIRST_SEED_WITH_ACCOUNTS, CANDIDATE_SEEDS)) {
+      List<Set<Set<Feature>>> candidates = uncovered.subList(0, end);
+      while (!candidates.stream().allMatch(Set::isEmpty)) {
+        Set<Set<Feature>> best =
+            Set.copyOf(Collections.max(candidates, Comparator.comparingInt(Set::size)));
+        seeds.add(uncovered.indexOf(best));
+        uncovered.forEach(pairs -> pairs.removeAll(best));
       }
-      seeds.add(uncovered.indexOf(best));
-      uncovered.forEach(pairs -> pairs.removeAll(best));
     }
+    return seeds.build();
   }
 
   private static Set<Set<Feature>> pairsOf(Set<Feature> features) {

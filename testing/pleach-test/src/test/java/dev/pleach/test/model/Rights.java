@@ -15,64 +15,12 @@ import java.util.stream.Stream;
 
 /** Records the role changes of a scenario, and checks which edits a device treats as revoked. */
 final class Rights {
-  private static final int ASSIGN_ROLE = 5;
-  private static final int REVOKE_INVITE = 9;
-
   private final Run run;
   private final List<Decision> decisions = new ArrayList<>();
   private final List<Acceptance> acceptances = new ArrayList<>();
 
   /** A call that accepts the revoked writes of a member. */
   private record Acceptance(String member, Set<Cid> received) {}
-
-  /**
-   * A role change.
-   *
-   * @param entry the block in the member log
-   * @param role the new role, where a removal counts as {@link Role#RELAY}
-   * @param received the blocks on the deciding device
-   * @param incomplete the collections that the deciding device had ever evicted or filtered
-   * @param unsynced the collections that lacked initial documents on the deciding device
-   * @param receivedByAll the blocks that all other devices had, one of which may decide a
-   *     collection later
-   */
-  private record Decision(
-      Cid entry,
-      Peer decider,
-      String member,
-      Role role,
-      Set<Cid> received,
-      Set<String> incomplete,
-      Set<String> unsynced,
-      Set<Cid> receivedByAll) {
-    /** Returns true if another device may decide about an edit that it has not received. */
-    boolean leavesToOthers(Edit edit) {
-      return !role.mayWrite()
-          && isUndecided(edit)
-          && !edit.call.stream()
-              .allMatch(
-                  part ->
-                      receivedByAll.contains(part.cid)
-                          && (isUndecided(part) || received.contains(part.cid)));
-    }
-
-    boolean isUndecided(Edit edit) {
-      String name = edit.location().collection();
-      return incomplete.contains(name) || unsynced.contains(name);
-    }
-
-    /** Returns true if the decision may revoke another part, and thereby the whole transaction. */
-    boolean hasMissedSyncedPart(Edit edit) {
-      return edit.call.stream()
-          .anyMatch(
-              part ->
-                  !received.contains(part.cid) && !unsynced.contains(part.location().collection()));
-    }
-
-    boolean hasMissed(Edit edit) {
-      return !role.mayWrite() && !edit.call.stream().allMatch(part -> received.contains(part.cid));
-    }
-  }
 
   Rights(Run run) {
     this.run = run;
@@ -83,6 +31,19 @@ final class Rights {
    * disk.
    */
   void decide(Peer decider, String member, Optional<Role> role, Runnable call) {
+    boolean isOwn = run.signIns.current(decider).member().equals(member);
+    record(decider, member, EntryKind.ROLE, role.orElse(Role.RELAY), isOwn, call);
+  }
+
+  /** Makes a call that signs a device out or removes a device, and records the decision. */
+  void removeDevice(Peer decider, Peer device, Runnable call) {
+    boolean isVoluntary =
+        decider.equals(device) || possibleRoles(decider).stream().noneMatch(Role::mayInvite);
+    record(decider, device.name(), EntryKind.REMOVAL, Role.RELAY, isVoluntary, call);
+  }
+
+  private void record(
+      Peer decider, String subject, EntryKind kind, Role role, boolean isVoluntary, Runnable call) {
     Set<Cid> received = run.ledger.blocksOn(decider.device);
     Set<String> unsynced =
         DocumentLocation.COLLECTIONS.stream()
@@ -93,64 +54,76 @@ final class Rights {
     run.peers.stream()
         .filter(peer -> !peer.equals(decider))
         .forEach(peer -> receivedByAll.retainAll(run.ledger.blocksOn(peer.device)));
-    int earlier = run.recorder.blocksSince(0).size();
+    int earlier = run.recorder.size();
     try {
       call.run();
     } finally {
-      run.recorder.blocksSince(earlier).stream()
-          .filter(block -> isEntry(block, ASSIGN_ROLE))
-          .findFirst()
-          .ifPresent(
-              block ->
-                  decisions.add(
-                      new Decision(
-                          block.cid(),
-                          decider,
-                          member,
-                          role.orElse(Role.RELAY),
-                          received,
-                          DocumentLocation.COLLECTIONS.stream()
-                              .filter(decider::mayLack)
-                              .collect(Collectors.toSet()),
-                          unsynced,
-                          receivedByAll)));
+      List<Cid> entries = kind.writtenSince(run, earlier, decider);
+      if (!entries.isEmpty()) {
+        decisions.add(
+            new Decision(
+                entries,
+                decider,
+                subject,
+                kind == EntryKind.REMOVAL,
+                role,
+                isVoluntary,
+                received,
+                DocumentLocation.COLLECTIONS.stream()
+                    .filter(decider::mayLack)
+                    .collect(Collectors.toSet()),
+                unsynced,
+                receivedByAll));
+      }
     }
-  }
-
-  private static boolean isEntry(Block block, int kind) {
-    return block.payloadType() == Block.TYPE_MEMBERS && block.payload()[1] == kind;
   }
 
   void accept(Peer decider, String member) {
     Set<Cid> received = run.ledger.blocksOn(decider.device);
-    int earlier = run.recorder.blocksSince(0).size();
+    String id = run.signIns.idOf(member);
+    int earlier = run.recorder.size();
     try {
-      decider.database().members().acceptWrites(member);
+      decider.database().members().acceptWrites(id);
     } finally {
-      run.recorder.blocksSince(earlier).stream()
-          .filter(block -> isEntry(block, REVOKE_INVITE))
-          .forEach(block -> acceptances.add(new Acceptance(member, received)));
+      if (!EntryKind.EXTENSION.writtenSince(run, earlier, decider).isEmpty()) {
+        acceptances.add(new Acceptance(member, received));
+      }
     }
     run.network.pass(Duration.ZERO);
     run.check(
-        decider.database().members().revokedWrites(member).isEmpty(),
+        decider.database().members().revokedWrites(id).isEmpty(),
         Invariant.RIGHTS,
         () -> "writes of " + member + " are revoked after their acceptance");
+    if (run.hasAccounts()) {
+      checkAccepted(decider, new Acceptance(member, received));
+    }
+  }
+
+  private void checkAccepted(Peer decider, Acceptance acceptance) {
+    DocumentLocation.ALL_AND_ACCOUNTS.stream()
+        .flatMap(location -> DocumentView.read(run, decider, location).stream())
+        .flatMap(view -> view.expected().revoked.stream())
+        .filter(edit -> edit.call.stream().allMatch(part -> covers(acceptance, part)))
+        .forEach(
+            edit ->
+                run.fail(
+                    Invariant.RIGHTS,
+                    Optional.empty(),
+                    edit + " is still revoked after its acceptance on " + decider));
+  }
+
+  private boolean covers(Acceptance acceptance, Edit edit) {
+    return acceptance.member.equals(run.signIns.of(edit.cid).member())
+        && acceptance.received.contains(edit.cid);
   }
 
   private boolean isAccepted(Edit edit) {
-    return acceptances.stream()
-        .anyMatch(
-            one ->
-                one.member.equals(run.model.memberOf(edit.author))
-                    && one.received.contains(edit.cid));
+    return acceptances.stream().anyMatch(one -> covers(one, edit));
   }
 
-  /**
-   * Returns true if a decision has given the member of a device a role that may not erase or purge.
-   */
+  /** Returns true if an admin has taken the right to erase and purge from a device. */
   boolean hasLostAdminRole(String device) {
-    return about(device).anyMatch(decision -> !decision.role.mayInvite());
+    return about(device).anyMatch(Decision::revokesAdminRole) || mayLoseInvite(device);
   }
 
   /**
@@ -191,14 +164,14 @@ final class Rights {
    * accepted the erasure.
    */
   boolean revokesErasure(Set<Cid> known, String author, Cid entry) {
-    return about(author)
+    List<Decision> all = about(author).filter(one -> concerns(one, run.signIns.of(entry))).toList();
+    return all.stream()
             .anyMatch(
                 decision ->
-                    known.contains(decision.entry)
+                    known.containsAll(decision.entries())
                         && isByOwner(decision)
-                        && !decision.role.mayInvite())
-        && about(author)
-            .allMatch(decision -> !decision.role.mayInvite() && !decision.received.contains(entry))
+                        && decision.revokesAdminRole())
+        && all.stream().allMatch(one -> !one.role().mayInvite() && !one.received().contains(entry))
         && acceptances.stream().noneMatch(one -> one.received.contains(entry));
   }
 
@@ -207,51 +180,118 @@ final class Rights {
     return about(part.author)
         .anyMatch(
             decision ->
-                !decision.role.mayWrite() && part.call.stream().anyMatch(decision::isUndecided));
+                decision.revokesWrites() && part.call.stream().anyMatch(decision::isUndecided));
   }
 
   boolean hasDecisions() {
     return !decisions.isEmpty();
   }
 
-  /** Returns true if the member of a device has lost the right to write at some time. */
+  /** Returns true if a device has lost or given up the right to write at some time. */
   boolean wasDemoted(String device) {
-    return about(device).anyMatch(decision -> !decision.role.mayWrite());
+    return about(device).anyMatch(decision -> !decision.role().mayWrite()) || mayLoseInvite(device);
   }
 
   /** Returns true if an edit may be revoked on some device at some time. */
   boolean isContested(Edit edit) {
-    return isContestedPrice(edit)
-        || about(edit.author)
-            .anyMatch(decision -> decision.hasMissed(edit) || decision.leavesToOthers(edit));
+    return hasDecisions()
+        && (isContestedPrice(edit)
+            || mayLoseInvite(run.signIns.of(edit.cid))
+            || about(run.signIns.of(edit.cid))
+                .anyMatch(decision -> decision.hasMissed(edit) || decision.leavesToOthers(edit)));
   }
 
   private Stream<Decision> about(String device) {
-    return decisions.stream()
-        .filter(decision -> decision.member.equals(run.model.memberOf(device)));
+    return run.signIns.ofDevice(device).stream().flatMap(this::about);
+  }
+
+  private Stream<Decision> about(SignIn signIn) {
+    return decisions.stream().filter(decision -> concerns(decision, signIn));
+  }
+
+  /** The removal of a device concerns neither a later sign-in nor one that had already ended. */
+  private boolean concerns(Decision decision, SignIn signIn) {
+    if (!decision.isAboutDevice()) {
+      return decision.subject().equals(signIn.member());
+    }
+    return decision.subject().equals(signIn.peer().name())
+        && !run.signIns.follows(signIn, decision.entry())
+        && run.signIns.latest(decision.subject(), decision.received()::contains).position()
+            <= signIn.position();
+  }
+
+  private boolean mayLoseInvite(String device) {
+    return run.signIns.ofDevice(device).stream().anyMatch(this::mayLoseInvite);
   }
 
   /**
-   * Returns the decisions on a disk about the member of a device that the owner has not replaced.
+   * Returns true if an admin has removed or demoted the inviter without knowing of the join, which
+   * may void the invite.
    */
-  private List<Decision> current(Peer peer, String device) {
+  boolean mayLoseInvite(SignIn signIn) {
+    return signIn
+        .inviter()
+        .filter(
+            inviter ->
+                mayLoseInvite(inviter)
+                    || about(inviter)
+                        .filter(decision -> !run.signIns.isAmong(signIn, decision.received()))
+                        .anyMatch(
+                            decision ->
+                                decision.revokesAdminRole()
+                                    && (decision.isAboutDevice()
+                                        || signIn.kind() != SignIn.Kind.OWN_DEVICE)))
+        .isPresent();
+  }
+
+  /** Returns true if some call may have ended the membership of a device. */
+  boolean mayBeOut(Peer peer) {
+    SignIn signIn = run.signIns.current(peer);
+    return mayLoseInvite(signIn) || about(signIn).anyMatch(one -> one.role() == Role.RELAY);
+  }
+
+  /** Returns true if some blocks contain a removal of a device that nothing can void. */
+  boolean isOut(SignIn signIn, Set<Cid> known) {
+    return about(signIn)
+        .anyMatch(
+            decision ->
+                decision.isAboutDevice()
+                    && known.contains(decision.entry())
+                    && run.signIns.isAmong(signIn, decision.received())
+                    && (decision.isSignOut() || isByOwner(decision)));
+  }
+
+  boolean hasSignedOut(Peer peer) {
+    Set<Cid> known = run.ledger.blocksOn(peer.device);
+    return about(run.signIns.current(peer))
+        .anyMatch(decision -> decision.isSignOut() && known.contains(decision.entry()));
+  }
+
+  /** Returns the entries that have removed a device. */
+  List<Cid> removalsOf(Peer peer) {
+    return about(peer.name()).filter(Decision::isAboutDevice).map(Decision::entry).toList();
+  }
+
+  /** Returns the decisions on a disk about a sign-in that the owner has not replaced. */
+  private List<Decision> current(Peer peer, SignIn signIn) {
     Set<Cid> blocks = run.ledger.blocksOn(peer.device);
-    List<Decision> known =
-        about(device).filter(decision -> blocks.contains(decision.entry)).toList();
+    List<Decision> known = about(signIn).filter(one -> blocks.contains(one.entry())).toList();
     return known.stream()
         .filter(
             old ->
-                known.stream()
-                    .noneMatch(
-                        later ->
-                            isByOwner(later)
-                                && later.role.mayWrite()
-                                && later.received.contains(old.entry)))
+                old.isAboutDevice()
+                    || known.stream()
+                        .noneMatch(
+                            later ->
+                                isByOwner(later)
+                                    && later.role().mayWrite()
+                                    && blocks.containsAll(later.entries())
+                                    && later.received().containsAll(old.entries())))
         .toList();
   }
 
   private boolean isByOwner(Decision decision) {
-    return decision.decider.equals(run.owner());
+    return decision.decider().equals(run.owner());
   }
 
   /**
@@ -261,11 +301,20 @@ final class Rights {
     if (!run.isPrivate()) {
       return Set.of(Role.OWNER);
     }
-    List<Decision> known = current(peer, peer.name());
+    SignIn signIn = run.signIns.current(peer);
+    if (isOut(signIn, run.ledger.blocksOn(peer.device))) {
+      return Set.of(Role.RELAY);
+    }
+    if (mayLoseInvite(signIn) && run.signIns.ofDevice(peer.name()).size() > 1) {
+      return EnumSet.allOf(Role.class); // The device may return to an earlier member.
+    }
+    // An added device keeps the role of its invite until an admin has received a concurrent change.
+    boolean isAdded = signIn.kind() == SignIn.Kind.ADDED_DEVICE;
+    List<Decision> known = isAdded ? about(signIn).toList() : current(peer, signIn);
     Set<Role> roles = EnumSet.noneOf(Role.class);
-    known.forEach(decision -> roles.add(decision.role));
-    if (known.stream().noneMatch(this::isByOwner)) {
-      roles.add(peer.initialRole);
+    known.forEach(decision -> roles.add(decision.role()));
+    if (isAdded || known.stream().noneMatch(one -> isByOwner(one) && !one.isAboutDevice())) {
+      roles.add(run.signIns.firstRoleOf(signIn.member()));
     }
     if (peer.hasJoinedLate) {
       roles.add(Role.RELAY); // The device cannot write until a member has accepted the device.
@@ -281,16 +330,19 @@ final class Rights {
   void check(DocumentView view) {
     String collection = view.location().collection();
     for (Edit edit : hasDecisions() ? view.expected().edits : Set.<Edit>of()) {
-      List<Decision> known = current(view.peer(), edit.author);
+      SignIn signIn = run.signIns.of(edit.cid);
+      List<Decision> known =
+          current(view.peer(), signIn).stream().filter(one -> !one.isVoluntary()).toList();
       List<Decision> missed = known.stream().filter(decision -> decision.hasMissed(edit)).toList();
       if (view.expected().revoked.contains(edit)) {
         if (!Exemption.REVOKED.covers(
                 missed.stream()
                         .anyMatch(
                             decision ->
-                                !decision.unsynced.contains(collection)
+                                !decision.unsynced().contains(collection)
                                     || decision.hasMissedSyncedPart(edit))
                     || known.stream().anyMatch(decision -> decision.leavesToOthers(edit))
+                    || mayLoseInvite(signIn)
                     || isContestedPrice(edit))
             && !Exemption.CUTOFF.covers(
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
@@ -302,28 +354,32 @@ final class Rights {
       } else if (!edit.author.equals(view.peer().name())
           && !known.isEmpty()
           && !isAccepted(edit)
-          && known.stream().allMatch(decision -> mustRevoke(decision, edit))) {
+          && known.stream().allMatch(decision -> mustRevoke(view.peer(), decision, edit))) {
         run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
       }
     }
   }
 
-  private boolean mustRevoke(Decision decision, Edit edit) {
+  private boolean mustRevoke(Peer peer, Decision decision, Edit edit) {
+    SignIn signIn = run.signIns.of(edit.cid);
+    boolean needsKnownJoin = decision.isAboutDevice() || signIn.kind() == SignIn.Kind.ADDED_DEVICE;
     return isByOwner(decision)
-        && !decision.role.mayWrite()
-        && !decision.received.contains(edit.cid)
-        && !decision.incomplete.contains(edit.location().collection());
+        && run.ledger.blocksOn(peer.device).containsAll(decision.entries())
+        && (!needsKnownJoin || run.signIns.isAmong(signIn, decision.received()))
+        && !decision.role().mayWrite()
+        && !decision.received().contains(edit.cid)
+        && !decision.incomplete().contains(edit.location().collection());
   }
 
   /** A decision names only the last write that stays in effect, and the device lacks that write. */
   private boolean lacksCutoff(DocumentView view, Decision decision, Edit edit) {
-    return !decision.role.mayWrite()
+    return !decision.role().mayWrite()
         && run.ledger.edits().stream()
             .anyMatch(
                 later ->
                     later.author.equals(edit.author)
                         && later.past.contains(edit)
-                        && (decision.received.contains(later.cid) || decision.isUndecided(edit))
+                        && (decision.received().contains(later.cid) || decision.isUndecided(edit))
                         && !view.expected().edits.contains(later));
   }
 }

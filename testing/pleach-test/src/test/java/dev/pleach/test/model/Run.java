@@ -5,7 +5,6 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.StorageException;
@@ -17,6 +16,7 @@ import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
+import dev.pleach.test.model.SignIns.Invitation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +50,8 @@ final class Run {
   final Ledger ledger;
   final Calls calls = new Calls(this);
   final Rights rights = new Rights(this);
+  final SignIns signIns = new SignIns(this);
+  final AccountChecks accounts = new AccountChecks(this);
   final Erasures erasures = new Erasures(this);
   final Visibility visibility = new Visibility(this);
   final Claims claims = new Claims(this);
@@ -138,17 +140,24 @@ final class Run {
    */
   Peer join(String name, Role role, String syncedCollections) {
     Database database = owner().database();
-    Invite invite =
-        database.isPrivate()
-            ? database.members().invite(InviteTerms.of(role).withName(name))
-            : database.invite();
-    return join(name, invite, role, syncedCollections);
+    Invitation invitation =
+        signIns.inviteMember(
+            owner(),
+            name,
+            role,
+            () ->
+                database.isPrivate()
+                    ? database.members().invite(InviteTerms.of(role).withName(name))
+                    : database.invite());
+    return join(name, invitation, role, syncedCollections);
   }
 
-  Peer join(String name, Invite invite, Role role, String syncedCollections) {
+  Peer join(String name, Invitation invitation, Role role, String syncedCollections) {
     TestDevice device = newDevice(name);
-    Peer peer =
-        add(device, device.pleach().join(invite, name, List.of(syncedCollections)).id(), role);
+    int position = recorder.size();
+    Database database = device.pleach().join(invitation.link(), name, List.of(syncedCollections));
+    Peer peer = add(device, database.id(), role);
+    signIns.add(peer, invitation, position);
     peer.hasJoinedLate = !ledger.initial.isEmpty();
     return peer;
   }
@@ -180,13 +189,22 @@ final class Run {
 
   boolean isPrivate() {
     return Stream.of(
-            Feature.MEMBERS,
-            Feature.ADMINS,
-            Feature.RELAY,
-            Feature.OWN_DEVICES,
-            Feature.WRITE_RULES,
-            Feature.STORED_RULES)
-        .anyMatch(this::has);
+                Feature.MEMBERS,
+                Feature.ADMINS,
+                Feature.RELAY,
+                Feature.OWN_DEVICES,
+                Feature.WRITE_RULES,
+                Feature.STORED_RULES)
+            .anyMatch(this::has)
+        || hasAccounts();
+  }
+
+  boolean hasAccounts() {
+    return Feature.ACCOUNTS.stream().anyMatch(this::has);
+  }
+
+  boolean hasHost() {
+    return has(Feature.HOSTING) || has(Feature.PRIVATE_HOST);
   }
 
   boolean staysConnected() {
@@ -325,6 +343,7 @@ final class Run {
   private void observeAll() {
     peers.forEach(peer -> peer.closed.addAll(model.dropped));
     conservation.check();
+    accounts.checkJoins();
     for (Peer peer : peers) {
       attempt(() -> observe(peer));
     }
@@ -337,6 +356,9 @@ final class Run {
    * lacks.
    */
   void observe(Peer peer) {
+    if (hasAccounts()) {
+      accounts.checkSelf(peer);
+    }
     if (has(Feature.ATTACHMENTS)) {
       Set<Attachment> photos = new HashSet<>();
       DocumentLocation.ALL.forEach(

@@ -18,6 +18,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw stored rules, so that the fixed seeds keep their steps. */
   static final int FIRST_SEED_WITH_RULES = 3_000;
 
+  /** Lower seeds never draw {@link Feature#ACCOUNTS}, for the same reason. */
+  static final int FIRST_SEED_WITH_ACCOUNTS = 6_000;
+
+  private static final double ACCOUNTS_SHARE = 0.25;
+
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
       EnumSet.of(
@@ -48,7 +53,10 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
 
   private static Set<Feature> drawFeatures(long seed, List<Feature> candidates) {
     SeededRandom random = SeededRandom.of(seed).split("features");
-    List<Feature> drawn = candidates.stream().filter(one -> one != Feature.STORED_RULES).toList();
+    List<Feature> drawn =
+        candidates.stream()
+            .filter(one -> one != Feature.STORED_RULES && !Feature.ACCOUNTS.contains(one))
+            .toList();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     if (random.chance(SEQUENTIAL_SHARE)) {
       features.add(Feature.SEQUENTIAL);
@@ -62,6 +70,19 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
     if (seed >= FIRST_SEED_WITH_RULES && random.chance(RULES_SHARE)) {
       features.add(Feature.STORED_RULES);
     }
+    if (seed >= FIRST_SEED_WITH_ACCOUNTS
+        && !features.contains(Feature.SEQUENTIAL)
+        && random.chance(ACCOUNTS_SHARE)) {
+      features.addAll(accountFeaturesOf(seed));
+    }
+    return features;
+  }
+
+  /** Selects at least one of {@link Feature#ACCOUNTS}, and about four on average. */
+  static Set<Feature> accountFeaturesOf(long seed) {
+    SeededRandom random = SeededRandom.of(seed).split("accounts");
+    Set<Feature> features = EnumSet.of(random.pick(List.copyOf(Feature.ACCOUNTS)));
+    Feature.ACCOUNTS.stream().filter(any -> random.chance(0.6)).forEach(features::add);
     return features;
   }
 

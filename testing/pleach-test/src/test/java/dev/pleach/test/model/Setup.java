@@ -5,6 +5,8 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.RecoverableDatabase;
 import dev.pleach.test.TestDevice;
 import java.math.BigDecimal;
 import java.util.List;
@@ -23,11 +25,9 @@ final class Setup {
 
   static void perform(Run run) {
     TestDevice first = run.newDevice(Run.OWNER);
-    Database database =
-        run.isPrivate()
-            ? first.pleach().createPrivateDatabase(Run.OWNER)
-            : first.pleach().createDatabase();
+    Database database = create(run, first.pleach());
     run.lastWriter = run.add(first, database.id(), Role.OWNER);
+    run.signIns.addFounder(run.owner());
     run.recorder.setDatabase(database.id());
     DocumentLocation.COLLECTIONS.forEach(database::createCollection);
     DocumentLocation.ALL_AND_ACCOUNTS.forEach(location -> insert(run, location));
@@ -43,13 +43,13 @@ final class Setup {
           .pleach()
           .join(database.members().invite(InviteTerms.of(Role.RELAY).withName("relay")));
     }
-    if (run.has(Feature.HOSTING)) {
+    if (run.hasHost()) {
       // A full host that is always connected would only make each step wait for its retries.
       long limited =
           run.isPrivate() && run.has(Feature.ATTACHMENTS)
               ? ATTACHMENT_QUOTA_BYTES
               : HOST_QUOTA_BYTES;
-      long quota = run.staysConnected() ? Integer.MAX_VALUE : limited;
+      long quota = run.staysConnected() || !run.has(Feature.HOSTING) ? Integer.MAX_VALUE : limited;
       HostTerms terms =
           new HostTerms(
               (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), quota, 1);
@@ -60,6 +60,15 @@ final class Setup {
     run.resetLinks();
     run.ledger.initial.addAll(run.ledger.edits());
     run.model.revertible.clear();
+  }
+
+  private static Database create(Run run, Pleach pleach) {
+    if (run.has(Feature.RECOVERY)) {
+      RecoverableDatabase created = pleach.createRecoverableDatabase(Run.OWNER);
+      run.model.recoveryLink = Optional.of(created.recoveryInvite());
+      return created.database();
+    }
+    return run.isPrivate() ? pleach.createPrivateDatabase(Run.OWNER) : pleach.createDatabase();
   }
 
   private static void insert(Run run, DocumentLocation location) {

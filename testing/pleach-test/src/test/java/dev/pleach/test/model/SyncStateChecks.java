@@ -81,7 +81,7 @@ final class SyncStateChecks {
           .filter(
               device ->
                   device.pleach().attachments().isLocal(photo)
-                      || (run.has(Feature.HOSTING)
+                      || (run.hasHost()
                           && run.isPrivate()
                           && device == run.host()
                           && hosts(device, photo)))

@@ -1,0 +1,93 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.docdb.Member;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks that each device belongs to the member for whom a user has signed the device in. */
+final class AccountChecks {
+  private final Run run;
+
+  AccountChecks(Run run) {
+    this.run = run;
+  }
+
+  void checkSelf(Peer peer) {
+    Optional<Member> self = peer.database().members().self();
+    Set<Cid> blocks = run.ledger.blocksOn(peer.device);
+    SignIn signIn = run.signIns.current(peer);
+    if (!run.signIns.isAmong(signIn, blocks) || run.rights.mayLoseInvite(signIn)) {
+      return; // A device with a void invite has no member, or its earlier member.
+    }
+    Optional<String> id = self.map(Member::id);
+    boolean isPerson = id.equals(Optional.of(run.signIns.idOf(signIn.member())));
+    run.check(
+        run.rights.hasSignedOut(peer)
+            ? self.isEmpty()
+            : isPerson || (self.isEmpty() && run.rights.mayBeOut(peer)),
+        Invariant.IDENTITY,
+        () -> "self() of " + signIn + " is " + self);
+  }
+
+  /** Checks that no device has joined with an invite that it had presented before its removal. */
+  void checkJoins() {
+    run.signIns
+        .joins()
+        .forEach(
+            (entry, signIn) ->
+                run.check(
+                    run.rights.removalsOf(signIn.peer()).stream()
+                        .noneMatch(
+                            removal ->
+                                run.recorder.positionOf(removal) >= signIn.position()
+                                    && run.signIns.ancestorsOf(entry).contains(removal)),
+                    Invariant.IDENTITY,
+                    () -> signIn + " has joined after its removal, without a new call"));
+  }
+
+  /** Checks the owner's member list after all devices have synced. */
+  void checkMemberList() {
+    Set<Cid> known = run.ledger.blocksOn(run.owner().device);
+    for (Peer peer : run.peers) {
+      boolean isActive = AccountActions.isActive(run.owner(), peer);
+      SignIn signIn = run.signIns.current(peer);
+      run.check(
+          isActive ? !run.rights.isOut(signIn, known) : mayBeMissing(signIn, known),
+          Invariant.IDENTITY,
+          () -> signIn + (isActive ? " is a member after its removal" : " is no member"));
+    }
+  }
+
+  /** A device does not store the recovery link, and a restore may discard an invite. */
+  private boolean mayBeMissing(SignIn signIn, Set<Cid> known) {
+    return run.rights.mayBeOut(signIn.peer())
+        || (!run.signIns.isAmong(signIn, known)
+            && (signIn.kind() == SignIn.Kind.RECOVERY || !run.model.restored.isEmpty()));
+  }
+
+  /** Lets the owner sign in each device that may not write, and accept all revoked writes. */
+  void readmitAll() {
+    for (Peer peer : run.peers) {
+      if (!AccountActions.isActive(run.owner(), peer) || !Checks.mayWrite(peer)) {
+        AccountActions.signOut(run, peer);
+        run.network.settle();
+        String member = "user" + run.signIns.members().size();
+        run.log(peer + " signs in as " + member);
+        AccountActions.signIn(run, peer, AccountActions.inviteWriter(run, run.owner(), member));
+        run.network.settle();
+        run.check(
+            AccountActions.isActive(run.owner(), peer) && Checks.mayWrite(peer),
+            Invariant.IDENTITY,
+            () -> peer + " cannot join again: " + peer.database().members().joinFailure());
+      }
+    }
+    run.log(Run.OWNER + " accepts all writes");
+    for (String member : run.signIns.members()) {
+      if (AccountActions.knows(run, run.owner(), member)) {
+        run.rights.accept(run.owner(), member);
+      }
+    }
+    run.network.settle();
+  }
+}
