@@ -617,7 +617,8 @@ export interface Database {
 
 /** Why a database does not sync: see docs/how-to/troubleshooting.md of Pleach. Later releases may add reasons. */
 export type SyncReason = 'removed' | 'invite_expired' | 'invite_used' | 'not_a_member' | 'writes_revoked' | 'offline' |
-  'no_route' | 'quota' | 'older_peer' | 'not_accepted' | 'relay_needed'
+  'no_route' | 'quota' | 'older_peer' | 'not_accepted' | 'relay_needed' | 'store_failed' | 'missing_key' | 'no_source' |
+  'storage_peer_needed'
 
 /** The sync state of a database on this device. */
 export interface SyncState {

@@ -15,9 +15,10 @@ import java.util.Optional;
  * @param unsentAttachments the attachments in documents that no other device is known to have
  * @param missingAttachments the attachments that a device with {@code keepsAttachments} has not
  *     downloaded yet
- * @param incompleteCollections the local collections that no complete source has delivered, and the
- *     partial collections whose subscriptions no connected peer has served completely
- * @param isSaved whether no document, attachment, collection name or decision about members is
+ * @param incompleteCollections the local collections that no complete source has delivered, the
+ *     partial collections with a subscription that no peer has ever served completely, and the
+ *     collections with changes that this device cannot decrypt
+ * @param isSaved whether no document, attachment, collection name, key or decision about members is
  *     unsent
  * @param isComplete whether this device knows all collections, and has no incomplete collection and
  *     no missing attachment

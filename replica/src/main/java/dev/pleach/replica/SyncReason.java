@@ -22,8 +22,9 @@ public enum SyncReason {
   /** No connected peer and no working remote storage has the database. */
   NO_ROUTE(
       "No device with this database is reachable. Check the network, or start another device. Devices in different networks need a relay."),
-  /** A host refuses the unsent documents or attachments. */
-  QUOTA("The host's quota is used up. Erase or purge data, or ask the operator for more space."),
+  /** A peer refuses the unsent documents or attachments, because of a quota or a failing disk. */
+  QUOTA(
+      "The host's quota or disk is full. Erase or purge data, or ask the operator for more space."),
   /** The connected peers run a release that cannot serve or confirm some data. */
   OLDER_PEER("The connected peers run an older release. Upgrade the peers."),
   /** No connected peer accepts and keeps a collection that has unsent documents. */
@@ -35,7 +36,18 @@ public enum SyncReason {
    * answered.
    */
   RELAY_NEEDED(
-      "The inviting device is not reachable. Devices in different networks need a relay: set a relay on the inviting device, and join with a new invite.");
+      "The inviting device is not reachable. Devices in different networks need a relay: set a relay on the inviting device, and join with a new invite."),
+  /** The store of this device cannot write the received changes. */
+  STORE_FAILED("This device cannot store changes. Free some disk space, and check the log."),
+  /** This device has received changes that it cannot decrypt yet. */
+  MISSING_KEY(
+      "This device lacks the key for some changes. Let another member that may write sync again."),
+  /** No connected peer can complete a collection or serve its subscriptions. */
+  NO_SOURCE(
+      "No connected peer can send all requested documents. Connect to a member with the whole collection, and check the coverage of the subscriptions."),
+  /** An eviction waits, because no connected peer may take the only copy. */
+  STORAGE_PEER_NEEDED(
+      "An eviction waits, because an admin could remove the connected peers before they pass the data on. Connect to an owner or a relay, or name a peer with setStoragePeers.");
 
   private final String remedy;
 

@@ -32,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -335,14 +337,37 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
     return log.state().needsKey() && log.isJoined() || !unlistedScopes(log).isEmpty();
   }
 
-  private void writeMissingEntries(LocalMemberLog log) {
-    if (hasMissingEntries(log) && !isClosed) {
-      write(
-          log,
-          current ->
-              unlistedScopes(current).stream()
-                  .map(membership -> current.entries().scope(membership.secret()))
-                  .toList());
+  private CompletionStage<?> writeMissingEntries(LocalMemberLog log) {
+    if (!hasMissingEntries(log) || isClosed) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return write(
+        log,
+        current ->
+            unlistedScopes(current).stream()
+                .map(membership -> current.entries().scope(membership.secret()))
+                .toList());
+  }
+
+  @Override
+  public void syncFinishing(Consumer<CompletionStage<?>> work) {
+    scopes.logs().loaded().forEach(database -> writeDueEntries(database, work));
+  }
+
+  @Override
+  public void keyRequested(ScopeId log, Consumer<CompletionStage<?>> work) {
+    scopes
+        .find(log)
+        .flatMap(ScopeMembership::closedDatabase)
+        .ifPresent(database -> writeDueEntries(database, work));
+  }
+
+  /** Writes the missing entries without the delay, because somebody waits for them. */
+  private void writeDueEntries(DatabaseId database, Consumer<CompletionStage<?>> work) {
+    if (changedLogs.contains(database)
+        || scheduledWrites.contains(database)
+        || scheduledRetries.contains(database)) {
+      work.accept(writeMissingEntries(scopes.logs().log(database)));
     }
   }
 
@@ -390,8 +415,9 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
     }
   }
 
-  private void write(LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> entries) {
-    commits
+  private CompletionStage<?> write(
+      LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> entries) {
+    return commits
         .submit(List.of(MemberLogEdits.appendEntries(log, entries)))
         .whenComplete(
             (done, failure) -> {

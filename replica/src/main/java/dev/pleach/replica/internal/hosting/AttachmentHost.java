@@ -5,7 +5,9 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.chunk.ChunkTable;
@@ -110,7 +112,10 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
 
   private static HostingMessage onFailure(Throwable failure) {
     LOG.debug("a request about hosted attachments has failed", failure);
-    return HostingMessage.of(MessageType.FAILED);
+    boolean isDiskFailure =
+        failure.getCause() instanceof StoreException cause
+            && !(cause instanceof CorruptDataException);
+    return HostingMessage.of(isDiskFailure ? MessageType.NO_SPACE : MessageType.FAILED);
   }
 
   /** Handles an untrusted request of an authenticated peer. */

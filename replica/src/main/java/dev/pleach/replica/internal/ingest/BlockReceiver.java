@@ -14,6 +14,7 @@ import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
@@ -231,6 +232,9 @@ public final class BlockReceiver implements BlockSink {
       local.corruption().reportSuspect(delivery.document(), corrupt);
     } else {
       LOG.error("cannot ingest blocks of {}", delivery.document(), cause);
+      if (cause instanceof StoreException) {
+        events.notifyListeners(listener -> listener.deliveryFailed(delivery.scope()));
+      }
     }
     return DeliveryResult.refused(delivery.number());
   }

@@ -44,6 +44,7 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
   private final TransactionGate gate;
   private final ReplicaEvents events;
   private final Set<ScopeId> refused = new HashSet<>();
+  private final Set<ScopeId> failed = new HashSet<>();
   private final BlockSink receiver;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
 
@@ -72,9 +73,14 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
     quotas = Optional.of(quotaByScope);
   }
 
-  /** Returns true if a quota has refused the most recent blocks of a scope. */
+  /** Returns true if a quota or the store has refused the most recent blocks of a scope. */
   public boolean hasRefused(ScopeId scope) {
-    return refused.contains(scope);
+    return refused.contains(scope) || hasStoreFailed(scope);
+  }
+
+  /** Returns true if the store has failed to write the most recently received blocks of a scope. */
+  public boolean hasStoreFailed(ScopeId scope) {
+    return failed.contains(scope);
   }
 
   /**
@@ -97,7 +103,7 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
   @Override
   public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
     if (quotas.isEmpty()) {
-      return receiver.receive(deliveries, from);
+      return store(deliveries, from);
     }
     List<Delivery> admitted = new ArrayList<>();
     List<DeliveryResult> results = new ArrayList<>();
@@ -111,9 +117,34 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
         results.add(DeliveryResult.refused(delivery.number()));
       }
     }
-    results.addAll(admitted.isEmpty() ? List.of() : receiver.receive(admitted, from));
+    results.addAll(admitted.isEmpty() ? List.of() : store(admitted, from));
     results.sort(Comparator.comparingLong(DeliveryResult::number));
     return results;
+  }
+
+  /** The sender learns of a full disk as it learns of a full quota. */
+  private List<DeliveryResult> store(List<Delivery> deliveries, PeerId from) {
+    List<DeliveryResult> results = receiver.receive(deliveries, from);
+    if (!failed.isEmpty()) {
+      deliveries.stream()
+          .map(Delivery::scope)
+          .distinct()
+          .filter(failed::contains)
+          .forEach(scope -> events.notifyListeners(any -> any.quotaExceeded(from, scope)));
+    }
+    return results;
+  }
+
+  @Override
+  public void deliveryFailed(ScopeId scope) {
+    if (failed.add(scope)) {
+      events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    }
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    failed.clear(); // The next delivery shows whether the store still fails.
   }
 
   private boolean admits(Quota quota, Delivery delivery) {
@@ -220,6 +251,7 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
   @Override
   public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
+      failed.remove(change.scope());
       quotaOf(change.scope())
           .ifPresent(
               quota -> quota.added(change.added().stream().map(SignedBlock::block).toList()));

@@ -201,14 +201,29 @@ final class DocumentEvictor {
 
   /** Evicts without the delay. The result never fails, because the background job tries again. */
   CompletionStage<Void> evictNow() {
-    long before = decisions;
-    return evictDecided()
-        .thenCompose(done -> filters.whenAllDecided())
-        .thenCompose(
-            done -> decisions == before ? CompletableFuture.completedFuture(null) : evictNow());
+    return evict(true);
   }
 
-  private CompletionStage<Void> evictDecided() {
+  /**
+   * Like {@link #evictNow}, but asks again for the unaccepted documents, and waits for a slow peer.
+   * The running questions end first, because they may be older than the peer's latest blocks.
+   */
+  CompletionStage<Void> evictAll() {
+    return asking.thenRun(this::retry).thenCompose(done -> evict(false));
+  }
+
+  private CompletionStage<Void> evict(boolean hasTimeLimit) {
+    long before = decisions;
+    return evictDecided(hasTimeLimit)
+        .thenCompose(done -> filters.whenAllDecided())
+        .thenCompose(
+            done ->
+                decisions == before
+                    ? CompletableFuture.completedFuture(null)
+                    : evict(hasTimeLimit));
+  }
+
+  private CompletionStage<Void> evictDecided(boolean hasTimeLimit) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     var unused =
         filters
@@ -216,6 +231,9 @@ final class DocumentEvictor {
             .thenCompose(opened -> jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step))
             .thenCompose(
                 checked -> {
+                  if (!hasTimeLimit) {
+                    return asking;
+                  }
                   Duration waitMax =
                       WAIT_MAX.multipliedBy(1 + candidates.size() / PeerCopy.Inquirer.PAGE_SIZE);
                   return asking.thenRun(
@@ -223,6 +241,11 @@ final class DocumentEvictor {
                 })
             .whenComplete((done, failure) -> result.complete(null));
     return result;
+  }
+
+  /** Returns true if a visible document waits for a peer that accepts the document. */
+  boolean hasUnaccepted() {
+    return asking.isDone() && !unaccepted.stream().allMatch(local.hidden()::contains);
   }
 
   private boolean hasUnchecked() {

@@ -251,13 +251,18 @@ public final class DocumentRequests {
     checkSoon();
   }
 
-  /** Ends the answered waits in a task of its own. */
+  /** Records the served subscriptions and ends the answered waits, in a task of its own. */
   void checkSoon() {
-    if (!isCheckQueued && !(waits.isEmpty() && downloads.isEmpty())) {
+    if (!isCheckQueued
+        && !(waits.isEmpty() && downloads.isEmpty() && limits.unserved().isEmpty())) {
       isCheckQueued = true;
       scheduler.run(
           () -> {
             isCheckQueued = false;
+            limits.unserved().stream()
+                .filter(scope -> coverage(scope).isComplete())
+                .toList()
+                .forEach(limits::markServed);
             waits.stream().filter(this::isAnswered).toList().forEach(this::finish);
             List.copyOf(downloads).forEach(this::check);
           });

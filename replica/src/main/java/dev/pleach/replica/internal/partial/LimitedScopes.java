@@ -14,6 +14,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -27,20 +28,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the limits and the fetched documents of all scopes. {@code docs/spec/store-format.md}
  * specifies the records. Must be used only on the engine thread.
  */
 final class LimitedScopes {
+  private static final Logger LOG = LoggerFactory.getLogger(LimitedScopes.class);
   private static final String PARTIAL = StoreSchema.Records.PARTIAL_SCOPES;
   private static final String BY_PEER = StoreSchema.Records.PEER_LIMITS;
   private static final String FETCHED = StoreSchema.Records.FETCHED_DOCUMENTS;
+  private static final String SERVED = StoreSchema.Records.SERVED_SUBSCRIPTIONS;
   private static final int ID_BYTES = 32;
 
   private final LocalStore local;
   private final Map<ScopeId, LimitedScope> scopes = new TreeMap<>();
+
+  /** For each partial scope, the subscriptions that a peer has once served completely. */
+  private final Map<ScopeId, DocumentSelection> served = new HashMap<>();
+
+  private final Set<ScopeId> unserved = new TreeSet<>();
   private long version;
   private long fetchCount;
 
@@ -61,6 +72,9 @@ final class LimitedScopes {
     StateStore states = local.store().states();
     Map<ScopeId, PartialSync.Limits> all = new HashMap<>();
     states.forEach(PARTIAL, (name, value) -> all.put(scopeOf(name), decode(name, value)));
+    states.forEach(
+        SERVED,
+        (name, value) -> served.put(scopeOf(name), decode(name, value).stored().orElseThrow()));
     Map<ScopeId, Map<PeerId, DocumentSelection>> byPeer = new HashMap<>();
     states.forEach(
         BY_PEER,
@@ -121,6 +135,12 @@ final class LimitedScopes {
     } else if (old.stored().isPresent()) {
       records.add(StateRecord.delete(PARTIAL + scope.hex()));
     }
+    if (served.containsKey(scope)) {
+      records.add(
+          stillServed(scope, next)
+              .map(selection -> servedRecord(scope, selection))
+              .orElse(StateRecord.delete(SERVED + scope.hex())));
+    }
     Function<PeerId, String> nameOf = peer -> BY_PEER + scope.hex() + "/" + peer.key().hex();
     old.byPeer().keySet().stream()
         .filter(peer -> !next.byPeer().containsKey(peer))
@@ -140,6 +160,49 @@ final class LimitedScopes {
     if (next.equals(PartialSync.Limits.NONE)) {
       scopes.remove(id);
     }
+    Optional<DocumentSelection> remaining = stillServed(id, next);
+    remaining.ifPresentOrElse(selection -> served.put(id, selection), () -> served.remove(id));
+    if (remaining.equals(next.stored())) {
+      unserved.remove(id);
+    } else {
+      unserved.add(id);
+    }
+  }
+
+  /** Omits the subscriptions that end, because their documents are evicted. */
+  private Optional<DocumentSelection> stillServed(ScopeId scope, PartialSync.Limits next) {
+    DocumentSelection before = served.get(scope);
+    if (before == null) {
+      return Optional.empty();
+    }
+    Set<DocumentName> names = Set.copyOf(before.names());
+    return next.stored()
+        .map(
+            now ->
+                new DocumentSelection(
+                    now.filters().stream().filter(before.filters()::contains).toList(),
+                    now.names().stream().filter(names::contains).toList()));
+  }
+
+  /** Returns the partial scopes with a subscription that no peer has ever served completely. */
+  Set<ScopeId> unserved() {
+    return unserved;
+  }
+
+  /** Records durably that a peer has served all subscriptions of a partial scope. */
+  void markServed(ScopeId scope) {
+    DocumentSelection selection = limitsOf(scope).stored().orElseThrow();
+    try {
+      local.store().commit(Batch.ofStates(List.of(servedRecord(scope, selection))));
+      served.put(scope, selection);
+      unserved.remove(scope);
+    } catch (StoreException e) {
+      LOG.debug("the served subscriptions are recorded after the next change", e);
+    }
+  }
+
+  private static StateRecord servedRecord(ScopeId scope, DocumentSelection selection) {
+    return StateRecord.put(SERVED + scope.hex(), encode(selection, 0));
   }
 
   /**

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -221,6 +222,19 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
     return found;
   }
 
+  /**
+   * Returns true if a peer has ever sent all documents of the current subscriptions of a partial
+   * scope. Recent changes may be missing.
+   */
+  public boolean wasServed(ScopeId scope) {
+    return !limits.unserved().contains(scope) || requests.coverage(scope).isComplete();
+  }
+
+  /** Returns true if an eviction of a document waits for a peer that accepts the document. */
+  public boolean hasUnaccepted(ScopeId scope) {
+    return evictor(scope).filter(DocumentEvictor::hasUnaccepted).isPresent();
+  }
+
   /** Sets the limits of a scope durably. Does nothing if the scope already has these limits. */
   public void setLimits(ScopeId scope, PartialSync.Limits next) {
     if (next.equals(limits.limitsOf(scope))) {
@@ -345,6 +359,11 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
   @Override
   public void peerLinked(PeerId peer) {
     retryEvictions();
+  }
+
+  @Override
+  public void syncFinishing(Consumer<CompletionStage<?>> work) {
+    List.copyOf(evictors.values()).forEach(evictor -> work.accept(evictor.evictAll()));
   }
 
   public void close() {

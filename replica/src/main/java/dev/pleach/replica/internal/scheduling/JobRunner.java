@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.scheduling;
 
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.support.FutureBackports;
@@ -30,13 +31,20 @@ public final class JobRunner {
     CONTINUOUS,
     /** The job pauses as long as its last step took, so it uses at most half of the engine time. */
     THROTTLED,
-    /** Like {@link #CONTINUOUS}, but a step that the store fails is repeated after five seconds. */
+    /**
+     * Like {@link #CONTINUOUS}, for work that must be done: a step that the store fails is repeated
+     * after five seconds, and {@link #finishRequired} waits for the job.
+     */
     RETRYING
   }
 
   private final EngineExecutor executor;
   private final Ticker ticker;
   private final Set<Handle> awaited = new LinkedHashSet<>();
+
+  /** The active jobs with the policy {@link Policy#RETRYING}. */
+  private final Set<Handle> required = new LinkedHashSet<>();
+
   private boolean isClosed;
 
   public JobRunner(EngineExecutor executor, Ticker ticker) {
@@ -59,7 +67,7 @@ public final class JobRunner {
   /** Runs the first step of a job at once, and completes as {@link Handle#whenIdle} does. */
   public CompletableFuture<Void> runNow(Policy policy, BackgroundJob job) {
     Handle handle = register(policy, job);
-    handle.isActive = true;
+    handle.setActive(true);
     CompletableFuture<Void> result = handle.whenIdle();
     handle.runStep();
     return result;
@@ -74,6 +82,15 @@ public final class JobRunner {
       }
       return hasMore;
     };
+  }
+
+  /**
+   * Ends the delays of the active {@link Policy#RETRYING} jobs, and completes when each of these
+   * jobs has once had no more work. Fails as {@link Handle#whenIdle} does.
+   */
+  public CompletableFuture<Void> finishRequired() {
+    return CompletableFuture.allOf(
+        List.copyOf(required).stream().map(Handle::finish).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Stops all jobs, and fails all who wait for a job with {@link ReplicaClosedException}. */
@@ -93,6 +110,12 @@ public final class JobRunner {
 
     /** The delay of a start that was requested since the last step began. */
     private Optional<Duration> restart = Optional.empty();
+
+    /** The timer of a step that waits for a delay. */
+    private Optional<Scheduler.Cancellation> timer = Optional.empty();
+
+    /** Completes when a step leaves no work, even if the job then starts again. */
+    private Optional<CompletableFuture<Void>> finished = Optional.empty();
 
     private Handle(Policy policy, BackgroundJob job) {
       this.policy = policy;
@@ -131,12 +154,31 @@ public final class JobRunner {
       return result;
     }
 
+    private CompletableFuture<Void> finish() {
+      if (timer.isPresent()) {
+        timer.get().cancel();
+        timer = Optional.empty();
+        schedule(Duration.ZERO);
+      }
+      finished = Optional.of(finished.orElseGet(this::whenIdle));
+      return finished.get();
+    }
+
+    private void setActive(boolean next) {
+      isActive = next;
+      if (!next) {
+        required.remove(this);
+      } else if (policy == Policy.RETRYING) {
+        required.add(this);
+      }
+    }
+
     private void schedule(Duration delay) {
-      isActive = true;
+      setActive(true);
       if (delay.isZero()) {
         executor.run(this::runStep, job);
       } else {
-        var unused = executor.runAfter(delay, this::runStep);
+        timer = Optional.of(executor.runAfter(delay, this::runStep));
       }
     }
 
@@ -145,6 +187,7 @@ public final class JobRunner {
         return;
       }
       restart = Optional.empty();
+      timer = Optional.empty();
       long startNanos = ticker.nanos();
       boolean hasMore;
       try {
@@ -158,8 +201,11 @@ public final class JobRunner {
         schedule(Duration.ofNanos(Math.max(0, pauseNanos)));
       } else if (restart.isPresent()) {
         schedule(restart.get());
+        Optional<CompletableFuture<Void>> waiter = finished;
+        finished = Optional.empty();
+        waiter.filter(waiters::remove).ifPresent(one -> one.complete(null));
       } else {
-        isActive = false;
+        setActive(false);
         takeWaiters().forEach(waiter -> waiter.complete(null));
       }
     }
@@ -167,7 +213,7 @@ public final class JobRunner {
     private void stepFailed(RuntimeException failure) {
       boolean isAwaited = !waiters.isEmpty();
       boolean isStoreFailure = failure instanceof StoreException;
-      isActive = false;
+      setActive(false);
       if (isStoreFailure && policy == Policy.RETRYING) {
         schedule(RETRY_DELAY);
       }
@@ -186,6 +232,7 @@ public final class JobRunner {
     private List<CompletableFuture<Void>> takeWaiters() {
       List<CompletableFuture<Void>> all = List.copyOf(waiters);
       waiters.clear();
+      finished = Optional.empty();
       awaited.remove(this);
       return all;
     }

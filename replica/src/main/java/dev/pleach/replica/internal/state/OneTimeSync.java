@@ -7,6 +7,7 @@ import dev.pleach.replica.MissingData;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.StorageStatus;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.peers.LinkUpdater;
@@ -14,6 +15,7 @@ import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -23,21 +25,28 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * Waits until each peer and each remote storage has synced once, or until a time limit expires.
- * Must be used only on the engine thread.
+ * Waits until each peer and each remote storage has synced once, or until a time limit expires. The
+ * sync then finishes the background work of this device, and sends what that work has written. Must
+ * be used only on the engine thread.
  */
 final class OneTimeSync implements ReplicaEvents.Listener {
   /** Combines the events of a burst, because a check visits all shared scopes. */
   private static final Duration CHECK_DELAY = Duration.ofMillis(20);
 
+  /** Lets a sync end although documents change all the time. */
+  private static final int WORK_ROUNDS_MAX = 4;
+
   private final EngineExecutor executor;
+  private final JobRunner jobs;
   private final StoredReplica stored;
   private final PeerLinks links;
   private final LinkUpdater updater;
@@ -52,6 +61,13 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   private final Map<PeerId, PeerSync> peers = new TreeMap<>();
   private final Map<StorageWorker, CompletableFuture<StorageStatus>> storageRuns =
       new LinkedHashMap<>();
+
+  /** The scopes with local commits that the peers may have confirmed too early. */
+  private final Set<ScopeId> written = new TreeSet<>();
+
+  private CompletableFuture<Void> workRound = CompletableFuture.completedFuture(null);
+  private int workRounds;
+  private boolean isWorkDue = true;
   private boolean areStoragesDue = true;
   private boolean isCheckScheduled;
   private boolean isAwaitingWork;
@@ -59,6 +75,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
 
   OneTimeSync(
       EngineExecutor executor,
+      JobRunner jobs,
       StoredReplica stored,
       PeerLinks links,
       LinkUpdater updater,
@@ -71,6 +88,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
       List<StorageWorker> storages,
       CompletableFuture<SyncResult> result) {
     this.executor = executor;
+    this.jobs = jobs;
     this.stored = stored;
     this.links = links;
     this.updater = updater;
@@ -113,6 +131,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   @Override
   public void scopeJoined(ScopeId scope) {
     areStoragesDue = true;
+    isWorkDue = true;
     peers.values().forEach(PeerSync::repeatLastQuestion);
     syncStateChanged();
   }
@@ -126,10 +145,38 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   @Override
   public void changed(CommitEvent change) {
     if (stored.isMemberLog(change.scope())) {
-      areStoragesDue = true;
-      peers.values().forEach(peer -> peer.repeat(change.scope()));
+      repeat(change.scope());
+    } else if (workRounds < WORK_ROUNDS_MAX) {
+      isWorkDue = true;
+      if (!change.added().isEmpty() && change.from().isEmpty()) {
+        written.add(change.scope());
+      }
     }
     syncStateChanged();
+  }
+
+  private void repeat(ScopeId scope) {
+    areStoragesDue = true;
+    isWorkDue = true;
+    peers.values().forEach(peer -> peer.repeat(scope));
+  }
+
+  private void startWorkRound() {
+    isWorkDue = false;
+    workRounds++;
+    List<CompletableFuture<?>> all = new ArrayList<>(List.of(jobs.finishRequired()));
+    stored
+        .events()
+        .notifyListeners(
+            listener -> listener.syncFinishing(one -> all.add(one.toCompletableFuture())));
+    workRound =
+        CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
+            .whenComplete(
+                (done, failure) -> {
+                  written.forEach(this::repeat);
+                  written.clear();
+                  executor.run(this::check);
+                });
   }
 
   private void check() {
@@ -152,8 +199,12 @@ final class OneTimeSync implements ReplicaEvents.Listener {
       }
       boolean isDialling =
           links.hasHandshakes() || unsyncedReplicators().anyMatch(one -> one.lastError().isEmpty());
-      if (isFinished() && hasReachedAny() && !isDialling) {
-        end(true);
+      if (isTransferred() && workRound.isDone() && hasReachedAny()) {
+        if (isWorkDue) {
+          startWorkRound();
+        } else if (!isDialling) {
+          end(true);
+        }
       }
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
@@ -183,6 +234,10 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   }
 
   private boolean isFinished() {
+    return isTransferred() && workRound.isDone() && !isWorkDue;
+  }
+
+  private boolean isTransferred() {
     return peers.entrySet().stream()
             .allMatch(
                 one ->
@@ -239,8 +294,11 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   private SyncResult toResult(boolean isFinished, Map<ScopeId, String> gaps) {
     Map<String, String> unreachable = new HashMap<>();
     gaps.forEach((scope, reason) -> unreachable.put("scope " + scope.hex(), reason));
+    if (workRound.isCompletedExceptionally()) {
+      unreachable.put("this device", SyncReason.STORE_FAILED.remedy());
+    }
     unsyncedReplicators()
-        .filter(one -> !replicators.isHintFor(one.address(), this::hasSynced))
+        .filter(one -> diagnosis.isNeeded(one, this::hasSynced))
         .forEach(
             one -> unreachable.put(one.address().text(), one.lastError().orElse("no answer yet")));
     storageRuns.forEach(
@@ -260,7 +318,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
             }
           } else if (!peer.isFinished()) {
             unfinished.add(peer.toUnfinished());
-          } else if (!links.isExcluded(id)) {
+          } else if (!links.isExcluded(id) || diagnosis.hasSignedOutAt(id)) {
             synced.add(id);
             peer.uploadProblem().ifPresent(problem -> unreachable.put("/p2p/" + id, problem));
           }

@@ -27,6 +27,7 @@ final class PeerSync {
   private final Questions questions;
   private final Inquiries inquiries;
   private final AttachmentDelivery attachments;
+  private final MemberLogStatus logs;
   private final Runnable onProgress;
   private final Map<ScopeId, Inquiries.Inquiry> unconfirmed = new TreeMap<>();
   private final Set<ScopeId> confirmed = new HashSet<>();
@@ -49,7 +50,9 @@ final class PeerSync {
       Questions questions,
       Inquiries inquiries,
       AttachmentDelivery attachments,
+      MemberLogStatus logs,
       Runnable onProgress) {
+    this.logs = logs;
     this.peer = peer;
     this.links = links;
     this.questions = questions;
@@ -81,7 +84,11 @@ final class PeerSync {
   private void ask(ScopeId scope) {
     repeatLastQuestion();
     Inquiries.Inquiry inquiry =
-        inquiries.start(scope, Set.of(), peer::equals, answer -> onAnswer(scope, answer));
+        inquiries.start(
+            scope,
+            logs.lacksKey(scope) ? Set.of(Flag.NEEDS_KEY) : Set.of(),
+            peer::equals,
+            answer -> onAnswer(scope, answer));
     unconfirmed.put(scope, inquiry);
     inquiry.ask(peer);
   }

@@ -60,7 +60,8 @@ final class Responder implements ReplicaEvents.Listener {
   }
 
   private void onQuestion(PeerId peer, ScopeReport question) {
-    if (!question.has(Flag.WAIT)) {
+    boolean needsKey = question.has(Flag.NEEDS_KEY) && links.shares(peer, question.scope());
+    if (!question.has(Flag.WAIT) && !needsKey) {
       answer(peer, question);
       return;
     }
@@ -70,6 +71,9 @@ final class Responder implements ReplicaEvents.Listener {
           question.attachment().isPresent() && links.shares(peer, question.scope())
               ? work.afterDownloads(question.scope()::equals)
               : work.afterJoins();
+      if (needsKey) {
+        idle = idle.thenCompose(done -> writeKeys(question.scope()));
+      }
       // If the store fails, the peer repeats the question.
       var unused =
           idle.thenRun(
@@ -79,6 +83,11 @@ final class Responder implements ReplicaEvents.Listener {
                 }
               });
     }
+  }
+
+  private CompletableFuture<Void> writeKeys(ScopeId log) {
+    stored.events().notifyListeners(listener -> listener.keyRequested(log, work::addJoin));
+    return work.afterJoins();
   }
 
   private void answer(PeerId peer, ScopeReport question) {

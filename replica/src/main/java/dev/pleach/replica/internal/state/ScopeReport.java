@@ -49,14 +49,19 @@ record ScopeReport(
     WAIT,
     /** The sender stores the whole attachment. */
     HAS_ATTACHMENT,
-    /** A quota has refused the most recent blocks of the scope. */
+    /** A quota or the store has refused the most recent blocks of the scope. */
     OVER_QUOTA,
     /** The sender does not offer the scope to the receiver. */
     DECLINES,
     /** Entries about single documents take the place of the attachment. */
     DOCUMENTS,
     /** The scope is a member log, and the sender stores the attachments of its database. */
-    HOSTS_ATTACHMENTS
+    HOSTS_ATTACHMENTS,
+    /**
+     * The scope is a member log, and the sender of the question lacks a content key. The receiver
+     * writes the keys that it owes before it answers.
+     */
+    NEEDS_KEY
   }
 
   ScopeReport(

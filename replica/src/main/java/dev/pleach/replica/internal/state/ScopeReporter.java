@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,6 +36,9 @@ final class ScopeReporter implements ReplicaEvents.Listener {
 
   /** For each connected peer, why the peer will not keep the changes in a scope. */
   private final Map<PeerId, Map<ScopeId, SyncReason>> refusals = new HashMap<>();
+
+  /** For each connected peer, the scopes that have stayed incomplete after a sync. */
+  private final Map<PeerId, Set<ScopeId>> incomplete = new HashMap<>();
 
   ScopeReporter(
       LocalStore local,
@@ -124,6 +128,8 @@ final class ScopeReporter implements ReplicaEvents.Listener {
     boolean isSource = theirs.has(Flag.COMPLETE) || stored.completeness().acceptsAnySource(scope);
     if (isSource && state.requestsAll() && state.flow().takes()) {
       stored.completeness().markComplete(scope);
+    } else if (!stored.completeness().isComplete(scope)) {
+      incomplete.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
     }
     boolean hasAll = state.listsAll() && (isEqual || state.flow().sends());
     stored.recordSync(peer, scope, sequence, hasAll && state.flow().sends());
@@ -143,6 +149,15 @@ final class ScopeReporter implements ReplicaEvents.Listener {
     if (refusals.computeIfAbsent(peer, any -> new HashMap<>()).put(scope, reason) != reason) {
       stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
     }
+  }
+
+  /** Returns true if a peer has sent all that it has of an incomplete scope. */
+  boolean cannotComplete(PeerId peer, ScopeId scope) {
+    return incomplete.getOrDefault(peer, Set.of()).contains(scope);
+  }
+
+  boolean hasStoreFailed(ScopeId scope) {
+    return quotas.hasStoreFailed(scope);
   }
 
   Optional<SyncReason> refusal(PeerId peer, ScopeId scope) {
@@ -168,5 +183,6 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   @Override
   public void peerDisconnected(PeerId peer) {
     refusals.remove(peer);
+    incomplete.remove(peer);
   }
 }

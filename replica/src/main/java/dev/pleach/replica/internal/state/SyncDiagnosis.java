@@ -6,6 +6,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerSyncState;
+import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncStates;
@@ -43,6 +44,8 @@ public final class SyncDiagnosis {
   private final DeletionPolicy policy;
   private final UnsentDocuments unsent;
   private final AttachmentDelivery attachments;
+  private final MemberLogStatus logs;
+  private final PendingWork work;
 
   private volatile Function<ScopeMembership, Optional<ScopeId>> commonScopes =
       any -> Optional.empty();
@@ -57,7 +60,11 @@ public final class SyncDiagnosis {
       ScopeReporter reporter,
       DeletionPolicy policy,
       UnsentDocuments unsent,
-      AttachmentDelivery attachments) {
+      AttachmentDelivery attachments,
+      MemberLogStatus logs,
+      PendingWork work) {
+    this.logs = logs;
+    this.work = work;
     this.scopes = scopes;
     this.stored = stored;
     this.links = links;
@@ -83,8 +90,8 @@ public final class SyncDiagnosis {
       Set<ScopeId> all, Map<ScopeId, List<DocumentId>> revoked, boolean hasStorage) {
     List<ScopeId> joined =
         all.stream().filter(scope -> scopes.find(scope).isPresent()).sorted().toList();
-    return unsent
-        .load(joined)
+    return logs.load(joined)
+        .thenCompose(loaded -> unsent.load(joined))
         .thenApply(
             loaded -> {
               Map<ScopeId, Long> documents = new TreeMap<>();
@@ -106,7 +113,8 @@ public final class SyncDiagnosis {
                               Optional.of(SyncReason.WRITES_REVOKED)
                                   .filter(
                                       any -> !revoked.values().stream().allMatch(List::isEmpty)))
-                      .or(() -> networkReason(joined, hasStorage));
+                      .or(() -> networkReason(joined, hasStorage))
+                      .or(() -> localReason(joined));
               Optional<Instant> lastSync =
                   joined.stream()
                       .filter(scope -> !stored.isMemberLog(scope))
@@ -137,14 +145,26 @@ public final class SyncDiagnosis {
 
   private long countUnsent(ScopeId scope, List<DocumentId> revoked) {
     Set<DocumentId> unconfirmed = unsent.in(scope);
+    if (unconfirmed.isEmpty() && logs.owesEntries(scope)) {
+      return 1;
+    }
     return unconfirmed.size()
         + revoked.stream().filter(document -> !unconfirmed.contains(document)).count();
   }
 
   private boolean hasEverything(ScopeId scope) {
-    return partial.isPartial(scope)
-        ? partial.requests().coverage(scope).isComplete()
-        : stored.completeness().isComplete(scope);
+    return !logs.isUnreadable(scope)
+        && !work.isReevaluating(scope)
+        && (stored.completeness().isComplete(scope)
+            || (partial.isPartial(scope) && partial.wasServed(scope)));
+  }
+
+  private Optional<SyncReason> localReason(List<ScopeId> all) {
+    if (all.stream().anyMatch(reporter::hasStoreFailed)) {
+      return Optional.of(SyncReason.STORE_FAILED);
+    }
+    return Optional.of(SyncReason.MISSING_KEY)
+        .filter(any -> all.stream().anyMatch(logs::isUnreadable));
   }
 
   private Optional<SyncReason> membershipReason(ScopeId scope) {
@@ -187,21 +207,68 @@ public final class SyncDiagnosis {
             && !attachments.unsent(scope).isEmpty())) {
       return Optional.of(SyncReason.OLDER_PEER);
     }
-    if (!receivers.isEmpty()
-        && receivers.stream()
-            .allMatch(
-                peer -> attachments.uploader().lastOutcome(peer, scope) == UploadOutcome.NO_SPACE)
-        && !attachments.unsent(scope).isEmpty()) {
-      return Optional.of(SyncReason.QUOTA);
+    List<UploadOutcome> refusedUploads =
+        receivers.stream()
+            .map(peer -> attachments.uploader().lastOutcome(peer, scope))
+            .filter(one -> one != UploadOutcome.STORED && one != UploadOutcome.INTERRUPTED)
+            .toList();
+    if (!refusedUploads.isEmpty() && !attachments.unsent(scope).isEmpty()) {
+      return Optional.of(
+          refusedUploads.contains(UploadOutcome.NO_SPACE)
+              ? SyncReason.QUOTA
+              : SyncReason.NOT_ACCEPTED);
     }
     if (unsent.in(scope).isEmpty()
         || !receivers.stream().allMatch(peer -> reporter.refusal(peer, scope).isPresent())) {
-      return Optional.empty();
+      if ((policy.isLeaving(scope) || partial.hasUnaccepted(scope))
+          && !receivers.isEmpty()
+          && receivers.stream().noneMatch(peer -> policy.countsForOnlyCopy(peer, scope))) {
+        return Optional.of(SyncReason.STORAGE_PEER_NEEDED);
+      }
+      return Optional.of(SyncReason.NO_SOURCE).filter(any -> lacksSource(scope));
     }
     return receivers.stream()
         .flatMap(peer -> reporter.refusal(peer, scope).stream())
         .min(Comparator.naturalOrder())
         .or(() -> Optional.of(SyncReason.NOT_ACCEPTED));
+  }
+
+  private boolean lacksSource(ScopeId scope) {
+    if (partial.isPartial(scope)) {
+      Coverage coverage = partial.requests().coverage(scope);
+      return !coverage.isComplete() && coverage != Coverage.SYNCING;
+    }
+    return !stored.completeness().isComplete(scope)
+        && !policy.isLeaving(scope)
+        && links.peersSharing(scope).stream()
+            .allMatch(peer -> reporter.cannotComplete(peer, scope));
+  }
+
+  /** Returns true if this device has signed out of all databases that it shares with a peer. */
+  boolean hasSignedOutAt(PeerId peer) {
+    return scopes.all().keySet().stream()
+        .filter(scope -> links.shares(peer, scope))
+        .allMatch(logs::hasSignedOut);
+  }
+
+  /**
+   * Returns false if a one-time sync is complete without the peer of a replicator. A database no
+   * longer needs a removed peer, and needs no peer after this device has signed out.
+   */
+  boolean isNeeded(Replicator replicator, Predicate<ScopeId> hasSynced) {
+    Predicate<ScopeId> hasSyncedOrLeft = hasSynced.or(logs::hasSignedOut);
+    Set<ScopeId> owners = replicators.ownersOf(replicator.address());
+    return !replicators.isHintFor(replicator.address(), hasSyncedOrLeft)
+        && (owners.isEmpty()
+            || !owners.stream()
+                .allMatch(
+                    log ->
+                        logs.hasSignedOut(log)
+                            || (hasSynced.test(log)
+                                && replicator
+                                    .peer()
+                                    .filter(peer -> logs.isRemoved(peer, log))
+                                    .isPresent())));
   }
 
   /**
@@ -220,11 +287,12 @@ public final class SyncDiagnosis {
             .filter(
                 scope ->
                     !hasSynced.test(scope)
-                        && isSelected(selections, scope, Direction.PULL)
+                        && (isSelected(selections, scope, Direction.PULL)
+                            || logs.hasSignedOut(scope))
                         && wasEverShared(scope))
             .toList();
-    return unsent
-        .load(unsynced)
+    return logs.load(List.copyOf(scopes.all().keySet()))
+        .thenCompose(loaded -> unsent.load(unsynced))
         .thenApply(
             loaded -> {
               Map<ScopeId, String> gaps = new TreeMap<>();
@@ -235,6 +303,9 @@ public final class SyncDiagnosis {
                     && isSelected(selections, scope, Direction.PUSH)) {
                   gaps.put(scope, "no source with the whole collection has been reached");
                 }
+                if (logs.isUnreadable(scope)) {
+                  gaps.put(scope, SyncReason.MISSING_KEY.remedy());
+                }
                 if (hasSynced.test(scope)) {
                   membershipReason(scope).ifPresent(reason -> gaps.put(scope, reason.remedy()));
                 }
@@ -244,6 +315,8 @@ public final class SyncDiagnosis {
                   .forEach(
                       (scope, coverage) ->
                           gaps.put(scope, "the coverage of the subscriptions is " + coverage));
+              // After a sign-out, this device receives nothing, but must still send its changes.
+              gaps.keySet().removeIf(logs::hasSignedOut);
               unsynced.stream()
                   .filter(scope -> !unsent.in(scope).isEmpty())
                   .forEach(

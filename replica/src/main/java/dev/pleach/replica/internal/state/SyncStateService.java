@@ -43,6 +43,7 @@ import java.util.function.Supplier;
  */
 public final class SyncStateService {
   private final EngineExecutor executor;
+  private final JobRunner jobs;
   private final StoredReplica stored;
   private final PeerLinks links;
   private final LinkUpdater updater;
@@ -56,6 +57,8 @@ public final class SyncStateService {
   private final PartialSyncService partial;
   private final AttachmentDelivery attachments;
   private final InSyncWaits waits;
+  private final UnsentDocuments unsent;
+  private final MemberLogStatus logs;
   private final SyncDiagnosis diagnosis;
 
   /**
@@ -78,6 +81,7 @@ public final class SyncStateService {
       Supplier<Optional<AttachmentGc>> collector,
       Supplier<Set<ScopeId>> waitingScopes) {
     this.executor = executor;
+    this.jobs = jobs;
     this.stored = stored;
     links = network.links();
     updater = network.updater();
@@ -100,7 +104,8 @@ public final class SyncStateService {
         new AttachmentDelivery(
             executor, stored.events(), links, questions, policy, uploader, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
-    var unsent = new UnsentDocuments(jobs, local, stored, policy, inquiries);
+    logs = new MemberLogStatus(jobs, local, scopes, author);
+    unsent = new UnsentDocuments(jobs, local, stored, policy, inquiries);
     diagnosis =
         new SyncDiagnosis(
             scopes,
@@ -112,21 +117,28 @@ public final class SyncStateService {
             reporter,
             policy,
             unsent,
-            attachments);
+            attachments,
+            logs,
+            work);
     var responder =
         new Responder(local, stored, partial, links, notices, reporter, work, policy, attachments);
-    var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
     ReplicaEvents events = stored.events();
-    events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, uploader);
     events.addListener(ListenerOrder.HOSTING_REQUESTS, requests);
     events.addListener(ListenerOrder.SCOPE_REPORTER, reporter);
     events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
+    events.addListener(ListenerOrder.RESPONDER, responder);
+    addListeners(events);
+  }
+
+  private void addListeners(ReplicaEvents events) {
+    var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
+    events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, attachments.uploader());
     events.addListener(ListenerOrder.QUESTIONS, questions);
     events.addListener(ListenerOrder.INQUIRIES, inquiries);
     events.addListener(ListenerOrder.ATTACHMENT_DELIVERY, attachments);
     events.addListener(ListenerOrder.IN_SYNC_WAITS, waits);
     events.addListener(ListenerOrder.UNSENT_DOCUMENTS, unsent);
-    events.addListener(ListenerOrder.RESPONDER, responder);
+    events.addListener(ListenerOrder.MEMBER_LOG_STATUS, logs);
     events.addListener(ListenerOrder.COMPLETENESS_CHECKER, completeness);
   }
 
@@ -185,6 +197,7 @@ public final class SyncStateService {
       CompletableFuture<SyncResult> result) {
     new OneTimeSync(
             executor,
+            jobs,
             stored,
             links,
             updater,
@@ -193,7 +206,7 @@ public final class SyncStateService {
             work,
             diagnosis,
             (peer, onProgress) ->
-                new PeerSync(peer, links, questions, inquiries, attachments, onProgress),
+                new PeerSync(peer, links, questions, inquiries, attachments, logs, onProgress),
             missing,
             storages,
             result)
@@ -202,6 +215,7 @@ public final class SyncStateService {
 
   public void close() {
     waits.close();
+    unsent.close();
     attachments.uploader().close();
   }
 }

@@ -2,7 +2,10 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
@@ -10,14 +13,23 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitEvent;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the documents with local edits that no complete peer or remote storage has confirmed. The
@@ -30,7 +42,15 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
    */
   static final int DOCUMENTS_MAX = 10_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(UnsentDocuments.class);
   private static final int PAGE_SIZE = 256;
+
+  /**
+   * The prefix of a record that contains the last confirmed commit of a scope, and a later commit
+   * up to which only other devices have made changes (8 bytes each). The record is deleted with the
+   * agreements on the scope.
+   */
+  private static final String RECORD = StoreSchema.Records.AGREEMENTS + "closed/";
 
   private static final class Tracked {
     /** The commit of the last local edit of each document. */
@@ -54,6 +74,9 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
   private final DeletionPolicy policy;
   private final Inquiries inquiries;
   private final Map<ScopeId, Tracked> scopes = new HashMap<>();
+
+  /** The scopes without a local commit since a peer has confirmed the whole scope. */
+  private final Set<ScopeId> confirmed = new HashSet<>();
 
   UnsentDocuments(
       JobRunner jobs,
@@ -86,9 +109,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     Tracked tracked = new Tracked();
     scopes.put(scope, tracked);
     ChangeLog log = new ChangeLog(local.store().indexes());
-    Position[] position = {
-      stored.sentUpTo(scope).map(ChangeLog::positionAfter).orElse(Position.START)
-    };
+    Position[] position = {firstUnconfirmed(scope)};
     // The documents of a restored backup have other authors, but may exist nowhere else.
     boolean isRestored =
         stored.completeness().hasRecord(scope)
@@ -108,6 +129,49 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     return tracked;
   }
 
+  private Position firstUnconfirmed(ScopeId scope) {
+    Optional<ByteBuffer> record =
+        local.store().states().get(RECORD + scope.hex()).map(ByteBuffer::wrap);
+    return stored
+        .sentUpTo(scope)
+        .map(
+            sent ->
+                // The record no longer applies if a peer has withdrawn the confirmation.
+                record
+                    .filter(in -> in.capacity() == 2 * Long.BYTES && in.getLong(0) <= sent)
+                    .map(in -> Math.max(sent, in.getLong(Long.BYTES)))
+                    .orElse(sent))
+        .map(ChangeLog::positionAfter)
+        .orElse(Position.START);
+  }
+
+  /**
+   * Records the scopes whose unconfirmed changes have all come from peers. The change log does not
+   * tell such a change from a local edit of the same document.
+   */
+  void close() {
+    try {
+      ChangeLog log = new ChangeLog(local.store().indexes());
+      List<StateRecord> records = new ArrayList<>();
+      for (ScopeId scope : new TreeSet<>(confirmed)) {
+        Optional<Long> sent = stored.sentUpTo(scope);
+        if (sent.isPresent()
+            && !log.changes(scope, firstUnconfirmed(scope), 1).documents().isEmpty()) {
+          long now = CommitSequence.read(local.store().indexes()).current();
+          records.add(
+              StateRecord.put(
+                  RECORD + scope.hex(),
+                  ByteBuffer.allocate(2 * Long.BYTES).putLong(sent.get()).putLong(now).array()));
+        }
+      }
+      if (!records.isEmpty() && !stored.isInDoubt()) {
+        local.store().commit(Batch.ofStates(records));
+      }
+    } catch (StoreException e) {
+      LOG.debug("edits may count as unsent until the next connection", e);
+    }
+  }
+
   private void add(Tracked tracked, DocumentId document) {
     local.rows().entry(document).ifPresent(entry -> tracked.put(document, entry.lastChange()));
   }
@@ -125,6 +189,9 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
 
   @Override
   public void changed(CommitEvent change) {
+    if (!change.added().isEmpty() && change.from().isEmpty()) {
+      confirmed.remove(change.scope());
+    }
     Tracked tracked = scopes.get(change.scope());
     if (tracked != null && change.isRemoval()) {
       change.documents().forEach(tracked.edits::remove);
@@ -150,12 +217,19 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
   }
 
   @Override
+  public void peerAcknowledged(PeerId peer, ScopeId scope) {
+    confirmed.add(scope);
+  }
+
+  @Override
   public void scopeLeft(ScopeId scope) {
+    confirmed.remove(scope);
     scopes.remove(scope);
   }
 
   @Override
   public void agreementWithdrawn(ScopeId scope) {
+    confirmed.remove(scope);
     Optional.ofNullable(scopes.get(scope)).ifPresent(tracked -> tracked.isOutdated = true);
   }
 }

@@ -10,6 +10,7 @@ import dev.pleach.replica.Problem;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -54,8 +55,11 @@ public final class ReplicaEvents {
     /** Called when a peer requests a chunk of an attachment. */
     default void chunkRequested(PeerId peer) {}
 
-    /** Called when a quota has refused blocks from a peer. */
+    /** Called when a quota or the store has refused blocks from a peer. */
     default void quotaExceeded(PeerId peer, ScopeId scope) {}
+
+    /** Called when the store has failed to write blocks from a peer. */
+    default void deliveryFailed(ScopeId scope) {}
 
     /** Called when a scope has become complete or incomplete. */
     default void completenessChanged(ScopeId scope) {}
@@ -71,6 +75,15 @@ public final class ReplicaEvents {
 
     /** Called when the application starts a one-time sync. */
     default void syncRequested() {}
+
+    /**
+     * Called when a one-time sync has nothing left to transfer. A component starts its delayed work
+     * at once, and passes that work to the consumer, so that the sync waits.
+     */
+    default void syncFinishing(Consumer<CompletionStage<?>> work) {}
+
+    /** Like {@link #syncFinishing}, when a peer lacks a content key of a member log's database. */
+    default void keyRequested(ScopeId log, Consumer<CompletionStage<?>> work) {}
 
     /** Called when a peer's confirmations in a scope no longer count. */
     default void agreementWithdrawn(ScopeId scope) {}

@@ -217,6 +217,9 @@ public final class StoreSchema {
     /** Scopes of which this device stores only some documents. */
     public static final String PARTIAL_SCOPES = "partial/";
 
+    /** The subscriptions of each partial scope that a peer has once served completely. */
+    public static final String SERVED_SUBSCRIPTIONS = "served/";
+
     /** The documents of a scope that are synced with one peer. */
     public static final String PEER_LIMITS = "peer-limit/";
 

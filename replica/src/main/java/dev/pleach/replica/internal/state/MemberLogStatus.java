@@ -1,0 +1,214 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.ContentKey;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tells what the member logs mean for the sync state: which data this device cannot decrypt, which
+ * entries this device must still write, and who has left. Must be used only on the engine thread.
+ */
+final class MemberLogStatus implements ReplicaEvents.Listener {
+  private static final int PAGE_SIZE = 64;
+
+  /** The content keys of the stored blocks of a scope. */
+  private static final class UsedKeys {
+    final Set<Integer> ids = new HashSet<>();
+    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    boolean isOutdated;
+
+    void add(Block block) {
+      ContentKey.idOf(block).ifPresent(ids::add);
+    }
+  }
+
+  private final JobRunner jobs;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final LocalAuthor author;
+
+  /** Contains only scopes with a missing key, so the blocks are rarely read. */
+  private final Map<ScopeId, UsedKeys> usedKeys = new HashMap<>();
+
+  MemberLogStatus(JobRunner jobs, LocalStore local, Scopes scopes, LocalAuthor author) {
+    this.jobs = jobs;
+    this.local = local;
+    this.scopes = scopes;
+    this.author = author;
+  }
+
+  private Optional<LocalMemberLog> logOf(ScopeId scope) {
+    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
+  }
+
+  private Optional<LocalMemberLog> asLog(ScopeId scope) {
+    return logOf(scope).filter(log -> log.name().scope().equals(scope));
+  }
+
+  /** Returns the keys that this device should have for a scope, but lacks. */
+  private static List<Integer> missingKeys(LocalMemberLog log, ScopeId scope) {
+    boolean mayRead =
+        log.role().filter(Role::mayRead).isPresent()
+            && (!log.isLimited() || log.state().readsOnly(log.self()).contains(scope));
+    return mayRead ? log.keys().missing(log.state(), scope) : List.of();
+  }
+
+  /** Returns true for a member log with a key that this device should have, but lacks. */
+  boolean lacksKey(ScopeId scope) {
+    return asLog(scope)
+        .filter(
+            log ->
+                (log.isLimited() ? log.state().readsOnly(log.self()) : Set.of(scope))
+                    .stream().anyMatch(one -> !missingKeys(log, one).isEmpty()))
+        .isPresent();
+  }
+
+  /** Completes when {@link #isUnreadable} may be called for the scopes. */
+  CompletableFuture<Void> load(List<ScopeId> all) {
+    CompletableFuture<Void> result = CompletableFuture.completedFuture(null);
+    for (ScopeId scope : all) {
+      if (asLog(scope).isEmpty()
+          && logOf(scope).filter(log -> !missingKeys(log, scope).isEmpty()).isPresent()) {
+        UsedKeys known = usedKeys.get(scope);
+        UsedKeys used =
+            known == null || known.isOutdated || known.loaded.isCompletedExceptionally()
+                ? scan(scope)
+                : known;
+        result = result.thenCompose(previous -> used.loaded);
+      } else if (usedKeys.remove(scope) != null) {
+        // The keys have arrived, and the documents are being merged again.
+        result = result.thenCompose(previous -> jobs.finishRequired().exceptionally(any -> null));
+      }
+    }
+    return result;
+  }
+
+  private UsedKeys scan(ScopeId scope) {
+    UsedKeys used = new UsedKeys();
+    usedKeys.put(scope, used);
+    used.loaded =
+        jobs.runNow(
+            JobRunner.Policy.CONTINUOUS,
+            BackgroundJob.scanning(from -> scanPage(scope, used, from)));
+    return used;
+  }
+
+  private Optional<byte[]> scanPage(ScopeId scope, UsedKeys used, byte[] from) {
+    List<DocumentId> page = local.rows().pageOfScope(scope, from, PAGE_SIZE);
+    for (DocumentId document : page) {
+      try {
+        local.blocks().forEachPage(document, blocks -> blocks.forEach(used::add));
+      } catch (CorruptDataException e) {
+        local.corruption().reportSuspect(document, e);
+      }
+    }
+    return Optional.of(page)
+        .filter(full -> full.size() == PAGE_SIZE)
+        .map(full -> full.get(PAGE_SIZE - 1).bytes())
+        .map(last -> Arrays.copyOf(last, last.length + 1));
+  }
+
+  /**
+   * Returns true if a scope has blocks whose key this device lacks. Returns true for a member log
+   * if this device cannot even find a collection that was shared with the device.
+   */
+  boolean isUnreadable(ScopeId scope) {
+    LocalMemberLog log = logOf(scope).orElse(null);
+    if (log == null) {
+      return false;
+    }
+    if (log.name().scope().equals(scope)) {
+      return log.state().readsOnly(log.self()).stream()
+          .filter(one -> scopes.find(one).isEmpty() && !local.tombstones().isScopeErased(one))
+          .anyMatch(one -> missingKeys(log, one).contains(log.state().key().orElse(0)));
+    }
+    UsedKeys used = usedKeys.get(scope);
+    return used != null && missingKeys(log, scope).stream().anyMatch(used.ids::contains);
+  }
+
+  /** Returns true for a member log that lacks a key or a scope which this device will add. */
+  boolean owesEntries(ScopeId scope) {
+    return asLog(scope)
+        .filter(log -> log.isJoined() && log.role().filter(Role::mayWrite).isPresent())
+        .filter(log -> hasUnlistedScope(log) || log.pendingKeyEntry().isPresent())
+        .isPresent();
+  }
+
+  private boolean hasUnlistedScope(LocalMemberLog log) {
+    Set<?> listed = new HashSet<>(log.state().scopes());
+    return scopes.scopesOf(log.database()).stream()
+        .map(scopes::require)
+        .anyMatch(one -> !one.isMemberLog() && !listed.contains(one.secret()));
+  }
+
+  /** Returns true if a peer has belonged to the database of a scope, and no longer does. */
+  boolean isRemoved(PeerId peer, ScopeId scope) {
+    return logOf(scope)
+        .map(LocalMemberLog::state)
+        .filter(state -> state.member(peer.key()).isPresent() && state.role(peer.key()).isEmpty())
+        .isPresent();
+  }
+
+  /**
+   * Returns true if this device has ended its own membership in the database of a scope, and has
+   * not tried to join again.
+   */
+  boolean hasSignedOut(ScopeId scope) {
+    return logOf(scope)
+        .filter(log -> log.role().isEmpty() && !log.hasUnusedInvite())
+        .filter(this::isOutAfterOwnEntries)
+        .isPresent();
+  }
+
+  /** A device that an admin has removed was still a member after its last own entry. */
+  private boolean isOutAfterOwnEntries(LocalMemberLog log) {
+    List<Cid> own =
+        local.rows().tips(log.name().documentId()).stream()
+            .filter(tip -> author.isLocal(tip.author()))
+            .map(Tip::cid)
+            .toList();
+    if (own.isEmpty() || !log.log().knows(own)) {
+      return false;
+    }
+    MemberState state = log.log().at(own);
+    return state.member(log.self()).isPresent() && state.role(log.self()).isEmpty();
+  }
+
+  @Override
+  public void changed(CommitEvent change) {
+    UsedKeys used = usedKeys.get(change.scope());
+    if (used != null) {
+      used.isOutdated |= change.isRemoval();
+      change.added().forEach(signed -> used.add(signed.block()));
+    }
+  }
+
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    usedKeys.remove(scope);
+  }
+}
