@@ -66,6 +66,7 @@ final class EntryApplier {
     }
     MemberState after =
         new MemberState(
+            before,
             applier.authors,
             applier.devices,
             applier.invites,

@@ -13,12 +13,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyHistory {
   static final KeyHistory EMPTY =
-      new KeyHistory(PersistentHashMap.empty(), OptionalInt.empty(), null);
+      new KeyHistory(PersistentHashMap.empty(), OptionalInt.empty(), null, true);
 
   private final PersistentHashMap<Integer, KeyInfo> keys;
 
   private final OptionalInt current;
   private final @Nullable Distribution distributions;
+
+  /**
+   * True if the current key is known to decrypt all other keys. {@link #unreachableKeys} may set
+   * the field later, and threads that race compute the same value.
+   */
+  private boolean isLinked;
 
   /** A key id, with the ids of the former keys that are encrypted under that key. */
   private record KeyInfo(int id, Set<Integer> former) {}
@@ -29,7 +35,9 @@ final class KeyHistory {
   private KeyHistory(
       PersistentHashMap<Integer, KeyInfo> keys,
       OptionalInt current,
-      @Nullable Distribution distributions) {
+      @Nullable Distribution distributions,
+      boolean isLinked) {
+    this.isLinked = isLinked;
     this.keys = keys;
     this.current = current;
     this.distributions = distributions;
@@ -54,12 +62,17 @@ final class KeyHistory {
       more = keys.put(id, new KeyInfo(id, Set.copyOf(all)));
     }
     if (known != null && !current.equals(OptionalInt.of(id))) {
-      return new KeyHistory(more, current, distributions);
+      return new KeyHistory(more, current, distributions, isLinked);
     }
     Distribution previous = known == null ? null : distributions;
     Distribution ofSender = new Distribution(new long[] {senderId}, previous);
+    boolean keepsKeys =
+        known != null || current.isEmpty() || formerKeyIds.contains(current.getAsInt());
     return new KeyHistory(
-        more, OptionalInt.of(id), new Distribution(wrappedKey.recipients(), ofSender));
+        more,
+        OptionalInt.of(id),
+        new Distribution(wrappedKey.recipients(), ofSender),
+        isLinked && keepsKeys);
   }
 
   boolean contains(int id) {
@@ -84,9 +97,15 @@ final class KeyHistory {
   }
 
   Set<Integer> all() {
-    Set<Integer> all = new HashSet<>();
-    keys.forEach(known -> all.add(known.id));
-    return all;
+    return addedSince(EMPTY);
+  }
+
+  /** Returns the ids of the keys that another history lacks. */
+  Set<Integer> addedSince(KeyHistory other) {
+    Set<Integer> ids = new HashSet<>();
+    keys.forEachChange(other.keys, (id, info) -> ids.add(id));
+    ids.removeIf(other::contains);
+    return ids;
   }
 
   /**
@@ -94,6 +113,9 @@ final class KeyHistory {
    * key.
    */
   Set<Integer> unreachableKeys() {
+    if (isLinked) {
+      return Set.of();
+    }
     Set<Integer> unreachable = all();
     Deque<Integer> pending = new ArrayDeque<>();
     current.ifPresent(pending::push);
@@ -104,6 +126,7 @@ final class KeyHistory {
         pending.addAll(known.former);
       }
     }
+    isLinked = unreachable.isEmpty();
     return unreachable;
   }
 }

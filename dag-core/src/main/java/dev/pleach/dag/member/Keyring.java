@@ -12,10 +12,12 @@ import dev.pleach.dag.block.BlockFields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Stores the content keys of one database that this device can decrypt. Not thread-safe. */
@@ -23,8 +25,21 @@ public final class Keyring {
   /** The maximum number of cached collection keys, which are derived from content keys. */
   private static final int DERIVED_MAX = 1_024;
 
-  private final List<AgreementKey> agreementKeys = new ArrayList<>();
-  private final Map<Integer, ContentKey> keys = new HashMap<>();
+  /** The keys of this device and of its invites, by their recipient ids. */
+  private final Map<Long, AgreementKey> agreementKeys = new HashMap<>();
+
+  private PersistentHashMap<Integer, ContentKey> keys = PersistentHashMap.empty();
+
+  /** A history of which this device has all content keys. */
+  private KeyHistory completeHistory = KeyHistory.EMPTY;
+
+  /**
+   * The entries with a wrapped key that this device could not unwrap. These entries are read again
+   * after an invite was added.
+   */
+  private final List<Entry> unopened = new ArrayList<>();
+
+  private boolean hasNewInvite;
 
   /**
    * Former keys that are encrypted under a key that this device does not have yet, by the id of
@@ -45,11 +60,12 @@ public final class Keyring {
 
   /** Creates an empty keyring for the device with this peer key. */
   public Keyring(SigningKey peerKey) {
-    agreementKeys.add(AgreementKey.ofSeed(peerKey.seed()));
+    addInvite(peerKey.seed());
   }
 
   private Keyring(Keyring source) {
-    keys.putAll(source.keys);
+    keys = source.keys;
+    completeHistory = source.completeHistory;
     shared.addKeysOf(source.shared);
     hasKeyPerCollection = source.hasKeyPerCollection;
   }
@@ -71,60 +87,84 @@ public final class Keyring {
    * @param seed the 32 bytes contained in the invite link
    */
   public void addInvite(byte[] seed) {
-    agreementKeys.add(AgreementKey.ofSeed(seed));
-    processedEntries = 0;
+    AgreementKey key = AgreementKey.ofSeed(seed);
+    hasNewInvite |= agreementKeys.putIfAbsent(AgreementKey.recipientId(key.point()), key) == null;
   }
 
   /**
    * Extracts the keys from the entries that were added to the log since the last call. Returns true
    * if new keys were found.
    */
+  @SuppressWarnings("ReferenceEquality") // only a new key replaces the map
   public boolean read(MemberLog log) {
-    int before = keys.size();
+    PersistentHashMap<Integer, ContentKey> before = keys;
+    if (hasNewInvite) {
+      hasNewInvite = false;
+      List<Entry> entries = List.copyOf(unopened);
+      unopened.clear();
+      entries.forEach(entry -> unwrap(log.database(), entry));
+    }
     for (EntryNode node : log.entriesFrom(processedEntries)) {
       read(log.database(), node.entry());
       processedEntries++;
     }
-    return keys.size() > before;
+    return keys != before;
   }
 
   private void read(DatabaseId database, Entry entry) {
     if (entry instanceof Entry.Genesis begin) {
       hasKeyPerCollection = begin.hasKeyPerCollection();
       firstKeyId = Optional.of(begin.wrappedKey().id());
-      unwrapAndAdd(DeviceCertificate.NO_DATABASE, begin.wrappedKey());
-    } else if (entry instanceof Entry.Invite invite) {
-      unwrapAndAdd(database, invite.wrappedKey());
-    } else if (entry instanceof Entry.InviteDevice invite) {
-      unwrapAndAdd(database, invite.wrappedKey());
-    } else if (entry instanceof Entry.Join join) {
-      unwrapAndAdd(database, join.wrappedKey());
-    } else if (entry instanceof Entry.Recover recovery) {
-      unwrapAndAdd(database, recovery.wrappedKey());
     } else if (entry instanceof Entry.Key key) {
       int id = key.wrappedKey().id();
       locked.computeIfAbsent(id, keyId -> new ArrayList<>()).addAll(key.formerKeys());
-      unwrapAndAdd(database, key.wrappedKey());
       key(id).ifPresent(this::unlock);
     } else if (entry instanceof Entry.Label label) {
       shared.addEntry(label);
-    } else if (entry instanceof Entry.Share share) {
-      for (AgreementKey recipient : agreementKeys) {
-        share
-            .wrappedKey()
-            .unwrap(database, recipient)
-            .ifPresent(key -> shared.addEntry(share, key));
+    }
+    unwrap(database, entry);
+  }
+
+  private void unwrap(DatabaseId database, Entry entry) {
+    WrappedKey wrappedKey = wrappedKeyOf(entry);
+    boolean isShare = entry instanceof Entry.Share;
+    if (wrappedKey.isNone() || (!isShare && keys.containsKey(wrappedKey.id()))) {
+      return;
+    }
+    DatabaseId context = entry instanceof Entry.Genesis ? DeviceCertificate.NO_DATABASE : database;
+    Optional<ContentKey> key = Optional.empty();
+    Set<Long> tried = new HashSet<>();
+    for (long recipientId : wrappedKey.recipients()) {
+      AgreementKey recipient = agreementKeys.get(recipientId);
+      // A recipient is tried once, even if a malicious entry repeats its id.
+      if (recipient != null && key.isEmpty() && tried.add(recipientId)) {
+        key = wrappedKey.unwrap(context, recipient);
       }
+    }
+    if (key.isEmpty()) {
+      unopened.add(entry);
+    } else if (entry instanceof Entry.Share share) {
+      shared.addEntry(share, key.get());
+    } else {
+      unlock(key.get());
     }
   }
 
-  private void unwrapAndAdd(DatabaseId database, WrappedKey wrappedKey) {
-    if (wrappedKey.isNone() || keys.containsKey(wrappedKey.id())) {
-      return;
+  private static WrappedKey wrappedKeyOf(Entry entry) {
+    if (entry instanceof Entry.Genesis begin) {
+      return begin.wrappedKey();
+    } else if (entry instanceof Entry.Invite invite) {
+      return invite.wrappedKey();
+    } else if (entry instanceof Entry.InviteDevice invite) {
+      return invite.wrappedKey();
+    } else if (entry instanceof Entry.Join join) {
+      return join.wrappedKey();
+    } else if (entry instanceof Entry.Recover recovery) {
+      return recovery.wrappedKey();
+    } else if (entry instanceof Entry.Key key) {
+      return key.wrappedKey();
     }
-    for (AgreementKey recipient : agreementKeys) {
-      wrappedKey.unwrap(database, recipient).ifPresent(this::unlock);
-    }
+    return entry instanceof Entry.Share share ? share.wrappedKey() : WrappedKey.NONE;
   }
 
   /** Adds a key and, transitively, all former keys that are encrypted under it. */
@@ -132,7 +172,9 @@ public final class Keyring {
     List<ContentKey> pending = new ArrayList<>(List.of(newKey));
     while (!pending.isEmpty()) {
       ContentKey key = pending.remove(pending.size() - 1);
-      keys.putIfAbsent(key.id(), key);
+      if (!keys.containsKey(key.id())) {
+        keys = keys.put(key.id(), key);
+      }
       List<Entry.FormerKey> formerKeys = locked.remove(key.id());
       for (Entry.FormerKey former : formerKeys == null ? List.<Entry.FormerKey>of() : formerKeys) {
         open(key, former).ifPresent(pending::add);
@@ -222,7 +264,12 @@ public final class Keyring {
    * Returns the sorted ids of the keys in a state that this device does not have for a collection.
    */
   public List<Integer> missing(MemberState state, ScopeId scope) {
-    return state.keys().all().stream().filter(id -> !has(scope, id)).sorted().toList();
+    Set<Integer> ids = state.keys().addedSince(completeHistory);
+    ids.removeIf(keys::containsKey);
+    if (ids.isEmpty()) {
+      completeHistory = state.keys();
+    }
+    return ids.stream().filter(id -> !has(scope, id)).sorted().toList();
   }
 
   /**

@@ -10,11 +10,9 @@ import dev.pleach.dag.SigningKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberState {
   static final MemberState EMPTY =
       new MemberState(
+          null,
           PersistentHashMap.empty(),
           PersistentHashMap.empty(),
           PersistentHashMap.empty(),
@@ -53,6 +52,7 @@ public final class MemberState {
   private final Rejoins rejoins;
   private final Optional<Recovery> recovery;
   private final @Nullable PublishedScopes scopes;
+  private final MemberIndex index;
 
   /** Computed lazily. Threads that race compute the same value. */
   private @Nullable KeyDistributionProblems keyProblems;
@@ -61,6 +61,7 @@ public final class MemberState {
   record PublishedScopes(ScopeSecret secret, @Nullable PublishedScopes previous) {}
 
   MemberState(
+      @Nullable MemberState before,
       PersistentHashMap<AuthorId, PublicKey> authors,
       PersistentHashMap<PublicKey, DeviceRecord> devices,
       PersistentHashMap<Cid, DeviceRecord> invites,
@@ -81,6 +82,8 @@ public final class MemberState {
     this.recovery = recovery;
     this.collectionKeys = collectionKeys;
     this.scopes = scopes;
+    this.index =
+        before == null ? MemberIndex.EMPTY : new MemberIndex(before, devices, invites, rejoins);
   }
 
   /** Returns the role of the member whose device signs with this key, or empty if there is none. */
@@ -161,13 +164,15 @@ public final class MemberState {
   /** Returns the expiry time of each open invite that has one, in milliseconds since 1970. */
   public SortedMap<Cid, Long> expiringInvites() {
     SortedMap<Cid, Long> found = new TreeMap<>();
-    invites.forEach(
-        row -> {
-          if (isOpen(row)) {
-            row.expiresMillis()
-                .ifPresent(time -> found.put(row.effectiveChange().node().cid(), time));
-          }
-        });
+    index
+        .activeInvites()
+        .forEach(
+            row -> {
+              if (isOpen(row)) {
+                row.expiresMillis()
+                    .ifPresent(time -> found.put(row.effectiveChange().node().cid(), time));
+              }
+            });
     return found;
   }
 
@@ -241,32 +246,15 @@ public final class MemberState {
    * were added.
    */
   public List<Member> members() {
-    Map<Cid, List<DeviceRecord>> byMember = new HashMap<>();
-    forEachDeviceAndInvite(
-        row -> byMember.computeIfAbsent(row.member(), member -> new ArrayList<>()).add(row));
     List<MemberRecord> rows = new ArrayList<>();
     members.forEach(rows::add);
     rows.sort(Comparator.comparing(MemberRecord::origin));
-    Map<Cid, List<Device>> former = rejoins.formerDevices(this);
-    return rows.stream()
-        .map(row -> member(row, byMember.getOrDefault(row.origin().cid(), List.of()), former))
-        .toList();
+    return rows.stream().map(this::member).toList();
   }
 
   /** Returns a member by its id. */
   public Optional<Member> member(Cid id) {
-    MemberRecord row = members.get(id);
-    if (row == null) {
-      return Optional.empty();
-    }
-    List<DeviceRecord> own = new ArrayList<>();
-    forEachDeviceAndInvite(
-        device -> {
-          if (device.member().equals(id)) {
-            own.add(device);
-          }
-        });
-    return Optional.of(member(row, own, rejoins.formerDevices(this)));
+    return Optional.ofNullable(members.get(id)).map(this::member);
   }
 
   /** Returns the member who owns the device with this peer key, even if the device was removed. */
@@ -275,15 +263,23 @@ public final class MemberState {
     return row == null ? Optional.empty() : member(row.member());
   }
 
-  private void forEachDeviceAndInvite(Consumer<DeviceRecord> action) {
-    devices.forEach(action);
-    invites.forEach(action);
+  private void forEachActive(Consumer<DeviceRecord> action) {
+    index.activeDevices().forEach(action);
+    index.activeInvites().forEach(action);
   }
 
-  private Member member(MemberRecord row, List<DeviceRecord> own, Map<Cid, List<Device>> former) {
-    List<DeviceRecord> sorted = new ArrayList<>(own);
+  private List<DeviceRecord> devicesAndInvitesOf(Cid member) {
+    List<DeviceRecord> own = new ArrayList<>();
+    index.devicesOf(member).forEach(key -> own.add(Objects.requireNonNull(devices.get(key))));
+    own.removeIf(device -> !device.member().equals(member));
+    index.invitesOf(member).forEach(id -> own.add(requireInvite(id)));
+    return own;
+  }
+
+  private Member member(MemberRecord row) {
+    List<DeviceRecord> sorted = devicesAndInvitesOf(row.origin().cid());
     sorted.sort(Comparator.comparing(device -> device.effectiveChange().node()));
-    List<Device> devices = new ArrayList<>(former.getOrDefault(row.origin().cid(), List.of()));
+    List<Device> devices = rejoins.formerDevices(this, row.origin().cid());
     List<Cid> invites = new ArrayList<>();
     OptionalLong expires = OptionalLong.empty();
     for (DeviceRecord device : sorted) {
@@ -384,7 +380,7 @@ public final class MemberState {
     List<DeviceRecord> devicesWithoutKey = new ArrayList<>();
     List<DeviceRecord> invitesWithoutKey = new ArrayList<>();
     List<DeviceRecord> limited = new ArrayList<>();
-    forEachDeviceAndInvite(
+    forEachActive(
         row -> {
           long recipientId = AgreementKey.recipientId(row.point());
           if (isLimited(row) && !row.isSpent() && !hasExpired(row)) {
@@ -406,6 +402,9 @@ public final class MemberState {
             devicesWithoutKey.add(one.key());
           }
         });
+    // A spent invite that was revoked may read again after its device has joined again.
+    unauthorizedHolders.removeIf(
+        id -> index.invitesWith(id).stream().map(this::requireInvite).anyMatch(this::mayRead));
     limited.sort(Comparator.comparing(row -> row.effectiveChange().node()));
     return new KeyDistributionProblems(
         !unauthorizedHolders.isEmpty() || collectionKeys.isKeyOutdated(),
@@ -438,7 +437,7 @@ public final class MemberState {
    */
   List<DeviceRecord> readers() {
     List<DeviceRecord> readers = new ArrayList<>();
-    forEachDeviceAndInvite(
+    forEachActive(
         row -> {
           if (!row.isSpent() && mayRead(row)) {
             readers.add(row);
@@ -457,7 +456,7 @@ public final class MemberState {
    */
   public OptionalLong expiry(byte[] inviteSeed) {
     return invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()).stream()
-        .map(invite -> Objects.requireNonNull(invites().get(invite)).expiresMillis())
+        .map(invite -> requireInvite(invite).expiresMillis())
         .flatMapToLong(OptionalLong::stream)
         .max();
   }
@@ -472,7 +471,7 @@ public final class MemberState {
     return own != null
         && role(device).isPresent()
         && invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()).stream()
-            .map(invite -> Objects.requireNonNull(invites.get(invite)))
+            .map(this::requireInvite)
             .filter(row -> row.isActive() && !row.isSpent() && row.member().equals(own.member()))
             .anyMatch(
                 row ->
@@ -483,36 +482,30 @@ public final class MemberState {
   /** Returns the recipient ids of a member's devices and invites. */
   Set<Long> recipientsOf(Cid member) {
     Set<Long> ids = new HashSet<>();
-    forEachDeviceAndInvite(
-        row -> {
-          if (row.member().equals(member)) {
-            ids.add(AgreementKey.recipientId(row.point()));
-          }
-        });
+    devicesAndInvitesOf(member).forEach(row -> ids.add(AgreementKey.recipientId(row.point())));
     return ids;
   }
 
   /** Returns the invites with this key, in log order. */
   List<Cid> invitesWith(PublicKey key) {
-    List<EntryNode> found = new ArrayList<>();
-    invites.forEach(
-        row -> {
-          if (row.key().equals(key)) {
-            found.add(row.effectiveChange().invite().orElseThrow());
-          }
-        });
-    return found.stream().sorted().map(EntryNode::cid).toList();
+    return index.invitesWith(key).stream()
+        .map(id -> requireInvite(id).effectiveChange().invite().orElseThrow())
+        .sorted()
+        .map(EntryNode::cid)
+        .toList();
   }
 
   /** Returns the devices of the owners. There is always at least one. */
   public Set<PublicKey> ownerDevices() {
     Set<PublicKey> owners = new HashSet<>();
-    devices.forEach(
-        row -> {
-          if (role(row.key()).equals(Optional.of(Role.OWNER))) {
-            owners.add(row.key());
-          }
-        });
+    index
+        .activeDevices()
+        .forEach(
+            row -> {
+              if (role(row.key()).equals(Optional.of(Role.OWNER))) {
+                owners.add(row.key());
+              }
+            });
     return owners;
   }
 
@@ -549,6 +542,10 @@ public final class MemberState {
     return members;
   }
 
+  MemberIndex index() {
+    return index;
+  }
+
   KeyHistory keys() {
     return keys;
   }
@@ -559,6 +556,10 @@ public final class MemberState {
 
   @Nullable PublishedScopes publishedScopes() {
     return scopes;
+  }
+
+  private DeviceRecord requireInvite(Cid id) {
+    return Objects.requireNonNull(invites.get(id));
   }
 
   private MemberRecord requireMember(Cid member) {

@@ -1,6 +1,7 @@
 package dev.pleach.dag.member;
 
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,13 @@ final class PersistentHashMap<K, V> {
   }
 
   @Nullable V get(K key) {
+    return get(root, 0, key);
+  }
+
+  private static <K, V> @Nullable V get(@Nullable Node<K, V> start, int startShift, K key) {
     int hash = key.hashCode();
-    Node<K, V> node = root;
-    for (int shift = 0; node instanceof Branch<K, V> branch; shift += BITS) {
+    Node<K, V> node = start;
+    for (int shift = startShift; node instanceof Branch<K, V> branch; shift += BITS) {
       node = branch.child(hash >>> shift);
     }
     Leaf<K, V> leaf = (Leaf<K, V>) node;
@@ -47,6 +52,50 @@ final class PersistentHashMap<K, V> {
     return new PersistentHashMap<>(root.put(0, new Leaf<>(key.hashCode(), key, value, null)));
   }
 
+  /** Returns a map without a key. */
+  PersistentHashMap<K, V> remove(K key) {
+    if (!containsKey(key)) {
+      return this;
+    }
+    return root.remove(0, key) instanceof Branch<K, V> rest
+        ? new PersistentHashMap<>(rest)
+        : empty();
+  }
+
+  /**
+   * Passes the entries to the action whose value is not the same instance in another map, in
+   * unspecified order. Skips the nodes that both maps share.
+   */
+  void forEachChange(PersistentHashMap<K, V> other, BiConsumer<? super K, ? super V> action) {
+    forEachChange(root, other.root, 0, action);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // shared nodes and values are unchanged
+  private static <K, V> void forEachChange(
+      Node<K, V> node,
+      @Nullable Node<K, V> other,
+      int shift,
+      BiConsumer<? super K, ? super V> action) {
+    if (node == other) {
+      return;
+    }
+    if (node instanceof Branch<K, V> branch) {
+      for (int rest = branch.bits, i = 0; rest != 0; rest &= rest - 1, i++) {
+        Node<K, V> otherChild =
+            other instanceof Branch<K, V> otherBranch
+                ? otherBranch.child(Integer.numberOfTrailingZeros(rest))
+                : other;
+        forEachChange(branch.childAt(i), otherChild, shift + BITS, action);
+      }
+      return;
+    }
+    for (Leaf<K, V> leaf = (Leaf<K, V>) node; leaf != null; leaf = leaf.next) {
+      if (get(other, shift, leaf.key) != leaf.value) {
+        action.accept(leaf.key, leaf.value);
+      }
+    }
+  }
+
   /** Passes all values to the action, in unspecified order. */
   void forEach(Consumer<? super V> action) {
     root.forEach(action);
@@ -54,6 +103,9 @@ final class PersistentHashMap<K, V> {
 
   private sealed interface Node<K, V> {
     Node<K, V> put(int shift, Leaf<K, V> leaf);
+
+    /** Removes a key that is present. Returns null if no key remains. */
+    @Nullable Node<K, V> remove(int shift, K key);
 
     void forEach(Consumer<? super V> action);
   }
@@ -73,6 +125,13 @@ final class PersistentHashMap<K, V> {
         }
       }
       return chain;
+    }
+
+    @Override
+    public @Nullable Leaf<K, V> remove(int shift, K removed) {
+      return key.equals(removed) || next == null
+          ? next
+          : new Leaf<>(hash, key, value, next.remove(shift, removed));
     }
 
     @Override
@@ -121,6 +180,21 @@ final class PersistentHashMap<K, V> {
         copy[index] = leaf;
       }
       return new Branch<>(bits | bit, copy);
+    }
+
+    @Override
+    public @Nullable Node<K, V> remove(int shift, K key) {
+      int bit = 1 << (key.hashCode() >>> shift);
+      int index = index(bit);
+      Node<K, V> child = childAt(index).remove(shift + BITS, key);
+      if (child != null) {
+        Node<?, ?>[] copy = children.clone();
+        copy[index] = child;
+        return new Branch<>(bits, copy);
+      }
+      Node<?, ?>[] rest = Arrays.copyOf(children, children.length - 1);
+      System.arraycopy(children, index + 1, rest, index, rest.length - index);
+      return rest.length == 0 ? null : new Branch<>(bits & ~bit, rest);
     }
 
     @Override

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Tracks the devices that join again after a removal. Immutable. */
 record Rejoins(
@@ -78,23 +77,23 @@ record Rejoins(
     return found;
   }
 
-  /** Returns the devices that each member had before the devices joined another member. */
-  Map<Cid, List<Device>> formerDevices(MemberState state) {
-    Map<Cid, List<Device>> found = new HashMap<>();
-    retiredAuthors.forEach(
-        retired -> {
-          DeviceRecord row = Objects.requireNonNull(state.devices().get(retired.device()));
-          List<AuthorId> authors =
-              row.authors().stream()
-                  .filter(author -> state.memberOf(author).equals(Optional.of(retired.member())))
-                  .toList();
-          if (!row.member().equals(retired.member()) && authors.get(0).equals(retired.author())) {
-            found
-                .computeIfAbsent(retired.member(), any -> new ArrayList<>())
-                .add(new Device(row.key(), authors, row.name(), true));
+  /** Returns the devices that a member had before the devices joined another member. */
+  List<Device> formerDevices(MemberState state, Cid member) {
+    Map<PublicKey, List<AuthorId>> found = new HashMap<>();
+    for (AuthorId author : state.index().retiredAuthorsOf(member)) {
+      PublicKey device = Objects.requireNonNull(retiredAuthors.get(author)).device();
+      found.computeIfAbsent(device, any -> new ArrayList<>()).add(author);
+    }
+    List<Device> devices = new ArrayList<>();
+    found.forEach(
+        (key, authors) -> {
+          DeviceRecord row = Objects.requireNonNull(state.devices().get(key));
+          if (!row.member().equals(member)) {
+            authors.sort(Comparator.comparingInt(row.authors()::indexOf));
+            devices.add(new Device(key, authors, row.name(), true));
           }
         });
-    found.values().forEach(devices -> devices.sort(Comparator.comparing(one -> one.key().hex())));
-    return found;
+    devices.sort(Comparator.comparing(one -> one.key().hex()));
+    return devices;
   }
 }
