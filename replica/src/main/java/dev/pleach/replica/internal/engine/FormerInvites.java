@@ -1,11 +1,9 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -51,10 +49,8 @@ final class FormerInvites {
 
   /** An invite names the inviter, and the relays that other members have added. */
   private Stream<PeerId> namedPeers(LocalMemberLog log) {
-    ScopeId catalogue =
-        ScopeMembership.closed(CollectionSecret.catalogue(log.database()), log.database())
-            .scopeId();
-    if (scopes.find(catalogue).isEmpty() || stored.completeness().hasRecord(catalogue)) {
+    ScopeId scope = log.name().scope();
+    if (scopes.find(scope).isEmpty() || stored.completeness().hasRecord(scope)) {
       return Stream.empty();
     }
     Member self = log.state().member(log.self()).orElse(null);

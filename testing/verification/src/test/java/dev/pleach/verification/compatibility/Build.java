@@ -10,17 +10,27 @@ import java.nio.file.Path;
 /** A version of Pleach that a {@link PeerProcess} can run. */
 enum Build {
   /** The code under test. */
-  CURRENT,
+  CURRENT(""),
 
-  /** The commit that {@code .ci/earlier-build} builds. */
-  EARLIER;
+  /** A build without the revocation of erasures, stored rules and the current merge rules. */
+  EARLIER("c572e09d"),
+
+  /** A build in which an admin's device decides about the writes of a device that signs out. */
+  RECENT("09f75c87");
+
+  /** The name of the folder that {@code .ci/earlier-build} creates. */
+  private final String commit;
+
+  Build(String commit) {
+    this.commit = commit;
+  }
 
   /** Returns the class path of this build. Skips the calling test if the build is missing. */
   String classPath() {
     if (this == CURRENT) {
       return System.getProperty("java.class.path");
     }
-    Path jars = Repository.root().resolve("target/earlier-build/c572e09d");
+    Path jars = Repository.root().resolve("target/earlier-build").resolve(commit);
     assumeTrue(Files.isDirectory(jars), "the earlier build is missing: run .ci/earlier-build");
     return jars + File.separator + "*";
   }

@@ -109,6 +109,11 @@ final class PeerProcess implements AutoCloseable {
         .untilAsserted(() -> assertThat(documents()).containsExactlyInAnyOrderElementsOf(expected));
   }
 
+  /** Waits until the member log of the peer gives the peer a role. */
+  void awaitOwnRole(String role) {
+    await("the role of the build " + build).until(() -> request("role").equals(role));
+  }
+
   /** Runs a command of {@link PeerProgram}, and returns its response. */
   String request(String command, String... arguments) throws IOException {
     commands.print(command + "\t" + String.join("\t", arguments) + "\n");

@@ -8,6 +8,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
@@ -92,6 +93,21 @@ final class PeerProgram {
               .commits()
               .get(0);
       case "revert" -> database().revert(List.of(Cid.parse(arguments.get(0)))).outcome();
+      case "erase" -> collection().eraseById(arguments.get(0));
+      case "grantTo" -> {
+        database().members().grant(arguments.get(0), Role.valueOf(arguments.get(1)), List.of());
+        yield "";
+      }
+      case "role" ->
+          database().members().self().flatMap(self -> self.role()).map(Role::name).orElse("");
+      case "addReplicators" -> {
+        Invite.parse(arguments.get(0))
+            .peers()
+            .forEach(peer -> pleach.replica().addReplicator(peer).toCompletableFuture().join());
+        yield "";
+      }
+      case "inviteAdmin" ->
+          database().members().invite(InviteTerms.of(Role.ADMIN).withName(arguments.get(0))).link();
       case "purge" -> collection().purgeHistory(Document.EMPTY);
       case "subscribe" -> {
         database().subscriptions(COLLECTION).subscribe("mine", Document.of("mine", true));
