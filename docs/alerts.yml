@@ -101,6 +101,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use a storage of 'via'"
           description: "'pleach client status' names it, and the reason."
+      - alert: PleachRemovalVoided
+        expr: pleach_problems_total{kind="removal_voided"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has learned that a removed member or device has access again"
+          description: "The log names the member. Repeat 'pleach client database revoke'; a restart then clears the alert."
       - alert: PleachUserFull
         expr: pleach_users_full > 0
         for: 1h

@@ -54,7 +54,11 @@ public final class InviteIssuer {
     return database.members().inviteDevice(member.get().id(), lifetime);
   }
 
-  /** Removes all devices and open invites of an account, and refuses its later sign-ins. */
+  /**
+   * Removes all devices and open invites of an account, and refuses its later sign-ins. The removal
+   * does not wait for a sync, so it revokes the writes that this device has not received. {@code
+   * watchProblems} reports such writes.
+   */
   public synchronized void disable(String account) {
     guests.remove(account);
     findMember(account).ifPresent(member -> database.members().revoke(member.id()));

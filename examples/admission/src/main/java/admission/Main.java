@@ -78,7 +78,9 @@ public final class Main {
       Members onTablet = signIn(tablet, invites.admit(bobsAccount));
       System.out.println("Bob has " + onTablet.self().orElseThrow().devices().size() + " devices");
 
-      tablet.sync(TIMEOUT); // Signing out revokes the writes that no other device has received.
+      if (!tablet.sync(TIMEOUT).isComplete()) {
+        throw new IllegalStateException("the tablet must send its writes before it signs out");
+      }
       onTablet.signOut();
       challenge = wallets.challenge();
       response = wallet.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();

@@ -140,6 +140,19 @@ class DecisionProblemsTest {
   }
 
   @Test
+  void stepDown_besideARemovalOnAnotherOwnDevice_reportsTheRemoval() {
+    TestDevice bob = team.join("bob", Role.ADMIN, "*");
+    TestDevice laptop = network.device("laptop");
+    laptop.pleach().join(members(bob).inviteOwnDevice(Optional.empty()), "laptop");
+    team.join("eve");
+    List<Problem> problems = watch(ann);
+    members(laptop).revoke("eve");
+    members(bob).grant("bob", Role.WRITE, List.of());
+    team.connect();
+    assertOne(problems, Kind.REMOVAL_VOIDED, "removal of 'eve'");
+  }
+
+  @Test
   void removeDevice_cancelsAnInviteThatWasUsed_reportsTheJoinAndItsWrites() {
     TestDevice bob = team.join("bob", Role.ADMIN, "*");
     Invite invite = members(bob).invite(InviteTerms.of(Role.WRITE).withName("dan"));
@@ -213,7 +226,7 @@ class DecisionProblemsTest {
   void decisions_afterASync_reportNothing() {
     TestDevice admin = team.join("admin", Role.ADMIN, "*");
     TestDevice bob = team.join("bob", Role.ADMIN, "*");
-    team.join("eve");
+    TestDevice eve = team.join("eve");
     List<Problem> problems = watch(admin);
     team.database(bob).setRules("till", RULES);
     members(bob).grant("eve", Role.READ, List.of());
@@ -222,6 +235,8 @@ class DecisionProblemsTest {
     network.meet(bob, ann);
     members(ann).grant("eve", Role.WRITE, List.of());
     members(ann).removeDevice(bob.peerId());
+    team.connect();
+    members(eve).signOut();
     team.connect();
     assertThat(problems).isEmpty();
     assertThat(unresolved(ann)).isEmpty();

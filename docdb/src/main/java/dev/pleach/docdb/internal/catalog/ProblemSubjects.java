@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
@@ -61,7 +62,7 @@ public final class ProblemSubjects {
         .document()
         .flatMap(document -> ids.findIdInHistory(document, replica.historyOnLane(document)))
         .filter(id -> !id.equals(Value.NULL))
-        .map(id -> "document " + id + " in ")
+        .map(id -> Document.of(Document.ID, id).toJson() + " in ")
         .orElse("");
   }
 }

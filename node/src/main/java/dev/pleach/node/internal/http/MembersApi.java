@@ -23,6 +23,7 @@ import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -347,27 +348,50 @@ final class MembersApi {
     if (in.hasNonNull("member") == in.hasNonNull("device")) {
       throw new Failures.BadInputException("specify either a member or a single device to remove");
     }
+    boolean isInSync = isInSync(in);
     if (in.hasNonNull("device")) {
       PeerId device = PeerId.parse(AdminApi.requiredString(in, "device").strip());
       members(in).removeDevice(device);
-      out.send(removalResult(in, device.toString()));
+      out.send(removalResult(in, device.toString(), isInSync));
     } else {
       String member = AdminApi.requiredString(in, "member");
       members(in).revoke(member);
-      out.send(removalResult(in, member));
+      out.send(removalResult(in, member, isInSync));
     }
   }
 
-  private JsonNode removalResult(JsonNode in, String revoked) {
+  /** Returns true if a connected member is in sync, or if no other device is a member. */
+  private boolean isInSync(JsonNode in) {
+    List<PeerId> others =
+        members(in).list().stream()
+            .filter(member -> member.role().isPresent())
+            .flatMap(member -> member.devices().stream())
+            .filter(device -> !device.isOut() && !device.isThis())
+            .map(Member.Device::peer)
+            .toList();
+    ScopeId log = ScopeMembership.memberLog(databases.apply(in).id()).scopeId();
+    return others.isEmpty()
+        || AdminApi.await(node.pleach().replica().status()).peers().stream()
+            .anyMatch(
+                peer ->
+                    peer.isInSync() && peer.shared().contains(log) && others.contains(peer.peer()));
+  }
+
+  private JsonNode removalResult(JsonNode in, String revoked, boolean wasInSync) {
+    ObjectNode result = Json.node("revoked", revoked);
+    List<String> warnings = new ArrayList<>();
+    if (!wasInSync) {
+      warnings.add(
+          "this node was not in sync with a connected member, so the removal voids the writes and"
+              + " decisions of the removed devices that this node has not received; the log will"
+              + " name them, and 'accept-writes' restores the writes");
+    }
     List<String> unprotected = members(in).unprotectedCollections();
-    return unprotected.isEmpty()
-        ? Json.node("revoked", revoked)
-        : Json.node(
-            "revoked",
-            revoked,
-            "unprotectedCollections",
-            unprotected,
-            "warning",
-            "writes to these collections are not limited, because this node lacks the collections; revoke the member on a node that has them");
+    if (!unprotected.isEmpty()) {
+      unprotected.forEach(result.putArray("unprotectedCollections")::add);
+      warnings.add(
+          "writes to these collections are not limited, because this node lacks the collections; revoke the member on a node that has them");
+    }
+    return warnings.isEmpty() ? result : result.put("warning", String.join("; ", warnings));
   }
 }

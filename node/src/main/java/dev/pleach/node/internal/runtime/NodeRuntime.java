@@ -16,6 +16,7 @@ import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
 import dev.pleach.replica.PoolListener;
 import dev.pleach.replica.PoolOptions;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicationPool;
 import dev.pleach.replica.StorageStatus;
@@ -134,7 +135,8 @@ public final class NodeRuntime implements AutoCloseable {
       PleachOptions chosen = options.build();
       Pleach pleach = Pleach.open(chosen);
       try {
-        var unused = pleach.replica().watchProblems(Runnable::run, counters::add);
+        var unused =
+            pleach.replica().watchProblems(Runnable::run, problem -> record(problem, counters));
         peers.forEach(peer -> stayConnected(pleach.replica(), peer));
         return new NodeRuntime(
             directory.path(),
@@ -156,6 +158,14 @@ public final class NodeRuntime implements AutoCloseable {
 
   private static boolean findsPeers(Transport transport) {
     return transport.discovery().isPresent() || transport.broadcaster().isPresent();
+  }
+
+  private static void record(Problem problem, Counters counters) {
+    counters.add(problem);
+    // The replica itself logs the other consequences of decisions.
+    if (problem.kind() == Problem.Kind.MEMBER_WRITES_REVOKED) {
+      LOG.warn("{}", problem.message());
+    }
   }
 
   private static void stayConnected(Replica replica, PeerAddress peer) {

@@ -256,6 +256,10 @@ final class DatabaseCommands extends CommandGroup {
     if (Terminal.hasColumns(code.columns())) {
       System.err.print(code.terminal());
     }
+    printWarning(answer);
+  }
+
+  private static void printWarning(JsonNode answer) {
     if (answer.has("warning")) {
       System.err.println("pleach: " + answer.path("warning").asText());
     }
@@ -350,7 +354,7 @@ final class DatabaseCommands extends CommandGroup {
       name = "revoke",
       description = {
         "Removes a member from a private database, or revokes an invite.",
-        "The member's writes that others have already received stay in effect. The"
+        "Only the member's writes and decisions that this node has received stay in effect, so sync first. The"
             + " member keeps the data that the member has already read."
       })
   void revoke(
@@ -366,10 +370,13 @@ final class DatabaseCommands extends CommandGroup {
           "specify a MEMBER to remove, or a single device with --device PEER; 'client"
               + " database members' lists members and devices");
     }
-    call(
+    client().stream(
         "database/revoke",
-        member == null ? "device" : "member",
-        Objects.requireNonNullElse(member, device));
+        Json.node(member == null ? "device" : "member", Objects.requireNonNullElse(member, device)),
+        answer -> {
+          Json.print(answer);
+          printWarning(answer);
+        });
   }
 
   @Command(
@@ -392,7 +399,7 @@ final class DatabaseCommands extends CommandGroup {
       description = "Removes this node from its member. The documents stay on the disk.")
   void signOut(@Mixin Confirmation confirmation) {
     confirmation.require(
-        "This node will need a new invite, and its unsent writes will be revoked.");
+        "This node will need a new invite, and may be unable to send its unsent writes until then.");
     call("database/sign-out");
   }
 

@@ -220,7 +220,12 @@ class PrivateDatabaseCommandsTest {
       assertThat(pageDevices())
           .contains(dora.peerId(), "Dora")
           .doesNotContain(member("Dora").path("id").asText(), created.path("address").asText());
-      runForValue(alice, "database", "revoke", "Dora");
+      await("dora shares nothing")
+          .until(
+              () ->
+                  runForValues(alice, "p2p", "peers").stream()
+                      .allMatch(peer -> peer.path("sharedScopes").asInt() == 0));
+      assertThat(run(alice, "database", "revoke", "Dora").messages()).contains("not in sync");
       runForValue(dora, "p2p", "replicator", "resume", replicator);
       String status = "1 document of 'todos' with changes of this device that nobody else accepts";
       await("the status reports the revoked write")
