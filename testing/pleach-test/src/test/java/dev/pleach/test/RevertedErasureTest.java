@@ -6,13 +6,25 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Members;
+import dev.pleach.docdb.Subscriptions;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.Update;
 import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the removal of a member does not cost other members their edits. */
 class RevertedErasureTest {
@@ -56,6 +68,149 @@ class RevertedErasureTest {
     assertThat(team.collection(team.ann, "till").findById("x"))
         .contains(Document.of("_id", "x", "sum", 100, "owner", "cat"));
     team.network.assertConverged(team.ann, cat);
+  }
+
+  /** Lets a device insert the erased document again. Only Bob receives the insert. */
+  private void insertAfterErasure(TestDevice author) {
+    team.collection(bob, "till").eraseById("x");
+    team.network.meet(bob, author);
+    team.collection(author, "till").insertOne(Document.of("_id", "x", "tags", List.of("a")));
+    team.collection(author, "till").updateOne(Filter.eq("_id", "x"), Update.inc("visits", 1));
+    team.network.meet(bob, author);
+  }
+
+  private void demoteBob() {
+    team.database(team.ann).members().grant("bob", Role.WRITE, List.of());
+    team.network.meet(team.ann, bob);
+  }
+
+  private void assertMergedOnce(TestDevice device) {
+    assertThat(team.collection(device, "till").findById("x"))
+        .contains(Document.of("_id", "x", "sum", 100, "tags", List.of("a"), "visits", 1));
+  }
+
+  private List<Problem> watchProblems(TestDevice device) {
+    List<Problem> problems = new ArrayList<>();
+    var unused =
+        device
+            .pleach()
+            .replica()
+            .watchProblems(
+                Runnable::run,
+                problem -> {
+                  if (problem.kind() == Problem.Kind.REVOKED_ERASURE) {
+                    problems.add(problem);
+                  }
+                });
+    return problems;
+  }
+
+  @Test
+  void revert_afterTheAuthorHasEvictedTheCollection_mergesTheEditWhenItReturns() {
+    insertAfterErasure(cat);
+    team.database(cat).evictCollection("till", UnsentChanges.DISCARD);
+    demoteBob();
+    team.network.meet(team.ann, cat);
+
+    team.database(cat).createCollection("till");
+    team.connect();
+    cat.restart();
+    team.connect();
+
+    assertMergedOnce(team.ann);
+  }
+
+  @Test
+  void revert_afterASubscriberHasEvictedItsEdit_mergesTheEdit() {
+    TestDevice dan = team.network.device("dan");
+    dan.pleach().setStoragePeers(Set.of(bob.peerId()));
+    dan.pleach().join(team.invite("dan", Role.WRITE), "dan", List.of());
+    team.connect();
+    Subscriptions subscriptions = team.database(dan).subscriptions("till");
+    subscriptions.setCacheSize(0);
+    subscriptions.subscribe("all", Filter.all());
+    team.connect();
+    team.network.disconnectAll();
+    insertAfterErasure(dan);
+    team.network.heal();
+    team.network.partition(bob, dan);
+    subscriptions.unsubscribe("all");
+    team.network.pass(Duration.ofMinutes(1));
+    // A subscriber keeps the histories of the last 100 evicted documents.
+    team.collection(dan, "till")
+        .insertMany(IntStream.range(0, 150).mapToObj(i -> Document.of("_id", i)).toList());
+    team.network.pass(Duration.ofMinutes(1));
+    team.network.disconnectAll();
+    assertThat(
+            team.network
+                .await(dan.pleach().replica().heads(team.collection(dan, "till").documentId("x")))
+                .isEmpty())
+        .isTrue();
+
+    demoteBob();
+    team.connect();
+
+    assertMergedOnce(team.ann);
+  }
+
+  @Test
+  void revert_whileTheAuthorIsAbsent_reportsTheDeviceAndMergesAfterItsRemoval() {
+    List<Problem> problems = watchProblems(team.ann);
+    insertAfterErasure(cat);
+    demoteBob();
+    assertThat(problems).extracting(Problem::peer).containsExactly(Optional.of(cat.peerId()));
+    assertThat(problems.get(0).document())
+        .contains(team.collection(team.ann, "till").documentId("x"));
+
+    team.database(team.ann).members().revoke("cat");
+    team.network.meet(team.ann, bob);
+    team.ann.restart();
+    team.network.meet(team.ann, bob);
+    assertMergedOnce(bob);
+
+    cat.pleach().join(team.invite("cat", Role.WRITE), "cat", List.of("*"));
+    team.connect();
+    assertMergedOnce(cat);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void revert_withAnAuthorWhoSignsOut_mergesTheEditOnce(boolean hasAuthorMerged) {
+    insertAfterErasure(cat);
+    if (hasAuthorMerged) {
+      demoteBob();
+      team.network.meet(bob, cat);
+    }
+    team.database(cat).members().signOut();
+    team.network.meet(bob, cat);
+    if (!hasAuthorMerged) {
+      demoteBob();
+    }
+    team.connect();
+
+    assertMergedOnce(team.ann);
+  }
+
+  @Test
+  void revert_afterTheErasureHasDeletedTheLastCopy_reportsTheDocument() {
+    List<Problem> ofOwner = watchProblems(team.ann);
+    List<Problem> ofAuthor = watchProblems(cat);
+    team.collection(cat, "till").insertOne(Document.of("_id", "sent"));
+    team.network.meet(bob, cat);
+    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.set("unsent", true));
+    team.collection(bob, "till").eraseByIds(List.of("sent", "x"));
+    team.network.meet(bob, cat);
+
+    demoteBob();
+    team.connect();
+
+    Collection till = team.collection(team.ann, "till");
+    assertThat(ofOwner)
+        .extracting(Problem::document)
+        .containsExactly(Optional.of(till.documentId("sent")));
+    assertThat(ofAuthor)
+        .extracting(Problem::document)
+        .containsExactly(Optional.of(till.documentId("x")));
   }
 
   @Test

@@ -127,6 +127,12 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     return new ScopeRebase(local, finder, rebaser, hidden, restored, targetOf);
   }
 
+  /** Returns the listener that checks the documents of revoked erasures after each sync. */
+  public ReplicaEvents.Listener newChecker(
+      JobRunner jobs, ReplicaEvents events, RestoredDocumentChecker.Source source) {
+    return new RestoredDocumentChecker(jobs, local, scopes, events, finder, rebaser, this, source);
+  }
+
   public LostEditsReporter lostEditsReporter() {
     return lostEdits;
   }
@@ -262,7 +268,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     return job.whenIdle();
   }
 
-  private boolean isIdle() {
+  boolean isIdle() {
     return pendingLists.isEmpty()
         && generations.isIdle()
         && discarder.isIdle()
@@ -378,10 +384,6 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     List<Runnable> due = List.copyOf(postponedRebases.values());
     postponedRebases.clear();
     due.forEach(Runnable::run);
-    reverted.reload();
-    if (!reverted.isIdle()) {
-      job.start();
-    }
   }
 
   /** Runs the rebase of a hidden scope after the next change of a member log. */

@@ -16,6 +16,7 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
@@ -23,16 +24,18 @@ import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.Tombstones;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats the local edits of a document in another document, because the first document is about to
- * be deleted or hidden.
+ * Repeats the edits of a document in another document, because the first document is about to be
+ * deleted or hidden.
  *
  * <p>A state record named {@code carried/} and a document id in hexadecimal contains the {@link
  * SeenBlockSet} of the edits that are already rebased. The record is written with those edits. The
@@ -96,15 +99,60 @@ public final class LocalEditRebaser {
     DocumentId id = name.documentId();
     List<Block> history = finder.historyIfUnseen(id, seen);
     Set<Cid> unseen = finder.unseenLocalBlocks(history, seen);
-    String record = REBASED_PREFIX + id.hex();
-    Optional<byte[]> rebased = local.store().states().get(record).filter(any -> skipsRebased);
-    rebased.ifPresent(before -> unseen.retainAll(new SeenBlockSet(before).unseen(history)));
-    if (unseen.isEmpty()) {
-      return;
+    rebasedBlocks(id)
+        .filter(any -> skipsRebased)
+        .ifPresent(before -> unseen.retainAll(before.unseen(history)));
+    if (!unseen.isEmpty()) {
+      commit(name, target, history, unseen);
     }
+  }
+
+  /** Returns the local blocks of a document that this device has rebased. */
+  Optional<SeenBlockSet> rebasedBlocks(DocumentId document) {
+    return local.store().states().get(REBASED_PREFIX + document.hex()).map(SeenBlockSet::new);
+  }
+
+  /** Rebases the given local blocks of a hidden incarnation, in a separate durable commit. */
+  void rebaseOwn(RestoredDocument document, List<Block> blocks) {
+    commit(
+        document.hidden(),
+        document.target(),
+        finder.history(document.hidden().documentId()),
+        cids(blocks));
+  }
+
+  /** Rebases blocks of other devices, and writes their {@link RebaseMarker} in the same commit. */
+  void rebaseForOthers(RestoredDocument document, List<Block> blocks) {
+    DocumentId hidden = document.hidden().documentId();
+    Set<Cid> predecessors = new HashSet<>();
+    blocks.forEach(block -> block.back().ifPresent(predecessors::add));
+    List<Tip> tips =
+        blocks.stream()
+            .filter(block -> !predecessors.contains(block.cid()))
+            .map(Block::tip)
+            .toList();
+    byte[] marker = new RebaseMarker(hidden, SeenBlockSet.of(tips, List.of())).toBytes();
+    commits.commitNow(
+        List.of(
+            rebaseEdit(document.hidden(), document.target(), finder.history(hidden), cids(blocks)),
+            new LocalEdit<>(
+                ScopeMembership.erasureListName(document.list()),
+                list -> list.appendErasure(marker),
+                (list, created) -> created)),
+        List.of());
+  }
+
+  private static Set<Cid> cids(List<Block> blocks) {
+    return blocks.stream().map(Block::cid).collect(Collectors.toSet());
+  }
+
+  private void commit(
+      DocumentName name, DocumentName target, List<Block> history, Set<Cid> unseen) {
+    DocumentId id = name.documentId();
     List<Tip> localTips =
         local.rows().tips(id).stream().filter(tip -> finder.isLocalAuthor(tip.author())).toList();
-    StateRecord done = StateRecord.put(record, SeenBlockSet.of(localTips, history).bytes());
+    StateRecord done =
+        StateRecord.put(REBASED_PREFIX + id.hex(), SeenBlockSet.of(localTips, history).bytes());
     commits.commitNow(List.of(rebaseEdit(name, target, history, unseen)), List.of(done));
     LOG.info("local edits of {} were rebased onto {}", id, target.documentId());
   }

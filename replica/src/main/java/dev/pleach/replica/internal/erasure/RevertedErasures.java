@@ -70,30 +70,29 @@ final class RevertedErasures {
   }
 
   /**
-   * Rebases one document. The record of a scope that is not joined or not writable waits for the
-   * next reload.
+   * Rebases one document. The record of a scope that is not joined waits for the next reload. An
+   * owner may have rebased the edits of a device that has lost its right or has replaced its key,
+   * so such a device leaves its edits to the {@link RestoredDocumentChecker}.
    */
   void step() {
     DocumentId document = pending.keySet().iterator().next();
     Optional<DocumentName> hidden = local.name(document);
     if (hidden.isEmpty() || scopes.find(hidden.get().scope()).isPresent()) {
       finder.refreshAuthors();
-      if (hidden
-          .map(name -> rebase(name, Objects.requireNonNull(pending.get(document))))
-          .orElse(true)) {
-        local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
-      }
+      hidden
+          .filter(any -> finder.hasOnlyCurrentKey(document))
+          .ifPresent(name -> rebase(name, Objects.requireNonNull(pending.get(document))));
+      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
     }
     pending.remove(document);
   }
 
-  private boolean rebase(DocumentName hidden, Digest restored) {
+  private void rebase(DocumentName hidden, Digest restored) {
     try {
-      return rebaser.rebaseAfterRevert(
+      rebaser.rebaseAfterRevert(
           hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
     } catch (CorruptDataException | IllegalArgumentException e) {
       LOG.error("the edits in the hidden document {} cannot be rebased", hidden.documentId(), e);
-      return true;
     }
   }
 }

@@ -85,6 +85,22 @@ public record SeenBlockSet(byte[] bytes) {
     return false;
   }
 
+  /** Returns true if some tips reach the end of every chain of this set. */
+  boolean isCoveredBy(List<Tip> tips) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    for (int at = 0;
+        at + HEADER_BYTES <= bytes.length;
+        at += HEADER_BYTES + Integer.BYTES * (bytes[at + HEADER_BYTES - 1] & 0xff)) {
+      int author = in.getInt(at);
+      long seq = in.getInt(at + Integer.BYTES) & 0xffff_ffffL;
+      if (tips.stream()
+          .noneMatch(tip -> first4(tip.author().prefix64()) == author && tip.seq() >= seq)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /**
    * Returns the given blocks that are not in this set. The blocks must be given in causal order.
    */

@@ -51,6 +51,18 @@ public final class UnseenEditFinder {
     return isAny ? histories.read(document) : List.of();
   }
 
+  /** Returns true if this device has written a document only with its current author key. */
+  boolean hasOnlyCurrentKey(DocumentId document) {
+    return local.rows().tips(document).stream()
+        .map(Tip::author)
+        .filter(this::isLocalAuthor)
+        .allMatch(author.id()::equals);
+  }
+
+  List<Block> history(DocumentId document) {
+    return histories.read(document);
+  }
+
   /** Returns the local blocks of a history that are not in the given set. */
   public Set<Cid> unseenLocalBlocks(List<Block> history, SeenBlockSet seen) {
     Set<Cid> unseen = seen.unseen(history);

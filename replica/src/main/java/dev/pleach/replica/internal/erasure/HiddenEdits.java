@@ -1,0 +1,149 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.Role;
+import dev.pleach.dag.walk.Walk;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides which device rebases the edits that a revoked erasure has hidden. A rebase is not
+ * idempotent, so only one device may be responsible for an edit. That device is the author's device
+ * while the device is a member, and afterwards the first device of the first owner. Must be used
+ * only on the engine thread.
+ */
+final class HiddenEdits {
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final UnseenEditFinder finder;
+  private final LocalEditRebaser rebaser;
+
+  HiddenEdits(LocalStore local, Scopes scopes, UnseenEditFinder finder, LocalEditRebaser rebaser) {
+    this.local = local;
+    this.scopes = scopes;
+    this.finder = finder;
+    this.rebaser = rebaser;
+  }
+
+  /**
+   * Rebases the edits for which this device is responsible.
+   *
+   * @return a device for which other edits wait
+   */
+  Optional<PeerId> rebase(RestoredDocument document, LocalMemberLog log) {
+    MemberState state = log.state();
+    boolean isFirstOwner = firstOwnerDevice(state).equals(Optional.of(log.self()));
+    boolean mayWrite = log.role().filter(Role::mayWrite).isPresent();
+    List<Block> own = new ArrayList<>();
+    List<Block> ofFormerDevices = new ArrayList<>();
+    Optional<PeerId> awaited = Optional.empty();
+    for (Block block : findPending(document, log)) {
+      Optional<PublicKey> device = state.device(block.author());
+      if (finder.isLocalAuthor(block.author())) {
+        own.add(block);
+      } else if (device.flatMap(state::role).isPresent()) {
+        awaited = device.map(PeerId::new);
+      } else if (isFirstOwner) {
+        ofFormerDevices.add(block);
+      } else {
+        awaited = firstOwnerDevice(state).map(PeerId::new);
+      }
+    }
+    if (!own.isEmpty() && mayWrite) {
+      rebaser.rebaseOwn(document, own);
+    }
+    if (!ofFormerDevices.isEmpty()) {
+      rebaser.rebaseForOthers(document, ofFormerDevices);
+    }
+    return awaited;
+  }
+
+  private static Optional<PublicKey> firstOwnerDevice(MemberState state) {
+    return state.members().stream()
+        .flatMap(member -> member.devices().stream())
+        .map(Device::key)
+        .filter(key -> state.role(key).equals(Optional.of(Role.OWNER)))
+        .findFirst();
+  }
+
+  /**
+   * Returns the valid blocks of the hidden document that no device has rebased, in causal order.
+   */
+  private List<Block> findPending(RestoredDocument document, LocalMemberLog log) {
+    DocumentId hidden = document.hidden().documentId();
+    if (local.name(hidden).isEmpty()) {
+      return List.of();
+    }
+    List<Block> history = local.blocks().history(hidden);
+    ScopeAccess access = scopes.access(document.hidden().scope());
+    Set<Cid> revoked = access.revokedBlocks(history);
+    Set<AuthorId> finished = new HashSet<>();
+    local.rows().tips(hidden).stream()
+        .filter(tip -> hasRebased(tip, document, log))
+        .forEach(tip -> finished.add(tip.author()));
+    List<Block> pending = new ArrayList<>(history);
+    pending.removeIf(block -> revoked.contains(block.cid()) || finished.contains(block.author()));
+    rebaser
+        .rebasedBlocks(hidden)
+        .ifPresent(rebased -> pending.removeIf(block -> rebased.contains(block.tip())));
+    if (!pending.isEmpty()) {
+      DocumentId list = ScopeMembership.erasureListName(document.list()).documentId();
+      List<Block> blocks = local.blocks().history(list);
+      Predicate<Block> isAuthorized = scopes.access(document.list()).erasureFilter(() -> blocks);
+      blocks.stream()
+          .filter(isAuthorized)
+          .flatMap(block -> RebaseMarker.of(block).stream())
+          .filter(marker -> marker.hidden().equals(hidden))
+          .forEach(marker -> pending.removeIf(block -> marker.blocks().contains(block.tip())));
+    }
+    return pending;
+  }
+
+  /**
+   * Returns true if the device of a hidden tip has written the restored document afterwards. An
+   * author's rebase has no marker, but precedes the author's other writes to the restored document.
+   */
+  private boolean hasRebased(Tip hiddenTip, RestoredDocument document, LocalMemberLog log) {
+    DocumentId logId = log.name().documentId();
+    DocumentId target = document.target().documentId();
+    ScopeAccess access = scopes.access(document.target().scope());
+    Optional<PublicKey> device = log.state().device(hiddenTip.author());
+    List<Block> knownBefore = read(logId, authority(document.hidden().documentId(), hiddenTip));
+    return local.rows().tips(target).stream()
+        .filter(tip -> log.state().device(tip.author()).equals(device))
+        .filter(tip -> access.visibleWrites(tip.author()).names(tip.cid()))
+        .anyMatch(
+            tip ->
+                !Walk.missing(
+                        read(logId, authority(target, tip)),
+                        knownBefore,
+                        Block.TOPOLOGICAL,
+                        entry -> read(logId, entry.links()))
+                    .isEmpty());
+  }
+
+  private List<Cid> authority(DocumentId document, Tip tip) {
+    return local.blocks().require(document, tip.cid()).block().fields().authority();
+  }
+
+  private List<Block> read(DocumentId document, List<Cid> cids) {
+    return cids.stream().map(cid -> local.blocks().require(document, cid).block()).toList();
+  }
+}
