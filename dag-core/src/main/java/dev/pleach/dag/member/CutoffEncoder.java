@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import java.nio.ByteBuffer;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -17,6 +19,9 @@ final class CutoffEncoder {
 
   /** Further collections stay undecided until the next amendment. */
   private static final int SCOPES_MAX = 2_000;
+
+  /** The space that the last cutoff has left for the items of each row about transactions. */
+  private static final int LAST_ITEMS_MAX = 200;
 
   private CutoffEncoder() {}
 
@@ -33,20 +38,35 @@ final class CutoffEncoder {
             (scope, tips) -> rows.put(staysWritable.test(scope) ? adminKey(scope) : scope, tips));
     List<RevocationCutoff> parts = new ArrayList<>(RevocationCutoff.of(rows, BLOCK_BYTES_MAX));
     RevocationCutoff last = parts.remove(parts.size() - 1).with(CutoffMarker.CURRENT);
+    List<byte[]> awaited = new ArrayList<>();
+    received.awaited().forEach((chain, seq) -> awaited.add(AwaitedParts.encode(chain, seq)));
+    awaited.sort(Backports::compareUnsigned);
+    while (awaited.size() > LAST_ITEMS_MAX) {
+      List<byte[]> items =
+          awaited.subList(0, Math.min(awaited.size(), BLOCK_BYTES_MAX / Seen.PREFIX_BYTES));
+      parts.add(RevocationCutoff.NONE.with(CutoffMarker.AWAITED, items));
+      items.clear();
+    }
+    if (!awaited.isEmpty()) {
+      last = last.with(CutoffMarker.AWAITED, awaited);
+    }
+    if (!received.searched().isEmpty()) {
+      last = last.with(CutoffMarker.SEARCHED, items(received.searched(), LAST_ITEMS_MAX));
+    }
     parts.replaceAll(part -> part.with(CutoffMarker.CURRENT).with(CutoffMarker.CONTINUED));
+    Optional<Set<ScopeId>> undecided =
+        received.undecided().filter(scopes -> scopes.size() <= SCOPES_MAX);
     parts.add(
-        received
-            .undecided()
-            .filter(scopes -> scopes.size() <= SCOPES_MAX)
-            .map(scopes -> last.with(CutoffMarker.UNDECIDED, items(scopes)))
-            .orElseGet(() -> last.with(CutoffMarker.DECIDED, items(received.tips().keySet()))));
+        last.with(
+            undecided.isPresent() ? CutoffMarker.UNDECIDED : CutoffMarker.DECIDED,
+            items(undecided.orElse(received.tips().keySet()), SCOPES_MAX)));
     return parts;
   }
 
-  private static List<byte[]> items(Set<ScopeId> scopes) {
+  private static List<byte[]> items(Set<ScopeId> scopes, int countMax) {
     return scopes.stream()
         .sorted()
-        .limit(SCOPES_MAX)
+        .limit(countMax)
         .map(scope -> Arrays.copyOf(scope.bytes(), Seen.PREFIX_BYTES))
         .toList();
   }

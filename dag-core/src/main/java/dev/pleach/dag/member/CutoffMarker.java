@@ -24,7 +24,13 @@ enum CutoffMarker {
   VOLUNTARY,
 
   /** The decision about a primary member also applies to the former devices of its account. */
-  ACCOUNT;
+  ACCOUNT,
+
+  /** Lists the {@link AwaitedParts}. */
+  AWAITED,
+
+  /** Lists the decided collections whose transactions need only listed and awaited parts. */
+  SEARCHED;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

@@ -77,6 +77,11 @@ public final class OpenDecision {
     return decision.isDecided(scope);
   }
 
+  /** Returns true if the decision revokes no write in a collection. */
+  public boolean staysWritable(ScopeId scope) {
+    return !decision.deniesWriting(scope);
+  }
+
   /** Returns the devices that lose a right. */
   public List<Device> devices() {
     if (decision.coversAccount()) {
@@ -95,7 +100,7 @@ public final class OpenDecision {
 
   /** Returns the payloads of the extensions that decide collections. */
   public List<byte[]> amend(ReceivedBlocks received) {
-    return CutoffEncoder.encode(received, scope -> !decision.deniesWriting(scope)).stream()
+    return CutoffEncoder.encode(received, this::staysWritable).stream()
         .map(
             cutoff ->
                 new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff)
@@ -105,7 +110,12 @@ public final class OpenDecision {
 
   /** Returns the payloads of the extensions that give revoked writes of a member effect. */
   public static List<byte[]> accept(Cid member, Map<ScopeId, List<Cid>> tips) {
-    return CutoffEncoder.encode(new ReceivedBlocks(tips, Optional.empty()), scope -> false).stream()
+    return accept(member, new ReceivedBlocks(tips, Optional.empty()));
+  }
+
+  /** Returns the payloads of the extensions that accept writes, and await further parts. */
+  public static List<byte[]> accept(Cid member, ReceivedBlocks listing) {
+    return CutoffEncoder.encode(listing, scope -> false).stream()
         .map(cutoff -> new Amendment(member.digest(), Optional.empty(), cutoff).encode())
         .toList();
   }

@@ -20,8 +20,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Merges documents again after the set of their authorized or decryptable blocks has changed. Must
@@ -52,7 +52,7 @@ public final class Reevaluator {
 
   /** Enters the documents in the change log, deletes their checkpoints, and publishes them. */
   public void reevaluate(List<DocumentId> changed) {
-    pipeline.commit(new Reevaluation(changed, Map::of));
+    pipeline.commit(new Reevaluation(changed, any -> Map.of()));
     documents.trim();
   }
 
@@ -66,7 +66,7 @@ public final class Reevaluator {
    */
   public void reevaluate(List<DocumentId> changed, Set<Cid> checked, Predicate<Block> wasListed) {
     try {
-      pipeline.commit(new Reevaluation(changed, () -> gate.planWaits(changed, wasListed, checked)));
+      pipeline.commit(new Reevaluation(changed, all -> gate.planWaits(all, wasListed, checked)));
     } catch (RuntimeException e) {
       checked.clear(); // A retry must plan the waits again.
       throw e;
@@ -76,19 +76,21 @@ public final class Reevaluator {
 
   private final class Reevaluation implements PendingCommit {
     private final Set<DocumentId> changed;
-    private final Supplier<Map<DocumentId, StateRecord>> planWaits;
+    private final Function<Set<DocumentId>, Map<DocumentId, StateRecord>> planWaits;
     private Map<DocumentId, StateRecord> waits = Map.of();
     private final Map<DocumentName, Frontier> formerHeads = new LinkedHashMap<>();
     private long commitNumber;
 
-    Reevaluation(List<DocumentId> changed, Supplier<Map<DocumentId, StateRecord>> planWaits) {
+    Reevaluation(
+        List<DocumentId> changed,
+        Function<Set<DocumentId>, Map<DocumentId, StateRecord>> planWaits) {
       this.changed = new LinkedHashSet<>(changed);
       this.planWaits = planWaits;
     }
 
     @Override
     public Batch toBatch() {
-      waits = planWaits.get();
+      waits = planWaits.apply(changed);
       changed.addAll(waits.keySet());
       changed.forEach(
           id -> local.name(id).ifPresent(name -> formerHeads.put(name, gate.visibleHeads(id))));

@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,15 +44,18 @@ final class SplitTransactions {
   }
 
   /**
-   * Checks the transactions whose part in a document has lost or gained effect.
+   * Checks the transactions whose part in a document has lost or gained effect, and returns their
+   * documents.
    *
    * @param wasListed tests whether a block and its earlier chain had effect before the change
    */
-  void check(DocumentName name, Predicate<Block> wasListed) {
+  List<DocumentId> check(DocumentName name, Predicate<Block> wasListed) {
+    List<DocumentId> documents = new ArrayList<>();
     for (Block changed : parts.withChangedEffect(name, wasListed)) {
       if (!checked.contains(changed.cid()) && !TransactionMarker.partsIn(changed).isEmpty()) {
         List<Block> transaction = parts.reachableFrom(changed);
         transaction.forEach(part -> checked.add(part.cid()));
+        transaction.forEach(part -> documents.add(part.document()));
         if (transaction.stream()
             .flatMap(part -> TransactionMarker.dependenciesIn(part).stream())
             .anyMatch(gate::isMissingOrRevoked)) {
@@ -59,6 +63,7 @@ final class SplitTransactions {
         }
       }
     }
+    return documents;
   }
 
   /**

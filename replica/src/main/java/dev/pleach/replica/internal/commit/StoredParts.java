@@ -62,6 +62,11 @@ final class StoredParts {
   }
 
   private boolean isListed(DocumentId document, AuthorId author, long seq, Seen listed) {
+    return lastListedSeq(document, author, listed) >= seq;
+  }
+
+  /** Returns the sequence number of the last stored block of an author that is listed, or 0. */
+  long lastListedSeq(DocumentId document, AuthorId author, Seen listed) {
     Chain chain = new Chain(author, local.rows().tips(document));
     Cutoff cutoff = cache.get(chain);
     if (cutoff == null || !cutoff.listed().equals(listed)) {
@@ -76,7 +81,7 @@ final class StoredParts {
       cutoff = new Cutoff(listed, last);
       cache.put(chain, cutoff);
     }
-    return cutoff.seq() >= seq;
+    return cutoff.seq();
   }
 
   /** Returns the readable views of the blocks of a document that have lost or gained effect. */

@@ -7,7 +7,9 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.AwaitedParts;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.ReceivedBlocks;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.scope.HistoryReader;
@@ -20,15 +22,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Chooses the last blocks of a member that stay in effect when the member loses the right to write.
- * The rest of an incomplete transaction will have no effect, so the received parts must have no
- * effect either. Must be used only on the engine thread, and for one decision.
+ * Chooses the last blocks of a member that stay in effect when the member loses the right to write,
+ * so that each transaction is kept or revoked as a whole (docs/design/0017-transactions.md). Must
+ * be used only on the engine thread, and for one listing.
  *
- * <p>A visible part stays in effect if the member has edited the document afterwards, because those
- * edits would lose their effect too.
+ * <p>An incomplete transaction is revoked, unless the member has edited a visible part afterwards,
+ * because those edits would lose their effect too. The listing then awaits the missing parts.
  */
 public final class TransactionCutoff {
   private final LocalStore local;
@@ -41,8 +46,6 @@ public final class TransactionCutoff {
    */
   private final Set<ScopeId> partialScopes = new HashSet<>();
 
-  private final Map<ScopeId, List<Cid>> result = new TreeMap<>();
-
   /** The chains that ended with a part of a transaction when they were found. */
   private final List<Chain> chains = new ArrayList<>();
 
@@ -53,7 +56,7 @@ public final class TransactionCutoff {
   private final class Chain {
     final DocumentName name;
     Optional<Block> last = Optional.empty();
-    Optional<Cid> lastCid;
+    Optional<Tip> lastTip;
     Optional<TransactionMarker.Marker> marker = Optional.empty();
 
     /** Markers refer to positions in the longest chain of an author. */
@@ -62,13 +65,13 @@ public final class TransactionCutoff {
     Chain(DocumentName name, Tip tip) {
       this.isLongest = tip.seq() == local.rows().seq(name.documentId(), tip.author());
       this.name = name;
-      this.lastCid = Optional.of(tip.cid());
+      this.lastTip = Optional.of(tip);
       readLast();
     }
 
     private void readLast() {
       try {
-        last = lastCid.map(cid -> histories.read(name, cid));
+        last = lastTip.map(tip -> histories.read(name, tip.cid()));
       } catch (CorruptDataException e) {
         last = Optional.empty(); // The chain stays as it is.
       }
@@ -82,7 +85,7 @@ public final class TransactionCutoff {
             .computeIfAbsent(name.documentId(), any -> new HashMap<>())
             .put(removed.author(), removed.seq() - 1);
       }
-      lastCid = removed.back();
+      lastTip = removed.back().map(cid -> new Tip(removed.author(), removed.seq() - 1, cid));
       readLast();
     }
   }
@@ -94,27 +97,105 @@ public final class TransactionCutoff {
   }
 
   /**
-   * Returns the last blocks of the authors that stay in effect, for each of the scopes.
+   * Returns the listing that decides some collections.
    *
-   * @param members the state before the decision; blocks that are already revoked stay revoked
+   * @param members the state before the decision
+   * @param scopes the joined collections; a transaction may have a revoked part in any of them
+   * @param complete the collections that this device has whole
+   * @param undecided all known collections that the listing does not decide
+   * @param staysWritable true for a collection in which the decision revokes no write
    */
-  public Map<ScopeId, List<Cid>> lastBlocks(
-      List<ScopeId> scopes, List<ScopeId> complete, Set<AuthorId> authors, MemberState members) {
+  public ReceivedBlocks decide(
+      MemberState members,
+      Set<AuthorId> authors,
+      List<ScopeId> scopes,
+      List<ScopeId> complete,
+      Set<ScopeId> undecided,
+      Predicate<ScopeId> staysWritable) {
     partialScopes.addAll(scopes);
     complete.forEach(partialScopes::remove);
+    List<ScopeId> decided = scopes.stream().filter(one -> !undecided.contains(one)).toList();
+    var listing =
+        new TransactionClosure(local, histories, members, (author, one) -> decided.contains(one));
+    Consumer<Chain> keep =
+        chain ->
+            chain
+                .lastTip
+                .filter(any -> !undecided.contains(chain.name.scope()))
+                .ifPresent(tip -> listing.add(chain.name, tip));
+    boolean revokesWrites =
+        !Stream.concat(scopes.stream(), undecided.stream()).allMatch(staysWritable);
     for (ScopeId scope : scopes) {
-      result.put(scope, new ArrayList<>());
-      local.documentsOf(scope).forEach(document -> addChains(document, authors, members));
+      // A part in a writable collection counts in any case, and so needs the other parts.
+      boolean keepsAll = revokesWrites && staysWritable.test(scope);
+      local.documentsOf(scope).forEach(one -> addChains(one, authors, members, keepsAll, keep));
     }
+    Map<AuthorId, AwaitedParts> awaited = new HashMap<>();
+    authors.forEach(author -> awaited.put(author, AwaitedParts.of(members, author)));
+    Map<AwaitedParts.Chain, Long> seqs = new HashMap<>();
+    awaited.values().stream()
+        .distinct()
+        .forEach(parts -> parts.seqs().forEach((chain, seq) -> seqs.merge(chain, seq, Math::max)));
+    // The listings of another collection would await this part if they had kept the transaction.
+    BiPredicate<Chain, TransactionMarker.Part> isRevokedElsewhere =
+        (chain, part) -> {
+          Block last = chain.last.orElseThrow();
+          AuthorId author = last.author();
+          return !complete.contains(part.scope())
+              && seqs.getOrDefault(
+                      AwaitedParts.Chain.of(last.document(), chain.name.scope(), author), 0L)
+                  < last.seq()
+              && members.counting(author, chain.name.scope()).isAll()
+              && !members.counting(author, part.scope()).isAll()
+              && Objects.requireNonNull(awaited.get(author)).isCompleteFor(part.scope());
+        };
     boolean hasChanged = true;
     while (hasChanged) {
-      hasChanged = removeIncompleteTransactions();
+      hasChanged = removeIncompleteTransactions(isRevokedElsewhere.or(this::isMissing));
     }
-    chains.forEach(this::keep);
-    return result;
+    chains.forEach(keep);
+    if (!revokesWrites) {
+      return new ReceivedBlocks(listing.tips(decided), Optional.of(undecided));
+    }
+    listing.addAwaited(seqs, decided, authors);
+    return listing.close(decided, Optional.of(undecided));
   }
 
-  private void addChains(DocumentId document, Set<AuthorId> authors, MemberState members) {
+  /**
+   * Returns the listing of the awaited parts that are stored and revoked, which may be empty.
+   *
+   * @param onLacking receives each decided collection in which a part has not arrived
+   */
+  public ReceivedBlocks acceptAwaited(
+      MemberState members, List<ScopeId> scopes, AwaitedParts parts, Consumer<ScopeId> onLacking) {
+    TransactionClosure listing = newAcceptance(members);
+    listing.addAwaited(parts.seqs(), scopes, parts.authors()).forEach(onLacking);
+    return listing.close(List.of(), Optional.empty());
+  }
+
+  /** Returns the parts that the revoked blocks up to some tips need, and that are not stored. */
+  public Map<AwaitedParts.Chain, Long> awaitedBy(
+      MemberState members, Map<DocumentId, List<Tip>> tips) {
+    TransactionClosure listing = newAcceptance(members);
+    tips.forEach(
+        (document, own) ->
+            local
+                .name(document)
+                .ifPresent(name -> own.forEach(tip -> listing.addRevoked(name, tip))));
+    return listing.close(List.of(), Optional.empty()).awaited();
+  }
+
+  private TransactionClosure newAcceptance(MemberState members) {
+    return new TransactionClosure(
+        local, histories, members, (author, scope) -> !members.counting(author, scope).isAll());
+  }
+
+  private void addChains(
+      DocumentId document,
+      Set<AuthorId> authors,
+      MemberState members,
+      boolean keepsAll,
+      Consumer<Chain> keep) {
     for (Tip tip : local.rows().tips(document)) {
       if (authors.contains(tip.author())) {
         Chain chain = new Chain(local.name(document).orElseThrow(), tip);
@@ -123,32 +204,29 @@ public final class TransactionCutoff {
           chain.removeLast();
         }
         Set<Cid> hidden =
-            partialScopes.isEmpty()
+            partialScopes.isEmpty() && !keepsAll
                 ? gate.hiddenTransactionBlocks(document, tip.author())
                 : Set.of();
         while (chain.last.filter(block -> hidden.contains(block.cid())).isPresent()) {
           chain.removeLast();
         }
-        if (chain.marker.isPresent()) {
+        if (chain.marker.isPresent() && !keepsAll) {
           chains.add(chain);
         } else {
-          keep(chain);
+          keep.accept(chain);
         }
       }
     }
   }
 
-  private void keep(Chain chain) {
-    chain.lastCid.ifPresent(Objects.requireNonNull(result.get(chain.name.scope()))::add);
-  }
-
   /** Shortens the chains that end with a part of an incomplete transaction. */
-  private boolean removeIncompleteTransactions() {
+  private boolean removeIncompleteTransactions(
+      BiPredicate<Chain, TransactionMarker.Part> isLacking) {
     Set<Long> incomplete = new HashSet<>();
     for (Chain chain : chains) {
       chain
           .marker
-          .filter(marker -> marker.parts().stream().anyMatch(part -> isMissing(chain, part)))
+          .filter(marker -> marker.parts().stream().anyMatch(part -> isLacking.test(chain, part)))
           .ifPresent(marker -> incomplete.add(marker.nonce()));
     }
     chains.stream()

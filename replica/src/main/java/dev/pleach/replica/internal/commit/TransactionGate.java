@@ -20,6 +20,7 @@ import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -459,13 +460,21 @@ public final class TransactionGate {
   /**
    * Returns the records of the documents that must wait because stored blocks have lost or gained
    * effect. The caller must write the records, and then call {@link #invalidate}.
+   *
+   * @param changed the documents to reevaluate; the call adds the other documents of their
+   *     transactions, so that readers see each transaction change as a whole
    */
   Map<DocumentId, StateRecord> planWaits(
-      List<DocumentId> changed, Predicate<Block> wasListed, Set<Cid> checked) {
+      Set<DocumentId> changed, Predicate<Block> wasListed, Set<Cid> checked) {
     var split = new SplitTransactions(local, histories, this, checked);
-    for (DocumentId document : changed) {
+    List<DocumentId> queue = new ArrayList<>(changed);
+    for (int i = 0; i < queue.size(); i++) {
+      DocumentId document = queue.get(i);
       try {
-        local.name(document).ifPresent(name -> split.check(name, wasListed));
+        local.name(document).stream()
+            .flatMap(name -> split.check(name, wasListed).stream())
+            .filter(changed::add)
+            .forEach(queue::add);
       } catch (CorruptDataException e) {
         LOG.debug("the transactions of document {} cannot be read: {}", document, e.getMessage());
       }
@@ -513,6 +522,14 @@ public final class TransactionGate {
 
   boolean isMissingOrRevoked(TransactionMarker.Dependency dependency) {
     return waiting.isMissingOrRevoked(dependency);
+  }
+
+  /** Returns true if a whole scope lacks a part whose author may no longer write there. */
+  boolean isLostByDecision(TransactionMarker.Dependency dependency) {
+    ScopeId scope = dependency.part().scope();
+    return isMissingOrRevoked(dependency)
+        && !histories.access(scope).visibleWrites(dependency.author()).isAll()
+        && !PartialScopeRecord.exists(local.store(), scope);
   }
 
   boolean isMissing(TransactionMarker.Dependency dependency) {

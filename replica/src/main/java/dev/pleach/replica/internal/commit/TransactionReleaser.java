@@ -7,6 +7,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.store.ChangeLog;
@@ -14,6 +15,7 @@ import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +99,11 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   /** Waits for other parts instead of parts that this device will not receive. */
   public void replaceMissingParts(
       Map<TransactionMarker.Dependency, List<TransactionMarker.Part>> replacements) {
-    commit(() -> gate.planReplacement(replacements));
+    if (replacements.keySet().stream().anyMatch(gate::isLostByDecision)) {
+      giveUp(() -> gate.planReplacement(replacements));
+    } else {
+      commit(() -> gate.planReplacement(replacements));
+    }
   }
 
   /**
@@ -107,7 +113,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   public void releaseExpired() {
     if (!gate.isEmpty()) {
       try {
-        commit(gate::planExpiry);
+        giveUp(gate::planExpiry);
       } catch (StoreException e) {
         LOG.warn("documents continue to wait for their transactions: {}", e.getMessage());
         expiryCheck.startAfter(EXPIRY_CHECK_INTERVAL);
@@ -117,7 +123,30 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
 
   /** Stops waiting for the missing parts that documents refer to. */
   public void abandonMissingParts(List<DocumentId> documents) {
-    commit(() -> gate.planAbandonment(documents));
+    giveUp(() -> gate.planAbandonment(documents));
+  }
+
+  /** Ends waits, and reports the transactions that a decision has left incomplete. */
+  private void giveUp(Supplier<TransactionGate.Change> plan) {
+    Map<DocumentId, List<TransactionMarker.Dependency>> missing = new LinkedHashMap<>();
+    gate.documents().forEach(document -> missing.put(document, gate.missingParts(document)));
+    commit(plan);
+    missing.forEach(
+        (document, parts) -> {
+          if (!gate.contains(document) && parts.stream().anyMatch(gate::isLostByDecision)) {
+            local.name(document).ifPresent(this::reportSplit);
+          }
+        });
+  }
+
+  private void reportSplit(DocumentName name) {
+    Problem problem =
+        Problem.of(
+                Problem.Kind.TRANSACTION_SPLIT,
+                "the document shows a part of a transaction whose author may no longer write"
+                    + " another part; sync with the author, and ask an admin to accept the writes")
+            .withDocument(name.scope(), name.documentId());
+    publisher.notifyListeners(listener -> listener.problem(problem));
   }
 
   @Override

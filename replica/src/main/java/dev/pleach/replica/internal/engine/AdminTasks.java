@@ -4,6 +4,7 @@ import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.AwaitedParts;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
@@ -16,6 +17,7 @@ import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -26,10 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Does what a member log needs from an admin device without a call: decides undecided collections,
- * and records the expiry of invites. Must be used only on the engine thread.
+ * accepts the late parts of kept transactions, and records the expiry of invites. Must be used only
+ * on the engine thread.
  */
 final class AdminTasks implements ReplicaEvents.Listener {
   private static final Duration DELAY = Duration.ofSeconds(1);
@@ -49,6 +53,9 @@ final class AdminTasks implements ReplicaEvents.Listener {
 
   /** The databases in which this device could decide a collection. */
   private final Set<DatabaseId> undecided = new LinkedHashSet<>();
+
+  /** The databases in which listings await parts of transactions. */
+  private final Map<DatabaseId, TransactionCompleter> completers = new HashMap<>();
 
   private final Map<DatabaseId, Scheduler.Cancellation> timers = new HashMap<>();
 
@@ -81,7 +88,29 @@ final class AdminTasks implements ReplicaEvents.Listener {
 
   @Override
   public void scopeInSync(ScopeId scope) {
-    databaseOf(scope).filter(undecided::contains).ifPresent(this::checkSoon);
+    databaseOf(scope)
+        .filter(
+            one ->
+                undecided.contains(one)
+                    || completerOf(one).filter(TransactionCompleter::isDue).isPresent())
+        .ifPresent(this::checkSoon);
+  }
+
+  @Override
+  public void changed(CommitEvent change) {
+    if (!completers.isEmpty()) {
+      databaseOf(change.scope())
+          .filter(
+              one ->
+                  completerOf(one)
+                      .filter(found -> found.onChanged(change, scopes.logs().log(one)))
+                      .isPresent())
+          .ifPresent(this::checkSoon);
+    }
+  }
+
+  private Optional<TransactionCompleter> completerOf(DatabaseId database) {
+    return Optional.ofNullable(completers.get(database));
   }
 
   @Override
@@ -109,11 +138,14 @@ final class AdminTasks implements ReplicaEvents.Listener {
       LocalMemberLog log = scopes.logs().log(database);
       Optional.ofNullable(timers.remove(database)).ifPresent(Scheduler.Cancellation::cancel);
       undecided.remove(database);
+      Optional<TransactionCompleter> completer = Optional.ofNullable(completers.remove(database));
       if (scopes.find(log.name().scope()).isPresent()
           && log.isJoined()
           && log.role().filter(Role::mayInvite).isPresent()) {
         decideCollections(log);
-        expireInvites(log)
+        Stream.of(completeTransactions(log, completer), expireInvites(log))
+            .flatMap(Optional::stream)
+            .min(Duration::compareTo)
             .ifPresent(
                 delay ->
                     timers.put(
@@ -142,6 +174,20 @@ final class AdminTasks implements ReplicaEvents.Listener {
           writer.amendments(
               log, open, (devices, scope) -> writer.knowsAcceptedWork(log, devices, scope)));
     }
+  }
+
+  /** Returns the time after which the awaited parts must be checked again. */
+  private Optional<Duration> completeTransactions(
+      LocalMemberLog log, Optional<TransactionCompleter> former) {
+    Map<Cid, AwaitedParts> awaited = AwaitedParts.byMember(log.state());
+    if (awaited.isEmpty()) {
+      return Optional.empty();
+    }
+    TransactionCompleter completer =
+        former.orElseGet(() -> new TransactionCompleter(ports.ticker(), links, writer));
+    completers.put(log.database(), completer);
+    return completer.check(
+        log, awaited, payloads -> write(log, Extension.Type.AMENDMENT, payloads));
   }
 
   /** Returns the time after which the invites must be checked again. */

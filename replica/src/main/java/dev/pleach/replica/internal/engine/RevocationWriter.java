@@ -2,9 +2,12 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.AwaitedParts;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
@@ -12,6 +15,7 @@ import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.ReceivedBlocks;
 import dev.pleach.dag.member.RevocationEntries;
 import dev.pleach.dag.member.Role;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.TransactionCutoff;
@@ -75,7 +79,14 @@ public final class RevocationWriter {
             member,
             role,
             allowed,
-            () -> received(log, accounts.devicesOf(member), scope -> !incomplete.contains(scope)));
+            () ->
+                received(
+                    log,
+                    accounts.devicesOf(member),
+                    scope -> !incomplete.contains(scope),
+                    scope ->
+                        role.filter(Role::mayWrite).isPresent()
+                            && (allowed.isEmpty() || allowed.contains(scope))));
   }
 
   private static boolean isOwnAccount(LocalMemberLog log, Cid member) {
@@ -136,7 +147,8 @@ public final class RevocationWriter {
         received(
             log,
             devices,
-            scope -> !incomplete.contains(scope) && knowsAcceptedWork(log, devices, scope));
+            scope -> !incomplete.contains(scope) && knowsAcceptedWork(log, devices, scope),
+            scope -> false);
     return MemberLogChange.of(
         any -> log.entries().revocations(log.state()).removeDevice(key, received));
   }
@@ -155,13 +167,18 @@ public final class RevocationWriter {
                 key -> keys.contains(key) || key.equals(log.self()) || state.role(key).isEmpty());
   }
 
+  private List<ScopeId> joinedScopes(LocalMemberLog log) {
+    return scopes.scopesOf(log.database()).stream()
+        .filter(scope -> !scope.equals(log.name().scope()))
+        .toList();
+  }
+
   /** Returns the collections of a database that this device has whole. */
   List<ScopeId> completeScopes(LocalMemberLog log) {
-    return scopes.scopesOf(log.database()).stream()
+    return joinedScopes(log).stream()
         .filter(
             scope ->
-                !scope.equals(log.name().scope())
-                    && stored.completeness().isComplete(scope)
+                stored.completeness().isComplete(scope)
                     && !PartialScopeRecord.exists(local.store(), scope))
         .toList();
   }
@@ -170,7 +187,11 @@ public final class RevocationWriter {
    * Lists the blocks of devices in the selected complete collections. All other known collections
    * stay undecided.
    */
-  ReceivedBlocks received(LocalMemberLog log, List<Device> devices, Predicate<ScopeId> isSelected) {
+  ReceivedBlocks received(
+      LocalMemberLog log,
+      List<Device> devices,
+      Predicate<ScopeId> isSelected,
+      Predicate<ScopeId> staysWritable) {
     List<ScopeId> decided = completeScopes(log).stream().filter(isSelected).toList();
     if (decided.isEmpty()) {
       return ReceivedBlocks.UNDECIDED;
@@ -183,21 +204,67 @@ public final class RevocationWriter {
     decided.forEach(undecided::remove);
     Set<AuthorId> authors =
         devices.stream().flatMap(device -> device.authors().stream()).collect(Collectors.toSet());
-    // All collections are searched, because a transaction may have a revoked part in any
-    // of them.
-    Map<ScopeId, List<Cid>> tips =
-        new TreeMap<>(
-            cutoffs
-                .get()
-                .lastBlocks(
-                    scopes.scopesOf(log.database()).stream()
-                        .filter(scope -> !scope.equals(log.name().scope()))
-                        .toList(),
-                    completeScopes(log),
-                    authors,
-                    log.state()));
-    tips.keySet().removeAll(undecided);
-    return new ReceivedBlocks(tips, Optional.of(undecided));
+    return cutoffs
+        .get()
+        .decide(
+            log.state(), authors, joinedScopes(log), completeScopes(log), undecided, staysWritable);
+  }
+
+  /**
+   * Returns the payloads of the amendments that accept the revoked writes of an account, and that
+   * await the other parts of their transactions.
+   */
+  public List<byte[]> accept(
+      LocalMemberLog log, Cid account, Map<ScopeId, List<RevokedWriteScan.Finding>> findings) {
+    Map<ScopeId, List<Tip>> tips = new TreeMap<>();
+    Map<DocumentId, List<Tip>> edits = new TreeMap<>();
+    findings.forEach(
+        (scope, found) -> {
+          tips.put(scope, found.stream().map(RevokedWriteScan.Finding::tip).distinct().toList());
+          // The tip of a purge belongs to another document than its finding.
+          found.stream()
+              .filter(one -> local.blocks().contains(one.document(), one.tip().cid()))
+              .forEach(
+                  one ->
+                      edits
+                          .computeIfAbsent(one.document(), any -> new ArrayList<>())
+                          .add(one.tip()));
+        });
+    List<byte[]> payloads =
+        new ArrayList<>(RevokedWriteScan.encodeAcceptances(log.state(), account, tips));
+    var awaited = cutoffs.get().awaitedBy(log.state(), edits);
+    if (!awaited.isEmpty()) {
+      payloads.addAll(
+          OpenDecision.accept(
+              account, new ReceivedBlocks(Map.of(), Optional.empty(), awaited, Set.of())));
+    }
+    return payloads;
+  }
+
+  /**
+   * Returns the payloads of the amendments that accept the stored, awaited parts of a member, and
+   * reports the whole collections in which such parts are missing.
+   */
+  List<byte[]> acceptAwaited(LocalMemberLog log, Cid member, AwaitedParts parts) {
+    Problem problem =
+        Problem.of(
+            Problem.Kind.TRANSACTION_SPLIT,
+            "a decision has kept a transaction whose part in this collection has not arrived; sync with a device"
+                + " that has the part, and if only the removed member has the part, grant that member the role 'read'");
+    List<ScopeId> complete = completeScopes(log);
+    ReceivedBlocks listing =
+        cutoffs
+            .get()
+            .acceptAwaited(
+                log.state(),
+                joinedScopes(log),
+                parts,
+                scope -> {
+                  if (complete.contains(scope)) {
+                    stored.events().report(problem.withScope(scope));
+                  }
+                });
+    return listing.tips().isEmpty() ? List.of() : OpenDecision.accept(member, listing);
   }
 
   /** Returns the payloads of the amendments that decide all collections for a removed device. */
@@ -221,7 +288,10 @@ public final class RevocationWriter {
       List<Device> devices = decision.devices();
       ReceivedBlocks received =
           received(
-              log, devices, scope -> !decision.isDecided(scope) && isSelected.test(devices, scope));
+              log,
+              devices,
+              scope -> !decision.isDecided(scope) && isSelected.test(devices, scope),
+              decision::staysWritable);
       if (!received.tips().isEmpty()) {
         payloads.addAll(decision.amend(received));
       }

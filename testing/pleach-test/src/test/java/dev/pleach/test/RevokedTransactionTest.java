@@ -1,0 +1,267 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Update;
+import dev.pleach.replica.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that decisions keep or revoke a transaction of Bob as a whole. */
+class RevokedTransactionTest {
+  private static final Filter X = Filter.eq("_id", "x");
+
+  private final Team team = new Team(true);
+  private final TestNetwork network = team.network;
+  private final TestDevice ann = team.ann;
+  private final TestDevice bob = team.join("bob");
+  private final TestDevice cat = team.join("cat");
+
+  @AfterEach
+  void close() {
+    team.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*", "bank"})
+  void partThatArrivesAfterTheSecondDecision_isAccepted(String collections) {
+    TestDevice office = addOffice(collections);
+    team.transfer(bob);
+    network.meet(bob, ann);
+    deposit(bob, "till");
+    deposit(bob, "bank");
+    network.meet(bob, cat);
+    team.database(ann).members().revoke("bob");
+    bob.stop();
+    network.meet(ann, office);
+    office.restart();
+
+    assertFinalSums(60, 40);
+  }
+
+  @Test
+  void partOfATransactionThatTheFirstDecisionLacked_isRevoked() {
+    TestDevice office = addOffice("bank");
+    deposit(bob, "bank");
+    team.transfer(bob);
+    network.meet(bob, office);
+    bob.stop();
+    team.database(ann).members().revoke("bob");
+
+    assertFinalSums(100, 1);
+  }
+
+  @Test
+  void partBeforeAReceivedWrite_keepsItsTransaction() {
+    TestDevice office = addOffice("bank");
+    team.transfer(bob);
+    deposit(bob, "bank");
+    deposit(bob, "till");
+    network.meet(bob, office);
+    network.meet(bob, cat);
+    bob.stop();
+    team.database(ann).members().revoke("bob");
+    network.meet(ann, office);
+
+    assertFinalSums(60, 41);
+  }
+
+  @Test
+  void partOfAnErasedTransaction_staysInEffect() {
+    TestDevice office = addOffice("bank");
+    team.transfer(bob);
+    team.connect();
+    team.collection(ann, "till").erase(X);
+    team.database(ann).members().revoke("bob");
+    team.connect();
+
+    assertThat(team.sum(office, "bank")).isEqualTo(40);
+    assertThat(team.sum(cat, "bank")).isEqualTo(40);
+  }
+
+  @Test
+  void concurrentDecisions_keepWhatEitherHasKept() {
+    TestDevice office = addOffice("bank");
+    team.transfer(bob);
+    network.meet(bob, ann);
+    team.transfer(bob);
+    network.meet(bob, office);
+    team.transfer(bob);
+    network.meet(bob, cat);
+    team.database(ann).members().revoke("bob");
+    team.database(office).members().revoke("bob");
+
+    assertFinalSums(20, 80);
+  }
+
+  @Test
+  void missingPartBehindAnEditedPart_isAccepted() {
+    team.transfer(bob);
+    deposit(bob, "till");
+    TestDevice phone = team.network.device("phone");
+    phone.pleach().join(team.invite("phone", Role.WRITE), "phone", List.of("till"));
+    network.disconnectAll();
+    network.meet(ann, phone);
+    network.meet(bob, phone);
+    network.meet(ann, phone);
+    assertThat(team.sum(ann, "till")).isEqualTo(61);
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+
+    assertFinalSums(61, 40);
+  }
+
+  @Test
+  void largeTransaction_isAcceptedOverAnInterruptedLink() {
+    TestDevice office = addOffice("bank");
+    String text = "a".repeat(150_000);
+    team.database(bob)
+        .runInTransaction(
+            tx -> {
+              tx.collection("till").updateOne(X, Update.inc("sum", -40));
+              tx.collection("bank").updateOne(X, Update.editText("note", 0, 0, text));
+              tx.collection("bank").updateOne(X, Update.inc("sum", 40));
+              for (int i = 0; i < 20; i++) {
+                tx.collection("bank").insertOne(Document.of("_id", i));
+              }
+            });
+    deposit(bob, "bank");
+    network.meet(bob, ann);
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    network.meet(ann, office);
+    for (int frames = 5; frames < 40; frames++) {
+      network.meet(bob, office, frames);
+    }
+
+    assertFinalSums(60, 40);
+    assertThat(team.collection(cat, "bank").find(Filter.all()).toList()).hasSize(21);
+  }
+
+  @Test
+  void undoneDelete_isAcceptedWithItsTransaction() {
+    TestDevice office = addOffice("bank");
+    var write =
+        team.database(bob)
+            .runInTransaction(
+                tx -> {
+                  tx.collection("till").updateOne(X, Update.inc("sum", -40));
+                  tx.collection("bank").deleteOne(X);
+                });
+    team.connect();
+    network.disconnectAll();
+    team.database(bob).revert(write);
+    network.meet(bob, ann);
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    network.meet(ann, office);
+
+    assertFinalSums(100, 0);
+  }
+
+  @Test
+  void partThatOnlyTheRemovedMemberHas_isReported_andAcceptedWhenItArrives() {
+    TestDevice office = addOffice("*");
+    team.transfer(bob);
+    network.meet(bob, ann);
+    team.database(ann).members().revoke("bob");
+    List<Problem.Kind> problems = new ArrayList<>();
+    office.pleach().watchProblems(problem -> problems.add(problem.kind()));
+    network.meet(ann, office);
+    assertThat(problems).contains(Problem.Kind.TRANSACTION_SPLIT);
+
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    assertFinalSums(60, 40);
+  }
+
+  @Test
+  void partInACollectionThatStaysWritable_isReported_andCanBeAccepted() {
+    List<Problem.Kind> problems = new ArrayList<>();
+    cat.pleach().watchProblems(problem -> problems.add(problem.kind()));
+    team.transfer(bob);
+    team.database(ann).members().grant("bob", Role.WRITE, List.of("till"));
+    team.connect();
+    assertSums(100, 0);
+    network.disconnectAll();
+    cat.setClockOffset(Duration.ofDays(2));
+    network.pass(Duration.ofHours(1));
+    assertThat(problems).contains(Problem.Kind.TRANSACTION_SPLIT);
+
+    team.database(ann).members().acceptWrites("bob");
+    assertFinalSums(60, 40);
+  }
+
+  @Test
+  void acceptWrites_onADeviceWithOneCollection_acceptsTheWholeTransaction() {
+    TestDevice office = addOffice("bank");
+    team.transfer(bob);
+    deposit(bob, "bank");
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    network.meet(ann, office);
+    team.connect();
+    assertSums(100, 0);
+
+    team.database(ann).members().acceptWrites("bob");
+    assertFinalSums(60, 40);
+  }
+
+  @Test
+  void revocation_changesAllDocumentsOfATransactionInOneCommit() {
+    team.database(bob)
+        .runInTransaction(
+            tx -> {
+              for (int i = 0; i < 70; i++) {
+                tx.collection("till").insertOne(Document.of("_id", i));
+                tx.collection("bank").insertOne(Document.of("_id", i));
+              }
+            });
+    network.meet(bob, cat);
+    Set<Long> counts = new TreeSet<>();
+    team.collection(cat, "till").watch(event -> counts.add(countDocuments()));
+    team.collection(cat, "bank").watch(event -> counts.add(countDocuments()));
+    team.database(ann).members().revoke("bob");
+    network.meet(ann, cat);
+
+    assertThat(counts).containsExactly(2L);
+  }
+
+  private long countDocuments() {
+    return team.collection(cat, "till").countDocuments(Filter.all())
+        + team.collection(cat, "bank").countDocuments(Filter.all());
+  }
+
+  /** Adds an admin, and leaves the owner only the till. */
+  private TestDevice addOffice(String collections) {
+    TestDevice office = team.join("office", Role.ADMIN, collections);
+    team.connect();
+    team.database(ann).evictCollection("bank");
+    network.settle();
+    network.disconnectAll();
+    return office;
+  }
+
+  private void deposit(TestDevice device, String collection) {
+    team.collection(device, collection).updateOne(X, Update.inc("sum", 1));
+  }
+
+  /** Checks Cat after a sync, and again when no transaction can wait any longer. */
+  private void assertFinalSums(long till, long bank) {
+    team.connect();
+    assertSums(till, bank);
+    network.disconnectAll();
+    cat.setClockOffset(Duration.ofDays(2));
+    cat.restart();
+    assertSums(till, bank);
+  }
+
+  private void assertSums(long till, long bank) {
+    assertThat(List.of(team.sum(cat, "till"), team.sum(cat, "bank"))).containsExactly(till, bank);
+  }
+}
