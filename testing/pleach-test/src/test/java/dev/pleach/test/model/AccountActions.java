@@ -50,7 +50,6 @@ final class AccountActions {
   static void signOut(Run run, Peer peer) {
     if (isActive(peer, peer)) {
       run.log(peer + " signs out");
-      peer.snapshot = Optional.empty();
       run.rights.removeDevice(peer, peer, () -> membersOf(peer).signOut());
     }
   }

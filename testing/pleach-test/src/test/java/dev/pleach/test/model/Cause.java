@@ -23,25 +23,7 @@ enum Cause {
    * A subscriber has deleted and inserted an evicted document, and a concurrent edit does not bring
    * back the earlier content.
    */
-  EVICTED_DELETE,
-
-  /** The only remaining copy of an evicted write belongs to a removed member. */
-  EVICTED_TO_REMOVED_MEMBER,
-  /** A valid write is hidden, because the device has the write only in a revoked purge. */
-  REVOKED_PURGE,
-  /** An erasure has deleted the last copy of a write, and was revoked afterwards. */
-  ERASED_BEFORE_REVOCATION,
-  /**
-   * An edit has followed an erasure that is now revoked, and its author has not rebased the edit.
-   */
-  EDIT_AFTER_REVOKED_ERASURE,
-  /**
-   * A transaction is partly revoked, because the deciding device has left one of its collections to
-   * other devices.
-   */
-  SEPARATE_DECISIONS,
-  /** A part of a transaction is revoked, and a device that cannot wait shows the other parts. */
-  REVOKED_PART;
+  EVICTED_DELETE;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Document;
+import dev.pleach.replica.Problem;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,20 +41,41 @@ final class ConservationChecks {
     run.peers.forEach(peer -> run.attempt(() -> SyncStateChecks.check(run, peer)));
   }
 
+  /** Checks that a device which has settled reports the transactions that a decision has split. */
+  void checkSettled(Peer peer, List<DocumentView> views) {
+    run.peers.forEach(this::findSplitTransactions);
+    run.peers.forEach(this::findRevokedPartsBeforeOwnWrites);
+    checkTransactions(peer, views, true);
+  }
+
+  /** Checks after the final sync that the owner revokes all parts of a transaction, or none. */
+  void checkDecidedAsWhole() {
+    Set<Edit> stored = new HashSet<>();
+    Set<Edit> revoked = new LinkedHashSet<>();
+    for (DocumentView view : DocumentView.readAll(run, run.owner())) {
+      stored.addAll(
+          Ledger.select(view.expected().edits, edit -> !run.rights.isInRevokedPurge(view, edit)));
+      revoked.addAll(view.expected().revoked);
+    }
+    for (Edit part : revoked) {
+      run.check(
+          !stored.containsAll(part.call) || revoked.containsAll(part.call),
+          Invariant.ATOMICITY,
+          () -> "the decisions revoke " + part + ", but not all of " + part.call);
+    }
+  }
+
   private void checkIfChanged(Peer peer) {
     List<Object> state = List.of(peer.device.pleach(), peer.device.writeCount());
     if (state.equals(checked.put(peer, state))) {
       return;
     }
-    List<DocumentView> views =
-        DocumentLocation.ALL_AND_ACCOUNTS.stream()
-            .flatMap(location -> DocumentView.read(run, peer, location).stream())
-            .toList();
+    List<DocumentView> views = DocumentView.readAll(run, peer);
     for (DocumentView view : views) {
-      run.rights.check(view);
+      run.rights.check(view, false);
       new DocumentChecks(run, view).check();
     }
-    checkTransactions(peer, views);
+    checkTransactions(peer, views, false);
     run.claims.checkCollectionStates(peer);
   }
 
@@ -137,7 +159,7 @@ final class ConservationChecks {
         && run.ledger.editsOn(view.peer().device).contains(edit);
   }
 
-  private void checkTransactions(Peer peer, List<DocumentView> views) {
+  private void checkTransactions(Peer peer, List<DocumentView> views, boolean isSettled) {
     Set<Edit> merged = new LinkedHashSet<>();
     for (DocumentView view : views) {
       Set<Edit> visible =
@@ -148,14 +170,15 @@ final class ConservationChecks {
       for (Edit other : part.call) {
         if (!merged.contains(other)
             && views.stream().noneMatch(view -> isRevokedOrEvictedWhileWaiting(view, other))) {
-          checkMissingPart(peer, views, part, other);
+          checkMissingPart(peer, views, part, other, isSettled);
         }
       }
     }
   }
 
   /** Checks a device that shows one part of a transaction without another part. */
-  private void checkMissingPart(Peer peer, List<DocumentView> views, Edit part, Edit other) {
+  private void checkMissingPart(
+      Peer peer, List<DocumentView> views, Edit part, Edit other, boolean isSettled) {
     String message = peer + " shows " + part + " without " + other;
     boolean cannotWait =
         split.contains(part.call)
@@ -163,23 +186,22 @@ final class ConservationChecks {
             || run.erasures.hasReached(peer.device, other.document);
     Optional<DocumentView> revoking =
         views.stream().filter(view -> view.expected().revoked.contains(other)).findFirst();
+    boolean isExempt;
     if (revoking.isPresent()) {
-      run.fail(
-          Invariant.ATOMICITY,
-          Cause.REVOKED_PURGE
-              .when(run.rights.isInRevokedPurge(revoking.orElseThrow(), other))
-              .or(
-                  () ->
-                      Cause.SEPARATE_DECISIONS.when(
-                          cannotWait && run.rights.isDecidedSeparately(other)))
-              .or(() -> Cause.REVOKED_PART.when(cannotWait)),
-          message);
+      boolean isReported = run.problems.hasReported(peer, Problem.Kind.TRANSACTION_SPLIT);
+      isExempt =
+          Exemption.REVOKED_PURGE.covers(run.rights.isInRevokedPurge(revoking.orElseThrow(), other))
+              || Exemption.SPLIT_BY_DECISION.covers(cannotWait && (!isSettled || isReported));
     } else if (views.stream().anyMatch(view -> awaitsRebase(view, other))) {
-      run.fail(Invariant.ATOMICITY, Optional.of(Cause.EDIT_AFTER_REVOKED_ERASURE), message);
-    } else if (!Exemption.SPLIT.covers(cannotWait)
-        && views.stream().noneMatch(view -> followsRevokedErasure(view, other))) {
-      run.fail(Invariant.ATOMICITY, Optional.empty(), message);
+      isExempt =
+          Exemption.REVOKED_ERASURE.covers(
+              !isSettled || run.problems.hasReported(peer, Problem.Kind.REVOKED_ERASURE));
+    } else {
+      isExempt =
+          Exemption.SPLIT.covers(cannotWait)
+              || views.stream().anyMatch(view -> followsRevokedErasure(view, other));
     }
+    run.check(isExempt, Invariant.ATOMICITY, () -> message + (isSettled ? ", and is silent" : ""));
   }
 
   private boolean awaitsRebase(DocumentView view, Edit edit) {

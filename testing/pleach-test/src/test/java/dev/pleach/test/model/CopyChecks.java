@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Document;
+import dev.pleach.replica.Problem;
 import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.TestDevice;
 import java.util.HashMap;
@@ -32,9 +33,6 @@ final class CopyChecks {
   /** The lost edits whose last copy an erasure has deleted. */
   private final Set<Edit> erased = new HashSet<>();
 
-  /** The edits that have left the device of their author at some time. */
-  private final Set<Edit> deletedByAuthor = new HashSet<>();
-
   CopyChecks(Run run) {
     this.run = run;
   }
@@ -64,9 +62,6 @@ final class CopyChecks {
       Set<Cid> now = run.ledger.blocksOn(peer.device);
       for (Edit edit :
           run.ledger.edits(one -> before.contains(one.cid) && !now.contains(one.cid))) {
-        if (edit.author.equals(peer.name())) {
-          deletedByAuthor.add(edit);
-        }
         if (discarded.containsKey(peer) && discarded.get(peer).remove(edit)) {
           droppedOnPurpose.add(edit);
         } else {
@@ -156,13 +151,24 @@ final class CopyChecks {
             || (isOnRemovedMember && run.erasures.hasReached(author.device, edit.document));
     String message = edit + " has not reached the owner";
     if (isErased && run.erasures.wasErasedByFormerAdmin(edit.document)) {
-      run.fail(Invariant.DURABILITY, Optional.of(Cause.ERASED_BEFORE_REVOCATION), message);
+      run.check(
+          Exemption.REVOKED_ERASURE.covers(
+              run.problems.hasAnyReported(Problem.Kind.REVOKED_ERASURE)),
+          Invariant.DURABILITY,
+          () -> message + ", and no device has reported the revoked erasure");
     } else if (!lost.contains(edit)
         && !Exemption.ONLY_COPY.covers(
-            isOnRemovedMember && run.model.restored.contains(author.name()))) {
-      run.fail(
-          Invariant.DURABILITY, Cause.EVICTED_TO_REMOVED_MEMBER.when(isOnRemovedMember), message);
+            isOnRemovedMember
+                && (run.model.restored.contains(author.name()) || wasOnOwnerDevice(edit)))) {
+      run.fail(Invariant.DURABILITY, Optional.empty(), message);
     }
+  }
+
+  /** An owner who removes the device with the only copy decides to give the copy up. */
+  private boolean wasOnOwnerDevice(Edit edit) {
+    return run.recorder.devicesOf(edit.cid).stream()
+        .flatMap(device -> run.signIns.ofDevice(device).stream())
+        .anyMatch(signIn -> signIn.member().equals(Run.OWNER));
   }
 
   /**
@@ -185,7 +191,7 @@ final class CopyChecks {
         && !edit.write.stream().allMatch(run.model.writesIn(shown)::contains)) {
       run.fail(
           Invariant.DURABILITY,
-          Cause.EDIT_AFTER_REVOKED_ERASURE.when(!isOnAuthor || deletedByAuthor.contains(edit)),
+          Optional.empty(),
           edit + " followed a revoked erasure, and is missing in " + shown);
     }
   }
@@ -200,7 +206,7 @@ final class CopyChecks {
         .anyMatch(
             one ->
                 one.kind == Edit.Kind.BACKGROUND
-                    && one.author.equals(edit.author)
+                    && (one.author.equals(edit.author) || one.author.equals(Run.OWNER))
                     && one.location().equals(edit.location())
                     && !one.document.equals(current)
                     && run.erasures.wasErased(one.document));

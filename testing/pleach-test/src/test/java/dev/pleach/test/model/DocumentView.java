@@ -7,6 +7,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -60,6 +61,12 @@ record DocumentView(
                   isWaiting,
                   isHidden);
             });
+  }
+
+  static List<DocumentView> readAll(Run run, Peer peer) {
+    return DocumentLocation.ALL_AND_ACCOUNTS.stream()
+        .flatMap(location -> read(run, peer, location).stream())
+        .toList();
   }
 
   /** Returns the state that a write finds. */

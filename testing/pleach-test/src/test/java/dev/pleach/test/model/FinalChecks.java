@@ -141,6 +141,9 @@ final class FinalChecks {
       new PurgeChecks(run, compared, areAllWritesAuthorized).check();
     }
     run.conservation.check();
+    if (run.rights.hasDecisions() && run.has(Feature.TRANSACTIONS)) {
+      run.conservation.checkDecidedAsWhole();
+    }
     run.copies.checkDelivered(compared);
     for (Peer peer : compared) {
       checkErased(peer);

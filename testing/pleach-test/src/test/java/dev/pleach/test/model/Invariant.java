@@ -32,6 +32,8 @@ enum Invariant {
   RIGHTS,
   /** A device belongs to the member of its sign-in, and joins only when its user asks. */
   IDENTITY,
+  /** An admin device reports each member whose writes are revoked. */
+  REVOCATIONS_REPORTED,
   /** After a complete sync, staying online changes nothing. */
   COMPLETE_IS_FINAL,
   /** A collection or a result that is reported as complete is complete. */

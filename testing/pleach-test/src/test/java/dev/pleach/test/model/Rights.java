@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -100,8 +101,7 @@ final class Rights {
   }
 
   private void checkAccepted(Peer decider, Acceptance acceptance) {
-    DocumentLocation.ALL_AND_ACCOUNTS.stream()
-        .flatMap(location -> DocumentView.read(run, decider, location).stream())
+    DocumentView.readAll(run, decider).stream()
         .flatMap(view -> view.expected().revoked.stream())
         .filter(edit -> edit.call.stream().allMatch(part -> covers(acceptance, part)))
         .forEach(
@@ -175,12 +175,8 @@ final class Rights {
         && acceptances.stream().noneMatch(one -> one.received.contains(entry));
   }
 
-  /** Returns true if a decision has left a part of a transaction to other devices. */
-  boolean isDecidedSeparately(Edit part) {
-    return about(part.author)
-        .anyMatch(
-            decision ->
-                decision.revokesWrites() && part.call.stream().anyMatch(decision::isUndecided));
+  boolean hasAdminDecisions() {
+    return decisions.stream().anyMatch(decision -> !decision.isVoluntary());
   }
 
   boolean hasDecisions() {
@@ -327,7 +323,8 @@ final class Rights {
     return hasDecisions() && (wasDemoted(peer.name()) || peer.hasJoinedLate);
   }
 
-  void check(DocumentView view) {
+  /** Checks the revocations. A device reports a revoked purge only when the device has settled. */
+  void check(DocumentView view, boolean isSettled) {
     String collection = view.location().collection();
     for (Edit edit : hasDecisions() ? view.expected().edits : Set.<Edit>of()) {
       SignIn signIn = run.signIns.of(edit.cid);
@@ -345,10 +342,12 @@ final class Rights {
                     || mayLoseInvite(signIn)
                     || isContestedPrice(edit))
             && !Exemption.CUTOFF.covers(
-                known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
+                known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))
+            && !Exemption.REVOKED_PURGE.covers(
+                isInRevokedPurge(view, edit) && (!isSettled || reportsRevokedPurge(view)))) {
           run.fail(
               Invariant.RIGHTS,
-              Cause.REVOKED_PURGE.when(isInRevokedPurge(view, edit)),
+              Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
@@ -360,6 +359,11 @@ final class Rights {
     }
   }
 
+  private boolean reportsRevokedPurge(DocumentView view) {
+    return run.ask(view.peer(), replica -> replica.purges().problems()).stream()
+        .anyMatch(one -> one.document().equals(view.document().id()) && one.purger().isPresent());
+  }
+
   private boolean mustRevoke(Peer peer, Decision decision, Edit edit) {
     SignIn signIn = run.signIns.of(edit.cid);
     boolean needsKnownJoin = decision.isAboutDevice() || signIn.kind() == SignIn.Kind.ADDED_DEVICE;
@@ -367,8 +371,28 @@ final class Rights {
         && run.ledger.blocksOn(peer.device).containsAll(decision.entries())
         && (!needsKnownJoin || run.signIns.isAmong(signIn, decision.received()))
         && !decision.role().mayWrite()
-        && !decision.received().contains(edit.cid)
+        && !mayKeep(decision, edit)
         && !decision.incomplete().contains(edit.location().collection());
+  }
+
+  /**
+   * Returns true if a decision has received an edit, or may keep a transaction that needs the edit.
+   * A kept transaction needs all its parts, and the earlier edits of their author.
+   */
+  private boolean mayKeep(Decision decision, Edit edit) {
+    Set<Edit> own = run.ledger.edits(one -> one.author.equals(edit.author));
+    Set<Edit> kept =
+        Ledger.select(
+            own, one -> decision.received().contains(one.cid) || decision.isUndecided(one));
+    kept.removeIf(one -> one.call.size() == 1 && !decision.received().contains(one.cid));
+    Predicate<Edit> isNeeded =
+        one ->
+            kept.stream().anyMatch(other -> other.call.contains(one) || other.past.contains(one));
+    boolean hasGrown = true;
+    while (hasGrown) {
+      hasGrown = kept.addAll(Ledger.select(own, isNeeded));
+    }
+    return kept.contains(edit);
   }
 
   /** A decision names only the last write that stays in effect, and the device lacks that write. */

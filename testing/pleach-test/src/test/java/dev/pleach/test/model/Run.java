@@ -52,6 +52,7 @@ final class Run {
   final Rights rights = new Rights(this);
   final SignIns signIns = new SignIns(this);
   final AccountChecks accounts = new AccountChecks(this);
+  final RevocationProblems problems = new RevocationProblems(this);
   final Erasures erasures = new Erasures(this);
   final Visibility visibility = new Visibility(this);
   final Claims claims = new Claims(this);
@@ -180,6 +181,9 @@ final class Run {
   Peer add(TestDevice device, DatabaseId database, Role role) {
     Peer peer = new Peer(device, database, role);
     peers.add(peer);
+    if (isPrivate()) {
+      problems.watch(peer);
+    }
     return peer;
   }
 
@@ -385,6 +389,18 @@ final class Run {
       if (mayPurge()) {
         attempt(() -> twin.checkIfChanged(peer));
       }
+      if (rights.hasDecisions() && !peer.isDiskFull) {
+        attempt(() -> checkRevocations(peer));
+      }
     }
+  }
+
+  private void checkRevocations(Peer peer) {
+    List<DocumentView> views = DocumentView.readAll(this, peer);
+    for (DocumentView view : views) {
+      rights.check(view, true);
+      problems.checkSettled(view);
+    }
+    conservation.checkSettled(peer, views);
   }
 }

@@ -23,7 +23,7 @@ class ShortScenariosTest {
         draw(8, "ATTACHMENTS+FOLDER+LATE_JOINERS+COPIED_STORES"),
         draw(5, "ONLINE+HOSTING+FRAME_LOSS+BANDWIDTH+WAITS"),
         draw(11, "LARGE_CALLS+FULL_DISK+CLOCKS+REPLICATORS"),
-        draw(1, "ADDED_DEVICES+RECOVERY+PRIVATE_HOST"));
+        draw(2, "ADDED_DEVICES+SIGN_OUTS+DEVICE_REMOVALS+LEAVING+RECOVERY+PRIVATE_HOST"));
   }
 
   private static Scenario draw(long seed, String features) {
@@ -33,11 +33,7 @@ class ShortScenariosTest {
 
   @Test
   void scenarios_containEveryFeature() {
-    assertThat(scenarios())
-        .flatMap(Scenario::features)
-        .containsAll(
-            java.util.EnumSet.complementOf(
-                java.util.EnumSet.range(Feature.SIGN_OUTS, Feature.LEAVING)));
+    assertThat(scenarios()).flatMap(Scenario::features).contains(Feature.values());
   }
 
   @ParameterizedTest(name = "{index}")

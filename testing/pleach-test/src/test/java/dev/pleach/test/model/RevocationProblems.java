@@ -1,0 +1,67 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.replica.Problem;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Records the problems that devices report, and compares the problems with the revoked writes. */
+final class RevocationProblems {
+  private final Run run;
+
+  /** The ids of the members that the current process of each device has reported. */
+  private final Map<Peer, Set<String>> reported = new HashMap<>();
+
+  /** The kinds of problems that each device has ever reported. */
+  private final Map<Peer, Set<Problem.Kind>> kinds = new HashMap<>();
+
+  RevocationProblems(Run run) {
+    this.run = run;
+  }
+
+  void watch(Peer peer) {
+    kinds.put(peer, new HashSet<>());
+    peer.device.onStart(
+        pleach -> {
+          Set<String> members = new HashSet<>();
+          reported.put(peer, members);
+          var unused =
+              pleach.watchProblems(
+                  problem -> {
+                    kinds.get(peer).add(problem.kind());
+                    if (problem.kind() == Problem.Kind.MEMBER_WRITES_REVOKED) {
+                      members.add(problem.member().orElseThrow());
+                    }
+                  });
+        });
+  }
+
+  boolean hasReported(Peer peer, Problem.Kind kind) {
+    return kinds.get(peer).contains(kind);
+  }
+
+  boolean hasAnyReported(Problem.Kind kind) {
+    return kinds.values().stream().anyMatch(all -> all.contains(kind));
+  }
+
+  void checkSettled(DocumentView view) {
+    Peer peer = view.peer();
+    Set<String> ids = reported.get(peer);
+    run.check(
+        ids.isEmpty() || run.rights.hasAdminDecisions(),
+        Invariant.REVOCATIONS_REPORTED,
+        () -> peer + " reports revoked writes, but no admin has made a decision");
+    if (!run.rights.possibleRoles(peer).stream().allMatch(Role::mayInvite)) {
+      return;
+    }
+    for (Edit edit : view.expected().revoked) {
+      run.check(
+          ids.contains(run.signIns.idOf(run.signIns.of(edit.cid).member()))
+              || run.rights.isInRevokedPurge(view, edit),
+          Invariant.REVOCATIONS_REPORTED,
+          () -> view + ": no problem names the member of the revoked " + edit);
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.pleach.test.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.replica.Direction;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks all invariants in situations with revocations that few seeds reach. */
+@Tag("long")
+class RevocationScriptsTest {
+  private static void assertNoViolation(String features, Consumer<Script> steps) {
+    Outcome outcome =
+        Script.execute(
+            Feature.parse(features), steps.andThen(script -> new FinalChecks(script.run).check()));
+    assertThat(outcome.violations()).as(String.join("\n", outcome.steps())).isEmpty();
+  }
+
+  @Test
+  void revokedPurge_keepsTheValidWrites() {
+    assertNoViolation(
+        "PURGE+MEMBERS",
+        script -> {
+          script.write(script.admin);
+          script.write(script.admin);
+          PurgeActions.purge(script.run, script.admin, DocumentLocation.JOBS);
+          script.grant(script.admin, Role.WRITE);
+        });
+  }
+
+  @Test
+  void revokedErasure_ofTheOnlyCopy_isReported() {
+    assertNoViolation(
+        "ERASE+MEMBERS",
+        script -> {
+          script.write(script.writer);
+          script.erase(script.admin);
+          script.meet(script.admin, script.writer);
+          script.grant(script.admin, Role.WRITE);
+        });
+  }
+
+  @Test
+  void revokedErasure_keepsAnEditThatItsAuthorHasEvicted() {
+    assertNoViolation(
+        "ERASE+MEMBERS+DROP_COLLECTION",
+        script -> {
+          script.erase(script.admin);
+          script.meet(script.admin, script.writer);
+          script.write(script.writer);
+          script.evict(script.writer, DocumentLocation.JOBS);
+          script.meet(script.admin, script.writer);
+          script.grant(script.admin, Role.WRITE);
+        });
+  }
+
+  @Test
+  void decisionsOfTwoDevices_keepATransactionWhole() {
+    assertNoViolation(
+        "TRANSACTIONS+MEMBERS+DROP_COLLECTION",
+        script -> {
+          script.evict(script.owner, DocumentLocation.NOTES);
+          script.meet(script.owner, script.admin);
+          script.transfer(script.writer);
+          script.meet(script.owner, script.writer);
+          script.grant(script.writer, Role.READ);
+          script.meet(script.owner, script.admin);
+        });
+  }
+
+  @Test
+  void decision_afterAWriteOnOnePart_keepsATransactionWhole() {
+    assertNoViolation(
+        "TRANSACTIONS+MEMBERS+REPLICATORS",
+        script -> {
+          script.transfer(script.writer);
+          script.write(script.writer);
+          script.writer.closed.add(DocumentLocation.NOTES);
+          script
+              .writer
+              .database()
+              .addReplicator(
+                  script.owner.device.address(), List.of(DocumentLocation.JOBS), Direction.PUSH);
+          script.meet(script.owner, script.writer);
+          script.write(script.owner);
+          script.grant(script.writer, Role.READ);
+        });
+  }
+}
