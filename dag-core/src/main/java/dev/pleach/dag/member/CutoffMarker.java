@@ -30,7 +30,10 @@ enum CutoffMarker {
   AWAITED,
 
   /** Lists the decided collections whose transactions need only listed and awaited parts. */
-  SEARCHED;
+  SEARCHED,
+
+  /** Names earlier listings of the same decision, and the blocks that they no longer contain. */
+  WITHDRAWN;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

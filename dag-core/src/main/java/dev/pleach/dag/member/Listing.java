@@ -38,6 +38,16 @@ record Listing(EntryNode node, RevocationCutoff cutoff, boolean isByAdmin) {
             .isPresent();
   }
 
+  /** Returns this listing without the blocks that a later listing withdraws. */
+  Listing after(Listing later) {
+    return later
+        .cutoff
+        .items(CutoffMarker.WITHDRAWN)
+        .filter(items -> Seen.containsPrefix(items, Seen.digestPrefix(node.cid())))
+        .map(items -> new Listing(node, cutoff.without(items), isByAdmin))
+        .orElse(this);
+  }
+
   /** Returns the blocks whose author keeps the former role for them. */
   Stream<byte[]> adminRows(ScopeId scope) {
     return Stream.of(scope, CutoffEncoder.adminKey(scope))

@@ -124,6 +124,20 @@ final class RevocationCutoff {
     return Optional.ofNullable(prefixes.get(scope.prefix64()));
   }
 
+  /** Returns a copy without some sorted items. */
+  RevocationCutoff without(byte[] items) {
+    List<byte[]> all = new ArrayList<>();
+    for (byte[] row : rows) {
+      List<byte[]> kept = new ArrayList<>();
+      for (int at = SCOPE_BYTES; at < row.length; at += Seen.PREFIX_BYTES) {
+        kept.add(Arrays.copyOfRange(row, at, at + Seen.PREFIX_BYTES));
+      }
+      kept.removeIf(item -> Seen.containsPrefix(items, item));
+      all.add(row(Seen.scopeKey(row), kept));
+    }
+    return new RevocationCutoff(List.copyOf(all));
+  }
+
   boolean has(CutoffMarker marker) {
     return prefixes.containsKey(marker.key());
   }
