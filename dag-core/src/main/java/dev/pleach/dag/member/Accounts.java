@@ -6,7 +6,6 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.SigningKey;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -52,7 +53,7 @@ public final class Accounts {
   /**
    * Returns the primary member, followed by the linked members with an active device or an open
    * invite. Linked owners are always included, so that a final removal also covers their former
-   * devices.
+   * devices. So are linked members with a decision, so that a grant restores their writes.
    */
   public List<Member> membersOf(Cid account) {
     return state.members().stream()
@@ -60,7 +61,13 @@ public final class Accounts {
             one ->
                 one.id().equals(account)
                     || (idOf(one.id()).equals(account)
-                        && (isInUse(one) || one.role().equals(Optional.of(Role.OWNER)))))
+                        && (isInUse(one)
+                            || one.role().equals(Optional.of(Role.OWNER))
+                            || !state
+                                .adminRecords()
+                                .about(one.id().digest())
+                                .decisions()
+                                .isEmpty())))
         .toList();
   }
 
@@ -70,6 +77,26 @@ public final class Accounts {
         .filter(one -> one.id().equals(member) || idOf(one.id()).equals(member))
         .flatMap(one -> one.devices().stream())
         .toList();
+  }
+
+  /** Returns the entries that have added the members with an active device or an open invite. */
+  private SortedSet<EntryNode> originsInUse() {
+    SortedSet<EntryNode> origins = new TreeSet<>();
+    state.index().activeDevices().forEach(device -> origins.add(record(device.member()).origin()));
+    state
+        .index()
+        .activeInvites()
+        .forEach(
+            invite -> {
+              if (state.isOpen(invite)) {
+                origins.add(record(invite.member()).origin());
+              }
+            });
+    return origins;
+  }
+
+  private MemberRecord record(Cid member) {
+    return Objects.requireNonNull(state.memberRecords().get(member));
   }
 
   private static boolean isInUse(Member member) {
@@ -83,8 +110,10 @@ public final class Accounts {
    */
   public List<Member> list() {
     Map<Cid, Member> found = new LinkedHashMap<>();
-    for (Member stored : state.members()) {
-      Member member = withRequests(stored);
+    SortedSet<EntryNode> origins = originsInUse();
+    state.index().listedMembers().forEach(id -> origins.add(record(id).origin()));
+    for (EntryNode origin : origins) {
+      Member member = withRequests(state.member(origin.cid()).orElseThrow());
       Member primary = found.get(idOf(member.id()));
       if (primary != null
           && (!isInUse(member)
@@ -143,38 +172,22 @@ public final class Accounts {
    * which a device may assign the rights of the primary member.
    */
   public List<Cid> findExcessRights(PublicKey admin) {
-    List<Cid> found = new ArrayList<>();
     Optional<Role> role = state.role(admin).filter(Role::mayInvite);
-    if (role.isEmpty()) {
-      return found;
-    }
-    state
-        .memberRecords()
-        .forEach(
-            linked ->
-                linked
-                    .origin()
-                    .account()
-                    .map(state.memberRecords()::get)
-                    .filter(
-                        primary ->
-                            exceeds(linked, primary)
-                                ? !hasAllOwnerDevices(primary.origin().cid())
-                                : missedPromotion(linked, primary, role.get()))
-                    .ifPresent(primary -> found.add(linked.origin().cid())));
-    if (found.isEmpty()) {
-      return found;
-    }
-    Set<Cid> candidates = Set.copyOf(found);
-    return state.members().stream()
-        .filter(
-            one ->
-                candidates.contains(one.id())
-                    && isInUse(one)
-                    && Recovery.rankOf(state, one.id()) == 0)
-        .filter(one -> role.get().compareTo(one.role().orElseThrow()) >= 0)
-        .map(Member::id)
-        .toList();
+    return role.isEmpty()
+        ? List.of()
+        : originsInUse().stream()
+            .filter(origin -> origin.account().isPresent())
+            .map(EntryNode::cid)
+            .filter(id -> hasMissedAssignment(record(id), record(idOf(id)), role.get()))
+            .filter(id -> Recovery.rankOf(state, id) == 0)
+            .filter(id -> role.get().compareTo(record(id).role().orElseThrow()) >= 0)
+            .toList();
+  }
+
+  private boolean hasMissedAssignment(MemberRecord linked, MemberRecord primary, Role own) {
+    return exceeds(linked, primary)
+        ? !hasAllOwnerDevices(primary.origin().cid())
+        : missedPromotion(linked, primary, own);
   }
 
   /**

@@ -67,7 +67,8 @@ record AdminRecords(
           subject,
           about(subject)
               .withContinued(
-                  Revocations.append(about(subject).continued(), listing(node, cutoff, context))));
+                  AppendOnlyList.append(
+                      about(subject).continued(), listing(node, cutoff, context))));
     }
     boolean isGrant = assignment.role().filter(Role::mayWrite).isPresent();
     AdminRecords next =
@@ -114,12 +115,7 @@ record AdminRecords(
   /** Exempts the author of a join or of a new key from the earlier removals of its device. */
   AdminRecords withAuthor(PublicKey device, EntryNode node, CausalContext context) {
     Digest subject = Revocations.subjectOf(device);
-    return with(
-        subject,
-        about(subject)
-            .update(
-                old -> context.happenedBefore(old, node),
-                decision -> decision.with(node.author())));
+    return with(subject, about(subject).withAuthor(node, context));
   }
 
   AdminRecords withExtension(EntryNode node, Extension extension, CausalContext context) {

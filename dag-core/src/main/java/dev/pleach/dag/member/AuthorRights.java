@@ -38,9 +38,7 @@ public final class AuthorRights {
           List.of(
               state.memberOf(author).orElseThrow().digest(), Revocations.subjectOf(found.key()))) {
         Revocations all = state.adminRecords().about(subject);
-        all.decisions().stream()
-            .filter(one -> !one.laterAuthors().contains(author))
-            .forEach(decisions::add);
+        decisions.addAll(all.applyingTo(author));
         accepted.addAll(all.accepted());
       }
       Cid account = state.memberId(author).orElseThrow();
@@ -126,7 +124,10 @@ public final class AuthorRights {
 
   private Stream<Listing> listings() {
     return Stream.concat(
-        decisions.stream().flatMap(one -> one.listings().stream()), accepted.stream());
+        decisions.stream()
+            .filter(one -> !one.isPlainSignOut())
+            .flatMap(one -> one.listings().stream()),
+        accepted.stream());
   }
 
   private List<byte[]> rows(Stream<Listing> listings) {
@@ -158,9 +159,7 @@ public final class AuthorRights {
                     unseen.stream()
                         .noneMatch(
                             other ->
-                                other.isCurrent()
-                                    && other.isDecided(scope)
-                                    && one.earlier().contains(other.node())))
+                                other.isCurrent() && other.isDecided(scope) && one.follows(other)))
             .filter(one -> one.isDecided(scope))
             .toList();
     if (first.isEmpty()) {

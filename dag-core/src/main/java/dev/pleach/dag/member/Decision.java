@@ -1,10 +1,9 @@
 package dev.pleach.dag.member;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 
 /**
  * An entry that takes rights from a member or a device. Immutable.
@@ -15,15 +14,30 @@ import java.util.Set;
  * @param listings the listing of the entry itself, followed by further listings that belong to the
  *     decision
  * @param grants the later entries that have given the right to write back
- * @param laterAuthors the author keys with which a removed device has joined again
+ * @param isPlainSignOut true for a voluntary removal that lists nothing, and that nobody has
+ *     amended
  */
 record Decision(
     Digest subject,
     RoleAssignment remaining,
-    Set<EntryNode> earlier,
+    Revocations.Predecessors earlier,
     List<Listing> listings,
     List<RoleAssignment> grants,
-    List<AuthorId> laterAuthors) {
+    boolean isPlainSignOut) {
+  static Decision of(
+      Digest subject,
+      RoleAssignment remaining,
+      Revocations.Predecessors earlier,
+      List<Listing> listings) {
+    boolean isPlainSignOut =
+        listings.size() == 1
+            && remaining.role().isEmpty()
+            && Arrays.deepEquals(
+                listings.get(0).cutoff().rows().toArray(),
+                RevocationEntries.VOLUNTARY.rows().toArray());
+    return new Decision(subject, remaining, earlier, listings, List.of(), isPlainSignOut);
+  }
+
   EntryNode node() {
     return remaining.node();
   }
@@ -42,6 +56,11 @@ record Decision(
     return has(CutoffMarker.VOLUNTARY)
         || !listings.get(0).isByAdmin()
         || node().authorization().orElseThrow().isSelfRevocation(node().entry());
+  }
+
+  /** Returns true if another decision about the same subject is an ancestor of this decision. */
+  boolean follows(Decision other) {
+    return subject.equals(other.subject) && earlier.contains(other);
   }
 
   /** Returns true if the decision also applies to the former devices of linked members. */
@@ -85,16 +104,11 @@ record Decision(
 
   Decision with(Listing listing) {
     return new Decision(
-        subject, remaining, earlier, Revocations.append(listings, listing), grants, laterAuthors);
+        subject, remaining, earlier, AppendOnlyList.append(listings, listing), grants, false);
   }
 
   Decision with(RoleAssignment grant) {
     return new Decision(
-        subject, remaining, earlier, listings, Revocations.append(grants, grant), laterAuthors);
-  }
-
-  Decision with(AuthorId author) {
-    return new Decision(
-        subject, remaining, earlier, listings, grants, Revocations.append(laterAuthors, author));
+        subject, remaining, earlier, listings, AppendOnlyList.append(grants, grant), false);
   }
 }

@@ -92,18 +92,16 @@ record DeviceRecord(
         expiresMillis,
         usedBy,
         wasActive || change.isActive(),
-        newCutoff.rows().isEmpty() ? cutoffs : RevocationCutoff.append(cutoffs, newCutoff));
+        newCutoff.rows().isEmpty() ? cutoffs : AppendOnlyList.append(cutoffs, newCutoff));
   }
 
   DeviceRecord withAuthor(AuthorId author, DeviceCertificate certificate) {
-    List<AuthorId> more = new ArrayList<>(authors);
-    more.add(author);
     return new DeviceRecord(
         key,
         certificate.point(),
         name,
         changes,
-        List.copyOf(more),
+        AppendOnlyList.append(authors, author),
         isInvite,
         expiresMillis,
         usedBy,

@@ -289,12 +289,17 @@ final class EntryApplier {
             .withRemoval(device, node, cutoff, context)
             .withoutRequest(Revocations.subjectOf(device.key()), node, context);
     List<Cid> known = new ArrayList<>();
-    invites.forEach(
-        invite -> {
-          if (invite.isActive() && knowsInviteSecret(device, invite)) {
-            known.add(invite.effectiveChange().invite().orElseThrow().cid());
-          }
-        });
+    before
+        .index()
+        .activeInvites()
+        .forEach(
+            candidate -> {
+              Cid id = candidate.effectiveChange().invite().orElseThrow().cid();
+              DeviceRecord invite = requirePresent(invites.get(id));
+              if (invite.isActive() && knowsInviteSecret(device, invite)) {
+                known.add(id);
+              }
+            });
     known.forEach(invite -> revokeInvite(invite, cutoff));
   }
 

@@ -4,6 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Indexes the devices and invites of a member state, so that a query does not visit all former
@@ -21,6 +22,12 @@ final class MemberIndex {
   /** Lists each invite under its member, its public key and its recipient id. */
   private PersistentHashMap<Object, List<Cid>> invites = PersistentHashMap.empty();
 
+  /**
+   * The members that the member list needs even if they are not in use: the primary members by
+   * their ids, and for each account and device the first member to which the device has belonged.
+   */
+  private PersistentHashMap<Object, Cid> listedMembers = PersistentHashMap.empty();
+
   private MemberIndex() {}
 
   /** Creates the index of a state from its difference to the preceding state. */
@@ -28,6 +35,7 @@ final class MemberIndex {
       MemberState before,
       PersistentHashMap<PublicKey, DeviceRecord> allDevices,
       PersistentHashMap<Cid, DeviceRecord> allInvites,
+      PersistentHashMap<Cid, MemberRecord> members,
       Rejoins rejoins) {
     MemberIndex previous = before.index();
     activeDevices = previous.activeDevices;
@@ -35,12 +43,25 @@ final class MemberIndex {
     devicesByMember = previous.devicesByMember;
     retiredByMember = previous.retiredByMember;
     invites = previous.invites;
+    listedMembers = previous.listedMembers;
+    members.forEachChange(
+        before.memberRecords(),
+        (id, row) -> {
+          if (row.origin().account().isEmpty()) {
+            listedMembers = listedMembers.put(id, id);
+          }
+        });
     allDevices.forEachChange(
         before.devices(),
         (key, row) -> {
           activeDevices = row.isActive() ? activeDevices.put(key, row) : activeDevices.remove(key);
           if (!devicesOf(row.member()).contains(key)) {
             devicesByMember = append(devicesByMember, row.member(), key);
+            Object pair =
+                List.of(Objects.requireNonNull(members.get(row.member())).origin().account(), key);
+            if (!listedMembers.containsKey(pair)) {
+              listedMembers = listedMembers.put(pair, row.member());
+            }
           }
         });
     allInvites.forEachChange(
@@ -62,7 +83,7 @@ final class MemberIndex {
 
   private static <K, V> PersistentHashMap<K, List<V>> append(
       PersistentHashMap<K, List<V>> map, K key, V value) {
-    return map.put(key, Revocations.append(get(map, key), value));
+    return map.put(key, AppendOnlyList.append(get(map, key), value));
   }
 
   private static <K, V> List<V> get(PersistentHashMap<K, List<V>> map, K key) {
@@ -78,6 +99,10 @@ final class MemberIndex {
   /** Returns the invites that were not revoked, including spent and expired invites. */
   PersistentHashMap<Cid, DeviceRecord> activeInvites() {
     return activeInvites;
+  }
+
+  PersistentHashMap<Object, Cid> listedMembers() {
+    return listedMembers;
   }
 
   /** Returns the devices that have ever belonged to a member. */

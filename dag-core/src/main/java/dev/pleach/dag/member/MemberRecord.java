@@ -53,7 +53,7 @@ record MemberRecord(
         List.copyOf(remaining),
         List.copyOf(allSince),
         hadRole || role.isPresent(),
-        newCutoff.rows().isEmpty() ? cutoffs : RevocationCutoff.append(cutoffs, newCutoff));
+        newCutoff.rows().isEmpty() ? cutoffs : AppendOnlyList.append(cutoffs, newCutoff));
   }
 
   /** Returns the role, or empty if the member was removed or its invite has no effect. */

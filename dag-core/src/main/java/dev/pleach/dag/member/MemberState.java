@@ -83,7 +83,9 @@ public final class MemberState {
     this.collectionKeys = collectionKeys;
     this.scopes = scopes;
     this.index =
-        before == null ? MemberIndex.EMPTY : new MemberIndex(before, devices, invites, rejoins);
+        before == null
+            ? MemberIndex.EMPTY
+            : new MemberIndex(before, devices, invites, members, rejoins);
   }
 
   /** Returns the role of the member whose device signs with this key, or empty if there is none. */

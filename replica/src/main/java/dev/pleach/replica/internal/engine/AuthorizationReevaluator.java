@@ -7,8 +7,8 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.ContentKey;
-import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.RightsDifference;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
@@ -107,7 +107,6 @@ final class AuthorizationReevaluator {
    */
   private record Run(
       LocalMemberLog log,
-      Set<AuthorId> knownAuthors,
       MemberState before,
       MemberState now,
       List<Cid> heads,
@@ -121,13 +120,18 @@ final class AuthorizationReevaluator {
      * when its first block arrived.
      */
     private Seen before(AuthorId author, ScopeId scope) {
-      return knownAuthors.contains(author) ? before.counting(author, scope) : Seen.ALL;
+      return before.memberId(author).isPresent() ? before.counting(author, scope) : Seen.ALL;
     }
 
     boolean differs(AuthorId author, ScopeId scope) {
       return !before(author, scope).equals(now.counting(author, scope))
           || hasOtherRoles(author, scope)
-          || isNewlyRetired(author);
+          || (isNewlyRetired(author) && !now.counting(author, scope).isAll());
+    }
+
+    /** Returns the authors for whom {@link #differs} may be true. */
+    Set<AuthorId> candidates() {
+      return RightsDifference.findAuthors(isUpgrade ? log.log().at(List.of()) : before, now);
     }
 
     /** A device shows its own revoked writes only until the device joins again. */
@@ -203,26 +207,16 @@ final class AuthorizationReevaluator {
       LocalMemberLog log, MemberState before, MissingKeys missingKeys, boolean isUpgrade) {
     List<Cid> heads = log.log().heads();
     MemberState now = log.state();
-    Run all =
-        new Run(
-            log, authors(before), before, now, heads, missingKeys, List.of(), Set.of(), isUpgrade);
+    Run all = new Run(log, before, now, heads, missingKeys, List.of(), Set.of(), isUpgrade);
+    Set<AuthorId> authors = all.candidates();
     List<ScopeId> affected =
         scopes(log).stream()
             .filter(
                 scope ->
                     missingKeys.scopesWithNewKeys().contains(scope)
-                        || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
+                        || authors.stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    return new Run(
-        log,
-        all.knownAuthors(),
-        before,
-        now,
-        heads,
-        missingKeys,
-        affected,
-        new HashSet<>(),
-        isUpgrade);
+    return new Run(log, before, now, heads, missingKeys, affected, new HashSet<>(), isUpgrade);
   }
 
   /** A block gains effect when its key arrives, and its transaction marker becomes readable. */
@@ -279,7 +273,6 @@ final class AuthorizationReevaluator {
     Run run =
         new Run(
             log,
-            authors(before),
             before,
             log.state(),
             evaluated.heads(),
@@ -294,7 +287,7 @@ final class AuthorizationReevaluator {
           }
           return false;
         };
-    boolean isAffected = authors(run.now()).stream().anyMatch(author -> run.differs(author, scope));
+    boolean isAffected = run.candidates().stream().anyMatch(author -> run.differs(author, scope));
     start(
         run,
         isAffected
@@ -353,14 +346,6 @@ final class AuthorizationReevaluator {
                     ended.completeExceptionally(failure);
                   }
                 });
-  }
-
-  private static Set<AuthorId> authors(MemberState state) {
-    Set<AuthorId> authors = new HashSet<>();
-    for (Member member : state.members()) {
-      member.devices().forEach(device -> authors.addAll(device.authors()));
-    }
-    return authors;
   }
 
   private Optional<byte[]> step(Run run, ScopeId id, byte[] from) {
