@@ -40,6 +40,7 @@ public final class Keyring {
   private final List<Entry> unopened = new ArrayList<>();
 
   private boolean hasNewInvite;
+  private int keyCount;
 
   /**
    * Former keys that are encrypted under a key that this device does not have yet, by the id of
@@ -145,6 +146,7 @@ public final class Keyring {
       unopened.add(entry);
     } else if (entry instanceof Entry.Share share) {
       shared.addEntry(share, key.get());
+      keyCount++;
     } else {
       unlock(key.get());
     }
@@ -174,6 +176,7 @@ public final class Keyring {
       ContentKey key = pending.remove(pending.size() - 1);
       if (!keys.containsKey(key.id())) {
         keys = keys.put(key.id(), key);
+        keyCount++;
       }
       List<Entry.FormerKey> formerKeys = locked.remove(key.id());
       for (Entry.FormerKey former : formerKeys == null ? List.<Entry.FormerKey>of() : formerKeys) {
@@ -200,6 +203,16 @@ public final class Keyring {
 
   private static byte[] idBytes(int id) {
     return ByteBuffer.allocate(ContentKey.ID_BYTES).putInt(id).array();
+  }
+
+  /**
+   * Returns a number that grows whenever this keyring gains a content key or shared keys.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public int keyCount() {
+    return keyCount;
   }
 
   /** Returns the key with this id, if this device has it. */
