@@ -587,9 +587,12 @@ export interface Database {
   observeMembers (next: (members: Member[]) => void, failed?: (error: PleachError) => void): Stop
   /** Changes the role of a member, identified by name or id. */
   grant (member: string, role: Role, options?: { collections?: string[] }): Promise<void>
-  /** Removes a member with all its devices, or cancels an invite. */
+  /**
+   * Removes a member with all its devices, or cancels an invite. Sync first: the removal voids the writes and decisions
+   * that this device has not received. See {@link Pleach.observeProblems}.
+   */
   revoke (member: string): Promise<void>
-  /** Removes one device, such as a lost one. */
+  /** Removes one device, such as a lost one. Sync first, as for {@link revoke}. */
   removeDevice (peer: string): Promise<void>
   /** Returns the reason why this invited device has not become a member yet, or null if it is a member. */
   joinFailure (): Promise<string | null>
@@ -710,7 +713,11 @@ export interface Pleach {
   status (): Promise<Status>
   /** Calls `next` with the status now, and within half a second after each change. */
   observeStatus (next: (status: Status) => void, failed?: (error: PleachError) => void): Stop
-  /** Calls `next` for problems of sync, such as `dial_failed` and `store_failed`. Repetitions are counted. */
+  /**
+   * Calls `next` for problems of sync, such as `dial_failed` and `store_failed`. Repetitions are counted. An admin device
+   * also gets `member_writes_revoked`, `admin_change_voided` and `removal_voided` (a removed member has access again),
+   * including the unresolved ones from before the call.
+   */
   observeProblems (next: (problem: { kind: string, message: string, peer: string | null, count: number }) => void,
     failed?: (error: PleachError) => void): Stop
   /**

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -182,6 +183,15 @@ public final class SyncStates {
 
   /** Describes a database. The joined scopes of a private database are always included. */
   public CompletionStage<Summary> summarize(DatabaseId database, Set<ScopeId> scopes) {
+    return summarize(database, scopes, Set.of());
+  }
+
+  /**
+   * Like {@link #summarize(DatabaseId, Set)}, but ignores the revoked writes in the metadata
+   * scopes. Such a write, for example the drop of a collection, contains nothing to export.
+   */
+  public CompletionStage<Summary> summarize(
+      DatabaseId database, Set<ScopeId> scopes, Set<ScopeId> metadata) {
     boolean hasStorage =
         storages.stream().anyMatch(storage -> storage.status().trouble().isEmpty());
     return executor.composeWait(
@@ -192,10 +202,13 @@ public final class SyncStates {
                   ? membersOf.apply(database).ownUncounted()
                   : CompletableFuture.completedFuture(Map.of());
           return revoked.thenCompose(
-              writes ->
-                  syncState
-                      .diagnosis()
-                      .summarize(withJoined(database, scopes), writes, hasStorage));
+              all -> {
+                Map<ScopeId, List<DocumentId>> writes = new TreeMap<>(all);
+                writes.keySet().removeAll(metadata);
+                return syncState
+                    .diagnosis()
+                    .summarize(withJoined(database, scopes), writes, hasStorage);
+              });
         });
   }
 

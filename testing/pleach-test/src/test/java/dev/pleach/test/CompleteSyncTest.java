@@ -178,11 +178,43 @@ class CompleteSyncTest {
   }
 
   @Test
+  void sync_editedDocumentLeavesTheFilterAtAWriter_hidesButKeepsTheDocument() {
+    TestDevice bob = team.join("bob");
+    TestDevice phone = subscriber();
+    team.connect();
+    connectOnly(phone, bob);
+    network.await(phone.pleach().replica().addReplicator(bob.address()));
+    till(phone).updateOne(Filter.eq("_id", "x"), Update.set("sum", 1));
+
+    assertThat(sync(phone)).isEqualTo(Outcome.COMPLETE);
+
+    assertThat(till(phone).countDocuments()).isZero();
+    bob.stop();
+    team.connect();
+    assertThat(team.sum(ann, "till")).isOne();
+  }
+
+  @Test
+  void isSaved_emptyCollection_meansThatTheHostServesTheCollection() {
+    TestDevice host = host("host");
+    Invite invite = team.invite("new", Role.WRITE);
+    network.settle();
+    team.database(ann).createCollection("chat");
+    for (int i = 0; i < 1_000 && !state(ann).isSaved(); i++) {
+      network.pass(Duration.ofMillis(10));
+    }
+    assertThat(state(ann).isSaved()).isTrue();
+    connectOnly(host);
+
+    assertThat(sync(join("new", invite))).isEqualTo(Outcome.COMPLETE);
+  }
+
+  @Test
   void sync_rightsHaveChanged_finishesTheReevaluation() {
     TestDevice bob = team.join("bob");
     TestDevice cat = team.join("cat");
     connectOnly(bob, cat);
-    bob.pleach().replica().addReplicator(cat.address());
+    network.await(bob.pleach().replica().addReplicator(cat.address()));
     till(bob).insertMany(IntStream.range(0, 200).mapToObj(id -> Document.of("_id", id)).toList());
     network.settle();
     assertThat(till(cat).countDocuments()).isEqualTo(201);
@@ -271,6 +303,20 @@ class CompleteSyncTest {
     till(bob).updateOne(Filter.eq("_id", "x"), Update.inc("sum", 1));
     bob.restart();
     assertThat(state(bob).unsentDocuments()).isOne();
+  }
+
+  @Test
+  void isSaved_onlyADropIsRevoked_isTrue() {
+    TestDevice bob = team.join("bob");
+    team.database(bob).dropCollectionEverywhere("bank");
+    team.database(ann).members().removeDevice(bob.peerId());
+    team.connect();
+    bob.pleach().join(team.invite("bob again", Role.WRITE));
+    team.connect();
+
+    assertThat(team.database(bob).members().revokedLocalWrites()).isEmpty();
+    assertThat(state(bob).isSaved()).isTrue();
+    assertThat(state(bob).reason()).isEmpty();
   }
 
   @Test

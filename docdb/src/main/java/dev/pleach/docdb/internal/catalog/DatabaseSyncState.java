@@ -80,7 +80,7 @@ public final class DatabaseSyncState {
               scopes.addAll(leaving);
               return replica
                   .syncStates()
-                  .summarize(database.id(), scopes)
+                  .summarize(database.id(), scopes, database.metadataScopes())
                   .thenApply(summary -> toState(summary, collections(), leaving));
             });
   }

@@ -378,8 +378,10 @@ final class DocumentEvictor {
         if (!surplus.contains(document)) {
           finished.add(document);
         }
-      } else if (answers.stream().anyMatch(PeerCopy::isAccepted)
+      } else if (answers.stream().anyMatch(copy -> copy.isKeeping() && copy.hasLocalBlocks())
           && !editedSinceQuestion.contains(document)) {
+        // A hidden document still syncs, so only a deletion needs a peer that may take an only
+        // copy.
         boolean isRecord = matcher.purgeTarget(document).isPresent();
         // A peer of an earlier release does not say whether it would send the document back.
         boolean keepsHistory =

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
  * @param blocks the number of blocks on the peer, or 0 if the peer has no further block; empty if
  *     the peer's release answers only about whole scopes
  * @param isMatching true if the document matches this device's interest on the peer
+ * @param isKeeping true if the peer has promised to keep the whole scope
  * @param isAccepted true if the peer has the local blocks, has promised to keep them, and counts
  *     for this document
  */
@@ -26,6 +27,7 @@ public record PeerCopy(
     boolean hasLocalBlocks,
     OptionalLong blocks,
     boolean isMatching,
+    boolean isKeeping,
     boolean isAccepted) {
   /**
    * The answers of the peers about some documents.

@@ -1,9 +1,13 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.HashMap;
@@ -13,24 +17,32 @@ import java.util.Set;
 
 /**
  * Asks the peers about each incomplete scope, until {@link ScopeReporter} finds a complete source.
- * Must be used only on the engine thread.
+ * Also tells the relays about each scope that this device has created, because a relay can serve
+ * even an empty scope only after a complete source has confirmed the scope. Must be used only on
+ * the engine thread.
  */
 final class CompletenessChecker implements ReplicaEvents.Listener {
   private final Scheduler scheduler;
   private final StoredReplica stored;
+  private final Scopes scopes;
   private final PeerLinks links;
   private final Questions questions;
   private final Inquiries inquiries;
   private final Map<ScopeId, Inquiries.Inquiry> open = new HashMap<>();
 
+  /** The scopes that were created since the start, and that no relay has confirmed yet. */
+  private final Map<ScopeId, Inquiries.Inquiry> created = new HashMap<>();
+
   CompletenessChecker(
       Scheduler scheduler,
       StoredReplica stored,
+      Scopes scopes,
       PeerLinks links,
       Questions questions,
       Inquiries inquiries) {
     this.scheduler = scheduler;
     this.stored = stored;
+    this.scopes = scopes;
     this.links = links;
     this.questions = questions;
     this.inquiries = inquiries;
@@ -42,6 +54,50 @@ final class CompletenessChecker implements ReplicaEvents.Listener {
             .stateOf(peer, scope)
             .filter(state -> state.requestsAll() && state.flow().takes())
             .isPresent();
+  }
+
+  /** Returns true if a connected relay does not know yet that its copy of a scope is complete. */
+  boolean isUnconfirmed(ScopeId scope) {
+    return created.containsKey(scope)
+        && scopes.require(scope).closedDatabase().stream()
+            .flatMap(id -> links.peersSharing(ScopeMembership.memberLog(id).scopeId()).stream())
+            .anyMatch(peer -> isServingRelay(peer, scope));
+  }
+
+  private boolean isServingRelay(PeerId peer, ScopeId scope) {
+    return links.sendsReports(peer)
+        && links.offers(peer, scope)
+        && links.stateOf(peer, scope).map(one -> one.flow().sends() && one.listsAll()).orElse(true)
+        && scopes
+            .find(scope)
+            .flatMap(ScopeMembership::closedDatabase)
+            .flatMap(database -> scopes.logs().log(database).state().role(peer.key()))
+            .equals(Optional.of(Role.RELAY));
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    ScopeCompleteness completeness = stored.completeness();
+    if (scopes
+            .find(scope)
+            .filter(one -> one.closedDatabase().isPresent() && !one.isMemberLog())
+            .isPresent()
+        && (!completeness.hasRecord(scope)
+            || completeness.stateOf(scope) == ScopeCompleteness.State.TENTATIVE)) {
+      created.put(
+          scope,
+          inquiries.start(
+              scope,
+              Set.of(),
+              peer -> isServingRelay(peer, scope),
+              answer -> {
+                if (answer.has(ScopeReport.Flag.COMPLETE)
+                    || (answer.isInSync() && completeness.isComplete(scope))) {
+                  Optional.ofNullable(created.remove(scope)).ifPresent(Inquiries.Inquiry::close);
+                  stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+                }
+              }));
+    }
   }
 
   @Override
@@ -57,7 +113,8 @@ final class CompletenessChecker implements ReplicaEvents.Listener {
   @Override
   public void completenessChanged(ScopeId scope) {
     if (stored.completeness().isComplete(scope)) {
-      scopeLeft(scope);
+      Optional.ofNullable(open.remove(scope)).ifPresent(Inquiries.Inquiry::close);
+      Optional.ofNullable(created.get(scope)).ifPresent(Inquiries.Inquiry::askAll);
       // The report in a question tells the peers that this device has become a complete source.
       scheduler.run(
           () -> {
@@ -70,6 +127,7 @@ final class CompletenessChecker implements ReplicaEvents.Listener {
 
   @Override
   public void scopeLeft(ScopeId scope) {
+    Optional.ofNullable(created.remove(scope)).ifPresent(Inquiries.Inquiry::close);
     Optional.ofNullable(open.remove(scope)).ifPresent(Inquiries.Inquiry::close);
   }
 }

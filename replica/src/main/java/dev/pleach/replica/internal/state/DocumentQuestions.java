@@ -202,6 +202,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
                           hasBlocks,
                           OptionalLong.empty(),
                           false,
+                          answer.has(Flag.KEEP),
                           hasBlocks && accepts(answer, document)));
                 }
                 return found;
@@ -244,7 +245,12 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
                         found.put(
                             one,
                             new PeerCopy(
-                                peer, true, OptionalLong.of(0), false, accepts(answer, one))));
+                                peer,
+                                true,
+                                OptionalLong.of(0),
+                                false,
+                                answer.has(Flag.KEEP),
+                                accepts(answer, one))));
                 return CompletableFuture.completedFuture(found);
               });
     }
@@ -293,6 +299,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
                 hasHead && (ofOtherHeads == null || ofOtherHeads.hasLocalBlocks()),
                 OptionalLong.of(status.blocks()),
                 status.isMatching(),
+                answer.has(Flag.KEEP),
                 hasHead
                     && accepts(answer, document)
                     && (ofOtherHeads == null || ofOtherHeads.isAccepted())));

@@ -45,6 +45,7 @@ public final class SyncDiagnosis {
   private final UnsentDocuments unsent;
   private final AttachmentDelivery attachments;
   private final MemberLogStatus logs;
+  private final CompletenessChecker completeness;
   private final PendingWork work;
 
   private volatile Function<ScopeMembership, Optional<ScopeId>> commonScopes =
@@ -62,7 +63,9 @@ public final class SyncDiagnosis {
       UnsentDocuments unsent,
       AttachmentDelivery attachments,
       MemberLogStatus logs,
+      CompletenessChecker completeness,
       PendingWork work) {
+    this.completeness = completeness;
     this.logs = logs;
     this.work = work;
     this.scopes = scopes;
@@ -98,7 +101,8 @@ public final class SyncDiagnosis {
               joined.forEach(
                   scope ->
                       documents.put(
-                          scope, countUnsent(scope, revoked.getOrDefault(scope, List.of()))));
+                          scope,
+                          countUnsent(scope, joined, revoked.getOrDefault(scope, List.of()))));
               long unsentAttachments =
                   all.stream()
                       .flatMap(scope -> attachments.unsent(scope).stream())
@@ -143,9 +147,12 @@ public final class SyncDiagnosis {
         .toList();
   }
 
-  private long countUnsent(ScopeId scope, List<DocumentId> revoked) {
+  private long countUnsent(ScopeId scope, List<ScopeId> all, List<DocumentId> revoked) {
     Set<DocumentId> unconfirmed = unsent.in(scope);
-    if (unconfirmed.isEmpty() && logs.owesEntries(scope)) {
+    // The member log stands for the work that belongs to no document.
+    if (unconfirmed.isEmpty()
+        && stored.isMemberLog(scope)
+        && (logs.owesEntries(scope) || all.stream().anyMatch(completeness::isUnconfirmed))) {
       return 1;
     }
     return unconfirmed.size()

@@ -59,6 +59,7 @@ public final class SyncStateService {
   private final InSyncWaits waits;
   private final UnsentDocuments unsent;
   private final MemberLogStatus logs;
+  private final CompletenessChecker completeness;
   private final SyncDiagnosis diagnosis;
 
   /**
@@ -105,7 +106,8 @@ public final class SyncStateService {
             executor, stored.events(), links, questions, policy, uploader, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
     logs = new MemberLogStatus(jobs, local, scopes, author);
-    unsent = new UnsentDocuments(jobs, local, stored, policy, inquiries);
+    unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
+    completeness = new CompletenessChecker(executor, stored, scopes, links, questions, inquiries);
     diagnosis =
         new SyncDiagnosis(
             scopes,
@@ -119,6 +121,7 @@ public final class SyncStateService {
             unsent,
             attachments,
             logs,
+            completeness,
             work);
     var responder =
         new Responder(local, stored, partial, links, notices, reporter, work, policy, attachments);
@@ -131,7 +134,6 @@ public final class SyncStateService {
   }
 
   private void addListeners(ReplicaEvents events) {
-    var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
     events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, attachments.uploader());
     events.addListener(ListenerOrder.QUESTIONS, questions);
     events.addListener(ListenerOrder.INQUIRIES, inquiries);

@@ -9,6 +9,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
@@ -71,6 +72,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
   private final JobRunner jobs;
   private final LocalStore local;
   private final StoredReplica stored;
+  private final PeerLinks links;
   private final DeletionPolicy policy;
   private final Inquiries inquiries;
   private final Map<ScopeId, Tracked> scopes = new HashMap<>();
@@ -82,12 +84,14 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
       JobRunner jobs,
       LocalStore local,
       StoredReplica stored,
+      PeerLinks links,
       DeletionPolicy policy,
       Inquiries inquiries) {
     this.inquiries = inquiries;
     this.jobs = jobs;
     this.local = local;
     this.stored = stored;
+    this.links = links;
     this.policy = policy;
   }
 
@@ -189,7 +193,8 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
 
   @Override
   public void changed(CommitEvent change) {
-    if (!change.added().isEmpty() && change.from().isEmpty()) {
+    // The blocks of an archive come from no connected peer, and may exist nowhere else.
+    if (!change.added().isEmpty() && change.from().filter(links::isLinked).isEmpty()) {
       confirmed.remove(change.scope());
     }
     Tracked tracked = scopes.get(change.scope());
