@@ -9,8 +9,8 @@ import java.util.Set;
  * @param needsRotation whether a recipient who may not read all collections has the current content
  *     key, or may still receive it
  * @param devicesWithoutKey the devices that may read but do not have the current key
- * @param invitesWithoutKey the unused invites that may read but do not have the current key; these
- *     alone do not require a new entry
+ * @param invitesWithoutKey the unused invites that may read but do not have the current key. A
+ *     device may join with such an invite through a relay, which cannot send the key.
  * @param unreachableKeys the keys that cannot be decrypted with the current key, because they were
  *     created concurrently with it
  * @param missingCollectionKeys the collection keys that limited readers are missing
@@ -27,6 +27,9 @@ record KeyDistributionProblems(
   }
 
   boolean affectsContentKey() {
-    return needsRotation || !devicesWithoutKey.isEmpty() || !unreachableKeys.isEmpty();
+    return needsRotation
+        || !devicesWithoutKey.isEmpty()
+        || !invitesWithoutKey.isEmpty()
+        || !unreachableKeys.isEmpty();
   }
 }

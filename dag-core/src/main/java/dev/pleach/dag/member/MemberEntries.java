@@ -433,14 +433,10 @@ public final class MemberEntries {
     recipients.addAll(problems.invitesWithoutKey());
     boolean canLinkKeys =
         problems.unreachableKeys().stream().anyMatch(id -> keys.key(id).isPresent());
-    return problems.devicesWithoutKey().isEmpty() && !canLinkKeys
+    List<DeviceRecord> unexpired = unexpiredRecipients(recipients, nowMillis);
+    return unexpired.isEmpty() && !canLinkKeys
         ? Optional.empty()
-        : Optional.of(
-            keyEntry(
-                state,
-                current.get(),
-                unexpiredRecipients(recipients, nowMillis),
-                problems.unreachableKeys()));
+        : Optional.of(keyEntry(state, current.get(), unexpired, problems.unreachableKeys()));
   }
 
   private static List<DeviceRecord> unexpiredRecipients(
