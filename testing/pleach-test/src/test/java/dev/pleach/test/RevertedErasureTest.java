@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,11 +48,16 @@ class RevertedErasureTest {
     team.database(bob).eraseCollection("till");
     team.network.meet(bob, cat);
     team.database(cat).createCollection("till").insertOne(Document.of("_id", "new"));
+    List<Problem> problems = watchProblems(team.ann);
 
     removeBob();
     cat.restart();
     team.network.meet(team.ann, cat);
 
+    assertThat(problems)
+        .filteredOn(problem -> problem.document().isEmpty())
+        .extracting(Problem::scope)
+        .containsExactly(Optional.of(team.database(team.ann).scope("till").scopeId()));
     assertThat(team.collection(team.ann, "till").countDocuments()).isEqualTo(2);
     assertThat(team.collection(team.ann, "till").history("new")).hasSize(1);
     team.network.assertConverged(team.ann, cat);
@@ -87,6 +93,9 @@ class RevertedErasureTest {
   private void assertMergedOnce(TestDevice device) {
     assertThat(team.collection(device, "till").findById("x"))
         .contains(Document.of("_id", "x", "sum", 100, "tags", List.of("a"), "visits", 1));
+    assertThat(team.collection(device, "till").history("x"))
+        .as("the insert and one rebase")
+        .hasSize(2);
   }
 
   private List<Problem> watchProblems(TestDevice device) {
@@ -121,6 +130,7 @@ class RevertedErasureTest {
   }
 
   @Test
+  @Tag("long")
   void revert_afterASubscriberHasEvictedItsEdit_mergesTheEdit() {
     TestDevice dan = team.network.device("dan");
     dan.pleach().setStoragePeers(Set.of(bob.peerId()));
@@ -171,6 +181,21 @@ class RevertedErasureTest {
     cat.pleach().join(team.invite("cat", Role.WRITE), "cat", List.of("*"));
     team.connect();
     assertMergedOnce(cat);
+  }
+
+  @Test
+  void revert_afterTheAuthorWasRemovedAndReadmitted_mergesTheEditOnce() {
+    insertAfterErasure(cat);
+    demoteBob();
+    team.database(team.ann).members().revoke("cat");
+    team.network.meet(team.ann, bob);
+    assertMergedOnce(team.ann);
+
+    team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+    team.network.meet(team.ann, cat);
+    team.connect();
+
+    assertMergedOnce(team.ann);
   }
 
   @ParameterizedTest

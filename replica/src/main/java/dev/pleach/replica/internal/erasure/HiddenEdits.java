@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.erasure;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
@@ -121,22 +122,38 @@ final class HiddenEdits {
    * author's rebase has no marker, but precedes the author's other writes to the restored document.
    */
   private boolean hasRebased(Tip hiddenTip, RestoredDocument document, LocalMemberLog log) {
-    DocumentId logId = log.name().documentId();
     DocumentId target = document.target().documentId();
     ScopeAccess access = scopes.access(document.target().scope());
     Optional<PublicKey> device = log.state().device(hiddenTip.author());
-    List<Block> knownBefore = read(logId, authority(document.hidden().documentId(), hiddenTip));
+    List<Cid> knownBefore = authority(document.hidden().documentId(), hiddenTip);
     return local.rows().tips(target).stream()
         .filter(tip -> log.state().device(tip.author()).equals(device))
         .filter(tip -> access.visibleWrites(tip.author()).names(tip.cid()))
-        .anyMatch(
-            tip ->
-                !Walk.missing(
-                        read(logId, authority(target, tip)),
-                        knownBefore,
-                        Block.TOPOLOGICAL,
-                        entry -> read(logId, entry.links()))
-                    .isEmpty());
+        .anyMatch(tip -> !entriesBetween(knownBefore, authority(target, tip), log).isEmpty());
+  }
+
+  /**
+   * Returns true if this device has had no role at some time after an edit of a hidden document, so
+   * that an owner may have rebased the edit.
+   */
+  boolean mayBeRebasedByOwner(DocumentName hidden) {
+    DocumentId id = hidden.documentId();
+    LocalMemberLog log =
+        scopes.require(hidden.scope()).closedDatabase().map(scopes.logs()::log).orElse(null);
+    return log != null
+        && local.rows().tips(id).stream()
+            .filter(tip -> finder.isLocalAuthor(tip.author()))
+            .flatMap(tip -> entriesBetween(authority(id, tip), log.log().heads(), log).stream())
+            .anyMatch(
+                entry ->
+                    log.log().at(List.of(entry.cid())).role(log.self()).isEmpty()
+                        && log.log().at(entry.links()).role(log.self()).isPresent());
+  }
+
+  private List<Block> entriesBetween(List<Cid> earlier, List<Cid> later, LocalMemberLog log) {
+    DocumentId id = log.name().documentId();
+    return Walk.missing(
+        read(id, later), read(id, earlier), Block.TOPOLOGICAL, entry -> read(id, entry.links()));
   }
 
   private List<Cid> authority(DocumentId document, Tip tip) {

@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -161,6 +162,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
     Map<DocumentName, SeenBlockSet> restored = new LinkedHashMap<>();
     for (Block block : blocks) {
       Optional<Erasure> erasure = isAuthorized.test(block) ? Optional.empty() : Erasure.of(block);
+      erasure.filter(Erasure::isEntireScope).ifPresent(one -> reportScope(one.scope(list), list));
       erasure.ifPresent(
           one ->
               one.entries().stream()
@@ -175,7 +177,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
         (name, seen) -> {
           DocumentName first = name;
           while (predecessors.containsKey(first)) {
-            first = predecessors.get(first);
+            first = Objects.requireNonNull(predecessors.get(first));
           }
           documents.add(
               new RestoredDocument(
@@ -289,7 +291,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
     }
     try {
       boolean isWhole = !source.isPartial(scope);
-      boolean isAdmin = isWhole && log.role().filter(Role::mayInvite).isPresent();
+      boolean isAdmin = isWhole && isAdmin(log);
       if (isWhole && (lacksOwnWrites(document) || (isAdmin && lacksSeenWrites(document)))) {
         report(
             document.name(),
@@ -324,6 +326,27 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
             lost ->
                 lost.document().equals(id)
                     && lost.commits() > finder.countUnseenLocalBlocks(id, document.seen()));
+  }
+
+  /**
+   * An erasure of a scope lists no blocks, and only their authors sync the edits that have followed
+   * it.
+   */
+  private void reportScope(ScopeId scope, ScopeMembership list) {
+    if (logOf(list.scopeId()).filter(RestoredDocumentChecker::isAdmin).isPresent()
+        && !local.tombstones().isScopeErased(scope)
+        && reported.add(ScopeMembership.erasureListName(scope))) {
+      events.report(
+          Problem.of(
+                  Problem.Kind.REVOKED_ERASURE,
+                  "the erasure of a collection is revoked; its documents return only from devices that have not"
+                      + " received the erasure, and later writes only from the devices of their authors")
+              .withScope(scope));
+    }
+  }
+
+  private static boolean isAdmin(LocalMemberLog log) {
+    return log.role().filter(Role::mayInvite).isPresent();
   }
 
   private void report(

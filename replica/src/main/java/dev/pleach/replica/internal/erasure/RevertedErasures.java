@@ -34,6 +34,7 @@ final class RevertedErasures {
   private final Scopes scopes;
   private final UnseenEditFinder finder;
   private final LocalEditRebaser rebaser;
+  private final HiddenEdits hiddenEdits;
 
   /** Maps each hidden document to the idHash of its restored name. */
   private final Map<DocumentId, Digest> pending = new LinkedHashMap<>();
@@ -44,6 +45,7 @@ final class RevertedErasures {
     this.scopes = scopes;
     this.finder = finder;
     this.rebaser = rebaser;
+    this.hiddenEdits = new HiddenEdits(local, scopes, finder, rebaser);
   }
 
   /** Reads the stored records. */
@@ -71,17 +73,15 @@ final class RevertedErasures {
 
   /**
    * Rebases one document. The record of a scope that is not joined waits for the next reload. An
-   * owner may have rebased the edits of a device that has lost its right or has replaced its key,
-   * so such a device leaves its edits to the {@link RestoredDocumentChecker}.
+   * owner may have rebased the edits of a device that was removed in the meantime, so such a device
+   * leaves its edits to the {@link RestoredDocumentChecker}.
    */
   void step() {
     DocumentId document = pending.keySet().iterator().next();
     Optional<DocumentName> hidden = local.name(document);
     if (hidden.isEmpty() || scopes.find(hidden.get().scope()).isPresent()) {
       finder.refreshAuthors();
-      hidden
-          .filter(any -> finder.hasOnlyCurrentKey(document))
-          .ifPresent(name -> rebase(name, Objects.requireNonNull(pending.get(document))));
+      hidden.ifPresent(name -> rebase(name, Objects.requireNonNull(pending.get(document))));
       local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
     }
     pending.remove(document);
@@ -89,8 +89,10 @@ final class RevertedErasures {
 
   private void rebase(DocumentName hidden, Digest restored) {
     try {
-      rebaser.rebaseAfterRevert(
-          hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
+      if (!hiddenEdits.mayBeRebasedByOwner(hidden)) {
+        rebaser.rebaseAfterRevert(
+            hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
+      }
     } catch (CorruptDataException | IllegalArgumentException e) {
       LOG.error("the edits in the hidden document {} cannot be rebased", hidden.documentId(), e);
     }

@@ -51,14 +51,6 @@ public final class UnseenEditFinder {
     return isAny ? histories.read(document) : List.of();
   }
 
-  /** Returns true if this device has written a document only with its current author key. */
-  boolean hasOnlyCurrentKey(DocumentId document) {
-    return local.rows().tips(document).stream()
-        .map(Tip::author)
-        .filter(this::isLocalAuthor)
-        .allMatch(author.id()::equals);
-  }
-
   List<Block> history(DocumentId document) {
     return histories.read(document);
   }
