@@ -51,6 +51,7 @@ public final class AwaitedParts {
   }
 
   private final Set<AuthorId> authors;
+  private final List<Decision> decisions = new ArrayList<>();
   private final List<Listing> listings = new ArrayList<>();
   private final List<Listing> accepted = new ArrayList<>();
 
@@ -65,6 +66,7 @@ public final class AwaitedParts {
     for (Digest subject : subjects) {
       Revocations about = state.adminRecords().about(subject);
       accepted.addAll(about.accepted());
+      decisions.addAll(about.decisions());
       about
           .decisions()
           .forEach(one -> one.listings().stream().filter(one::accepts).forEach(listings::add));
@@ -109,6 +111,10 @@ public final class AwaitedParts {
     return listings.stream().anyMatch(listing -> listing.cutoff().has(CutoffMarker.AWAITED));
   }
 
+  List<Decision> decisions() {
+    return decisions;
+  }
+
   /** Returns the authors whose listings were read. */
   public Set<AuthorId> authors() {
     return Collections.unmodifiableSet(authors);
@@ -132,24 +138,24 @@ public final class AwaitedParts {
 
   /** Returns the number of acceptances that a device has written since the last other listing. */
   public long acceptancesBy(PublicKey device) {
-    List<Listing> decisions = listings.subList(0, listings.size() - accepted.size());
+    List<Listing> others = listings.subList(0, listings.size() - accepted.size());
     return accepted.stream()
         .filter(
             one ->
                 !one.cutoff().has(CutoffMarker.CONTINUED)
                     && one.node().authorization().orElseThrow().device().equals(device)
-                    && decisions.stream().allMatch(other -> other.node().compareTo(one.node()) < 0))
+                    && others.stream().allMatch(other -> other.node().compareTo(one.node()) < 0))
         .count();
   }
 
   /**
-   * Returns true if each listing that decides a collection has recorded what its transactions need.
-   * A part that is neither listed nor awaited then belongs to no transaction that is kept there.
+   * Returns true if each listing that decides a collection, but not another one, awaits all parts
+   * that its transactions have in the other collection.
    */
-  public boolean isCompleteFor(ScopeId scope) {
+  public boolean isCompleteFor(ScopeId scope, ScopeId other) {
     byte[] item = Arrays.copyOf(scope.bytes(), Seen.PREFIX_BYTES);
     return listings.stream()
-        .filter(listing -> listing.decides(scope))
+        .filter(listing -> listing.decides(scope) && !listing.decides(other))
         .allMatch(
             listing ->
                 Seen.containsPrefix(

@@ -103,8 +103,12 @@ record Decision(
   }
 
   Decision with(Listing listing) {
+    List<Listing> former =
+        accepts(listing) && listing.cutoff().has(CutoffMarker.WITHDRAWN)
+            ? listings.stream().map(one -> one.after(listing)).toList()
+            : listings;
     return new Decision(
-        subject, remaining, earlier, AppendOnlyList.append(listings, listing), grants, false);
+        subject, remaining, earlier, AppendOnlyList.append(former, listing), grants, false);
   }
 
   Decision with(RoleAssignment grant) {

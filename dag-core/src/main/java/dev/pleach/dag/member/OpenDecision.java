@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
@@ -9,6 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A removal or demotion whose undecided collections an admin device may decide. Immutable.
@@ -36,7 +40,7 @@ public final class OpenDecision {
         .revocations()
         .forEach(
             all -> all.decisions().stream().filter(one -> !one.isVoluntary()).forEach(found::add));
-    return amendable(found, state, device, scopes);
+    return amendable(found, state, device, one -> !scopes.stream().allMatch(one::isDecided));
   }
 
   /**
@@ -49,13 +53,35 @@ public final class OpenDecision {
     List<OpenDecision> found = new ArrayList<>(find(state, device, scopes));
     found.removeIf(one -> one.devices().stream().noneMatch(any -> any.key().equals(subject)));
     if (!all.isEmpty() && all.get(all.size() - 1).isVoluntary()) {
-      found.addAll(amendable(all.subList(all.size() - 1, all.size()), state, device, scopes));
+      found.addAll(
+          amendable(
+              all.subList(all.size() - 1, all.size()),
+              state,
+              device,
+              one -> !scopes.stream().allMatch(one::isDecided)));
     }
     return found;
   }
 
+  /** Returns the decisions that a device may amend, that have amendments, and that await parts. */
+  public static List<OpenDecision> findAmended(
+      AwaitedParts parts, MemberState state, PublicKey device) {
+    return amendable(
+        parts.decisions(),
+        state,
+        device,
+        one ->
+            one.listings().stream()
+                    .filter(listing -> !listing.cutoff().has(CutoffMarker.CONTINUED))
+                    .count()
+                > 1);
+  }
+
   private static List<OpenDecision> amendable(
-      List<Decision> decisions, MemberState state, PublicKey device, List<ScopeId> scopes) {
+      List<Decision> decisions,
+      MemberState state,
+      PublicKey device,
+      Predicate<Decision> isSelected) {
     DeviceRecord self = state.devices().get(device);
     if (self == null || state.role(device).filter(Role::mayInvite).isEmpty()) {
       return List.of();
@@ -66,7 +92,7 @@ public final class OpenDecision {
                 one.isCurrent()
                     && !one.subject().equals(self.member().digest())
                     && !one.subject().equals(Revocations.subjectOf(device))
-                    && !scopes.stream().allMatch(one::isDecided))
+                    && isSelected.test(one))
         .sorted(Comparator.comparing(Decision::node))
         .map(one -> new OpenDecision(one, state))
         .toList();
@@ -75,6 +101,42 @@ public final class OpenDecision {
   /** Returns true if some admin has decided a collection. */
   public boolean isDecided(ScopeId scope) {
     return decision.isDecided(scope);
+  }
+
+  /**
+   * Returns true if another listing than those of one collection has decided another collection.
+   */
+  public boolean isDecidedSeparately(ScopeId scope, ScopeId other) {
+    return isDecided(other)
+        && !staysWritable(other)
+        && decision.listings().stream().noneMatch(one -> one.decides(scope) && one.decides(other));
+  }
+
+  /** Returns true if a listing of this decision names a block. */
+  public boolean lists(ScopeId scope, Cid block) {
+    return Seen.of(
+            decision.listings().stream()
+                .flatMap(one -> one.cutoff().prefixesIn(scope).stream())
+                .toList())
+        .names(block);
+  }
+
+  /**
+   * Returns the payload of the extension that removes blocks from the current listings, and lists
+   * their predecessors instead. The blocks must fit into one entry.
+   */
+  public byte[] withdraw(Set<Cid> blocks, Map<ScopeId, List<Cid>> tips) {
+    List<byte[]> items =
+        Stream.concat(blocks.stream(), decision.listings().stream().map(one -> one.node().cid()))
+            .map(Seen::digestPrefix)
+            .sorted(Backports::compareUnsigned)
+            .toList();
+    RevocationCutoff cutoff =
+        RevocationCutoff.of(tips, Extension.BYTES_MAX)
+            .get(0)
+            .with(CutoffMarker.CURRENT)
+            .with(CutoffMarker.WITHDRAWN, items);
+    return new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff).encode();
   }
 
   /** Returns true if the decision revokes no write in a collection. */

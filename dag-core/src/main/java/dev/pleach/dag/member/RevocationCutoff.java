@@ -105,13 +105,6 @@ final class RevocationCutoff {
     return row.array();
   }
 
-  static List<RevocationCutoff> append(
-      List<RevocationCutoff> cutoffs, RevocationCutoff additional) {
-    List<RevocationCutoff> all = new ArrayList<>(cutoffs);
-    all.add(additional);
-    return List.copyOf(all);
-  }
-
   List<byte[]> rows() {
     return rows;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Problem;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +123,7 @@ class RevokedTransactionTest {
   }
 
   @Test
+  @Tag("long")
   void largeTransaction_isAcceptedOverAnInterruptedLink() {
     TestDevice office = addOffice("bank");
     String text = "a".repeat(150_000);
@@ -166,19 +169,59 @@ class RevokedTransactionTest {
     assertFinalSums(100, 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"*", "bank"})
+  void partThatOnlyTheRemovedMemberHas_revokesItsTransactionUntilItArrives(String collections) {
+    TestDevice office = addOffice(collections);
+    team.transfer(bob);
+    network.meet(bob, office);
+    team.transfer(bob);
+    team.transfer(bob);
+    network.meet(bob, ann);
+    List<Problem.Kind> problems = new ArrayList<>();
+    ann.pleach().watchProblems(problem -> problems.add(problem.kind()));
+    team.database(ann).members().revoke("bob");
+    network.meet(ann, office);
+    network.meet(ann, cat);
+    network.meet(office, cat);
+    assertSums(60, 40);
+    assertThat(team.sum(ann, "till")).isEqualTo(60);
+    assertThat(problems).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
+
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    assertFinalSums(-20, 120);
+  }
+
   @Test
-  void partThatOnlyTheRemovedMemberHas_isReported_andAcceptedWhenItArrives() {
+  void withdrawal_besideAConcurrentListingOfTheOtherPart_isUndone() {
+    TestDevice second = team.join("second", Role.ADMIN, "*");
     TestDevice office = addOffice("*");
     team.transfer(bob);
+    network.meet(bob, ann);
+    network.meet(bob, second);
+    bob.stop();
+    team.database(ann).members().revoke("bob");
+    network.meet(ann, cat);
+    network.meet(cat, office);
+    assertThat(team.sum(office, "till")).isEqualTo(100);
+    network.meet(ann, second);
+
+    assertFinalSums(60, 40);
+  }
+
+  @Test
+  void lostPartBehindAnEditedPart_isReported() {
+    TestDevice office = addOffice("*");
+    team.transfer(bob);
+    deposit(bob, "till");
     network.meet(bob, ann);
     team.database(ann).members().revoke("bob");
     List<Problem.Kind> problems = new ArrayList<>();
     office.pleach().watchProblems(problem -> problems.add(problem.kind()));
     network.meet(ann, office);
-    assertThat(problems).contains(Problem.Kind.TRANSACTION_SPLIT);
 
-    team.database(ann).members().grant("bob", Role.READ, List.of());
-    assertFinalSums(60, 40);
+    assertThat(team.sum(office, "till")).isEqualTo(61);
+    assertThat(problems).contains(Problem.Kind.TRANSACTION_SPLIT);
   }
 
   @Test
@@ -241,7 +284,7 @@ class RevokedTransactionTest {
   private TestDevice addOffice(String collections) {
     TestDevice office = team.join("office", Role.ADMIN, collections);
     team.connect();
-    team.database(ann).evictCollection("bank");
+    team.database(ann).evictCollection("bank", UnsentChanges.DISCARD);
     network.settle();
     network.disconnectAll();
     return office;

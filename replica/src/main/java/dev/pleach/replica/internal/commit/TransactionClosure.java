@@ -127,17 +127,14 @@ final class TransactionClosure {
    */
   ReceivedBlocks close(Collection<ScopeId> decided, Optional<Set<ScopeId>> undecided) {
     while (!unread.isEmpty()) {
-      readMarkers(unread.remove());
+      readMarkers(unread.remove(), decided);
     }
-    Set<ScopeId> searched = new HashSet<>(decided);
+    Set<ScopeId> searched = new HashSet<>(tips(decided).keySet());
     // The marker of an erased part is gone, although the other parts must stay.
     searched.removeIf(
         scope -> unreadable.contains(scope) || local.tombstones().removals(scope).erasures() > 0);
     return new ReceivedBlocks(
-        tips(decided),
-        undecided,
-        awaited,
-        undecided.filter(Set::isEmpty).isPresent() ? Set.of() : searched);
+        tips, undecided, awaited, undecided.filter(Set::isEmpty).isPresent() ? Set.of() : searched);
   }
 
   /** Returns the blocks that were listed so far, with a row for each of the collections. */
@@ -146,12 +143,17 @@ final class TransactionClosure {
     return tips;
   }
 
-  private void readMarkers(Range range) {
+  private void readMarkers(Range range, Collection<ScopeId> decided) {
     Optional<Block> next = read(range.name(), range.last());
     while (next.isPresent()) {
       Block block = next.orElseThrow();
       for (Part part : TransactionMarker.partsIn(block)) {
-        if (part.seq() <= Block.SEQ_MAX && !extend(part, block.author())) {
+        // Another listing may contain the part now, and lose the part by a withdrawal.
+        boolean isElsewhere =
+            !part.scope().equals(range.name().scope()) && !decided.contains(part.scope());
+        if (part.seq() <= Block.SEQ_MAX
+            && !local.tombstones().isErased(part.scope(), part.document())
+            && (!extend(part, block.author()) || isElsewhere)) {
           awaited.merge(
               Chain.of(part.document(), part.scope(), block.author()), part.seq(), Math::max);
         }
@@ -167,7 +169,10 @@ final class TransactionClosure {
   private Optional<Block> read(DocumentName name, Cid cid) {
     try {
       Block block = histories.read(name, cid);
-      if (block.payloadType() == Block.TYPE_SEALED || block.payloadType() == Block.TYPE_STUB) {
+      // A block of the maximum size has no space for its marker.
+      if (block.payloadType() == Block.TYPE_SEALED
+          || block.payloadType() == Block.TYPE_STUB
+          || block.payload().length > SPLIT_BYTES_MIN) {
         unreadable.add(name.scope());
       }
       return Optional.of(block);
@@ -180,8 +185,7 @@ final class TransactionClosure {
   /** Lists the stored blocks of a part. Returns false if the part still needs a listing. */
   private boolean extend(Part part, AuthorId author) {
     Chain chain = Chain.of(part.document(), part.scope(), author);
-    if (listedSeqs.getOrDefault(chain, 0L) >= part.seq()
-        || local.tombstones().isErased(part.scope(), part.document())) {
+    if (listedSeqs.getOrDefault(chain, 0L) >= part.seq()) {
       return true;
     }
     Optional<DocumentName> name =

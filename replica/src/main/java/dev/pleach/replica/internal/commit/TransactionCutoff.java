@@ -9,6 +9,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.AwaitedParts;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.ReceivedBlocks;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.CorruptDataException;
@@ -147,7 +148,8 @@ public final class TransactionCutoff {
                   < last.seq()
               && members.counting(author, chain.name.scope()).isAll()
               && !members.counting(author, part.scope()).isAll()
-              && Objects.requireNonNull(awaited.get(author)).isCompleteFor(part.scope());
+              && Objects.requireNonNull(awaited.get(author))
+                  .isCompleteFor(part.scope(), chain.name.scope());
         };
     boolean hasChanged = true;
     while (hasChanged) {
@@ -183,6 +185,12 @@ public final class TransactionCutoff {
                 .name(document)
                 .ifPresent(name -> own.forEach(tip -> listing.addRevoked(name, tip))));
     return listing.close(List.of(), Optional.empty()).awaited();
+  }
+
+  /** Returns the payload of the amendment that {@link IncompleteTransactions} describes, if any. */
+  public Optional<byte[]> withdrawIncomplete(
+      MemberState members, List<ScopeId> scopes, OpenDecision decision, AwaitedParts parts) {
+    return new IncompleteTransactions(local, histories, decision, parts).withdraw(members, scopes);
   }
 
   private TransactionClosure newAcceptance(MemberState members) {

@@ -249,8 +249,9 @@ public final class RevocationWriter {
     Problem problem =
         Problem.of(
             Problem.Kind.TRANSACTION_SPLIT,
-            "a decision has kept a transaction whose part in this collection has not arrived; sync with a device"
-                + " that has the part, and if only the removed member has the part, grant that member the role 'read'");
+            "a transaction of a removed or demoted member lacks its part in this collection; sync with a"
+                + " device that has the part, and if only a removed member has the part, grant that"
+                + " member the role 'read'");
     List<ScopeId> complete = completeScopes(log);
     ReceivedBlocks listing =
         cutoffs
@@ -265,6 +266,18 @@ public final class RevocationWriter {
                   }
                 });
     return listing.tips().isEmpty() ? List.of() : OpenDecision.accept(member, listing);
+  }
+
+  /** Returns the payloads of the amendments that withdraw incomplete transactions. */
+  List<byte[]> withdrawIncomplete(LocalMemberLog log, AwaitedParts parts) {
+    return OpenDecision.findAmended(parts, log.state(), log.self()).stream()
+        .flatMap(
+            decision ->
+                cutoffs
+                    .get()
+                    .withdrawIncomplete(log.state(), completeScopes(log), decision, parts)
+                    .stream())
+        .toList();
   }
 
   /** Returns the payloads of the amendments that decide all collections for a removed device. */

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Accepts the late parts of transactions that a decision has kept, in one database of an admin
- * device. Must be used only on the engine thread.
+ * Accepts the late parts of transactions that a decision has kept, and withdraws the transactions
+ * that stay incomplete, in one database of an admin device. Must be used only on the engine thread.
  */
 final class TransactionCompleter {
   /**
@@ -105,6 +105,10 @@ final class TransactionCompleter {
     }
     List<byte[]> payloads = new ArrayList<>();
     current.forEach((member, parts) -> payloads.addAll(writer.acceptAwaited(log, member, parts)));
+    // The acceptances change what is awaited, and cause another check.
+    if (payloads.isEmpty()) {
+      current.values().forEach(parts -> payloads.addAll(writer.withdrawIncomplete(log, parts)));
+    }
     write.accept(payloads);
     dueSinceNanos = Optional.empty();
     sender = Optional.empty();
