@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Stores the entries of the member log of one private database, and computes the membership state
@@ -252,6 +253,22 @@ public final class MemberLog {
       node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));
     }
     return at(known).role(device).isPresent();
+  }
+
+  /**
+   * Returns the state after the entry of some authors that was added last, or the state without
+   * members if the authors have no entry.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public MemberState afterLastEntryOf(Predicate<AuthorId> authors) {
+    for (int i = insertionOrder.size() - 1; i >= 0; i--) {
+      if (authors.test(insertionOrder.get(i).author())) {
+        return at(List.of(insertionOrder.get(i).cid()));
+      }
+    }
+    return MemberState.EMPTY;
   }
 
   /** Returns the entries from this index on, in the order in which they were added. */
