@@ -101,6 +101,13 @@ final class TestDevice {
     return device;
   }
 
+  /** Returns the device of a peer with another author key, and with this device's log. */
+  TestDevice newAuthorOf(String peer, String authorName) {
+    TestDevice device = new TestDevice(authorName, peer, log.database());
+    device.receiveFrom(this);
+    return device;
+  }
+
   /** Invites a new member, lets a device with the same name join, and receives the join entry. */
   TestDevice invite(String other, Role role, ScopeId... scopes) {
     write(
