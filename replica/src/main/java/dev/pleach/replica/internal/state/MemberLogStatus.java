@@ -1,10 +1,8 @@
 package dev.pleach.replica.internal.state;
 
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.ContentKey;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
@@ -186,15 +184,7 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
 
   /** A device that an admin has removed was still a member after its last own entry. */
   private boolean isOutAfterOwnEntries(LocalMemberLog log) {
-    List<Cid> own =
-        local.rows().tips(log.name().documentId()).stream()
-            .filter(tip -> author.isLocal(tip.author()))
-            .map(Tip::cid)
-            .toList();
-    if (own.isEmpty() || !log.log().knows(own)) {
-      return false;
-    }
-    MemberState state = log.log().at(own);
+    MemberState state = log.log().afterLastEntryOf(author::isLocal);
     return state.member(log.self()).isPresent() && state.role(log.self()).isEmpty();
   }
 
