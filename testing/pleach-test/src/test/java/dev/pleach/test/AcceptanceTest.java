@@ -100,6 +100,26 @@ class AcceptanceTest {
   }
 
   @Test
+  void subscriber_besideAnAdminWhomTheOwnerRemoves_hidesItsEditAndDeliversItLater() {
+    try (Team team = new Team(true)) {
+      TestDevice backend = team.join("backend", Role.ADMIN, "*");
+      TestDevice phone = team.join("phone");
+      team.database(phone).subscriptions("till").subscribe("full", Filter.eq("sum", 100));
+      team.connect();
+      team.network.partition(team.ann);
+      team.transfer(phone);
+      team.network.settle();
+      assertThat(team.sum(backend, "till")).isEqualTo(60);
+      assertThat(team.collection(phone, "till").countDocuments()).isZero();
+      assertThat(team.database(phone).syncState().reason()).isEmpty();
+
+      team.database(team.ann).members().revoke("backend");
+      team.connect();
+      assertThat(team.sum(team.ann, "till")).isEqualTo(60);
+    }
+  }
+
+  @Test
   void evictedWrite_onlyOnARemovedAdmin_arrivesAfterAGrantOfTheRelayRole() {
     try (Team team = new Team(true)) {
       TestDevice bob = team.join("bob", Role.ADMIN, "*");
