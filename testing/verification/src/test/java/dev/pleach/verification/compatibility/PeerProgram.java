@@ -100,12 +100,7 @@ final class PeerProgram {
       }
       case "role" ->
           database().members().self().flatMap(self -> self.role()).map(Role::name).orElse("");
-      case "addReplicators" -> {
-        Invite.parse(arguments.get(0))
-            .peers()
-            .forEach(peer -> pleach.replica().addReplicator(peer).toCompletableFuture().join());
-        yield "";
-      }
+      case "addReplicators" -> addReplicators(Invite.parse(arguments.get(0)));
       case "inviteAdmin" ->
           database().members().invite(InviteTerms.of(Role.ADMIN).withName(arguments.get(0))).link();
       case "purge" -> collection().purgeHistory(Document.EMPTY);
@@ -161,6 +156,13 @@ final class PeerProgram {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  private String addReplicators(Invite invite) {
+    invite
+        .peers()
+        .forEach(peer -> pleach.replica().addReplicator(peer).toCompletableFuture().join());
+    return "";
   }
 
   private String inviteWriter() {
