@@ -9,6 +9,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.PurgeWarning;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.WriteRule;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.Retention;
@@ -171,6 +172,7 @@ class RevokedPurgeTest extends MemberFixture {
     network.meet(dave, owner);
     assertOrder(EXPECTED, owner, dave);
 
+    bob.stop(); // Otherwise carol may apply the purge before she learns of the removal.
     heal();
     network.pass(Duration.ofMinutes(1));
 
@@ -178,6 +180,27 @@ class RevokedPurgeTest extends MemberFixture {
       assertThat(notes(device).history("order")).noneMatch(Revision::isPurged);
       assertThat(device.pleach().purgeWarnings()).isEmpty();
     }
+  }
+
+  @Test
+  void hiddenWrites_onReaderThatCannotAttest_areRequestedAtOnce() {
+    TestDevice dave = add("dave", Role.READ);
+    writeOrder(carol);
+    network.settle();
+    network.disconnectAll();
+    notes(bob).purgeHistory(ORDER);
+    network.meet(bob, dave);
+    bob.stop();
+    decide(Decision.REMOVAL);
+
+    network.heal();
+    for (int step = 0; step < 3_000 && activeDevices(dave).contains("bob"); step++) {
+      network.pass(Duration.ofMillis(200));
+    }
+    network.pass(Duration.ofMillis(500));
+
+    assertThat(activeDevices(dave)).doesNotContain("bob");
+    assertOrder(EXPECTED, dave);
   }
 
   @Test
@@ -196,7 +219,27 @@ class RevokedPurgeTest extends MemberFixture {
   }
 
   @Test
+  void writeRule_demotedPurgerMayNotWriteField_countsOnlyWithAnAttestation() {
+    WriteRule rule = write -> write.role().mayInvite() || !write.fields().contains("customer");
+    TestDevice dave =
+        join(network.device("dave", options -> options.rule(rule)), invite("dave", Role.ADMIN));
+    TestDevice erin =
+        join(network.device("erin", options -> options.rule(rule)), invite("erin", Role.READ));
+    bob = join(network.device("ben", options -> options.rule(rule)), invite("ben", Role.ADMIN));
+    purgeOrderOf(dave);
+    members(owner).grant("ben", Role.WRITE, List.of());
+    network.meet(erin, owner);
+    network.meet(erin, bob);
+    assertThat(notes(erin).countDocuments(Filter.eq("customer", "Lee"))).isZero();
+
+    heal();
+
+    assertOrder(EXPECTED, erin);
+  }
+
+  @Test
   void creatorOnly_creatorAttests_documentStays() {
+    TestDevice relay = add("relay", Role.RELAY);
     database(owner).setRules("notes", CollectionRules.NONE.withCreatorOnly());
     network.settle();
     network.partition(owner);
@@ -212,6 +255,7 @@ class RevokedPurgeTest extends MemberFixture {
     for (TestDevice device : List.of(owner, bob, carol)) {
       assertThat(notes(device).countDocuments(order)).as(device.name()).isOne();
     }
+    assertThat(relay.pleach().purgeWarnings()).allMatch(one -> one.purger().isEmpty());
   }
 
   @Test

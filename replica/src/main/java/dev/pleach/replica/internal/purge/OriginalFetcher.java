@@ -72,11 +72,19 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
     this.updater = updater;
   }
 
-  /** Starts to request the originals of a document, or resets the delay of the requests. */
-  void start(Target target) {
+  /**
+   * Starts to request the originals of a document, or resets the delay of the requests.
+   *
+   * @param isUrgent true if the document lacks writes until the originals arrive
+   */
+  void start(Target target, boolean isUrgent) {
     Fetch fetch = fetches.computeIfAbsent(target, Fetch::new);
     fetch.timer.resetDelay();
-    fetch.timer.scheduleAfter(FIRST_DELAY);
+    if (isUrgent) {
+      requestPage(target, fetch);
+    } else {
+      fetch.timer.scheduleAfter(FIRST_DELAY);
+    }
   }
 
   void stop(Target target) {

@@ -9,6 +9,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.PurgeProblem.Kind;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.PurgeCommit;
@@ -77,6 +78,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   private final TransactionGate gate;
   private final HistoryCompactor compactor;
   private final RestoredValueCopier copier;
+  private final SyncWaits waits;
   private final BiConsumer<Target, Optional<Kind>> onExamined;
   private final JobRunner.Handle job;
   private final Set<Target> queue = new LinkedHashSet<>();
@@ -130,6 +132,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       TransactionGate gate,
       HistoryCompactor compactor,
       RestoredValueCopier copier,
+      SyncWaits waits,
       BiConsumer<Target, Optional<Kind>> onExamined) {
     this.executor = executor;
     this.local = local;
@@ -138,6 +141,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     this.gate = gate;
     this.compactor = compactor;
     this.copier = copier;
+    this.waits = waits;
     this.onExamined = onExamined;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
   }
@@ -398,6 +402,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
         commit.removal().deletePurgeRecord(entry);
       } else if (!access.erasureFilter(() -> List.of(block)).test(block)) {
         setState(entry, State.REVOKED);
+        waits.onDecided(record);
       } else if (!hasHeads(record)) {
         record.heads().stream()
             .filter(this::isMissing)
@@ -427,9 +432,23 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
               && !local.blocks().contains(target.document(), head));
     }
 
+    /**
+     * Peers also forward revoked records, and a record can overtake the decision that revokes the
+     * record. This device may have the only originals.
+     */
+    private boolean awaitsMemberLog(PurgeRecord record) {
+      return !access.isLocalAuthor(record.block().author())
+          && scopes
+              .find(target.scope())
+              .flatMap(ScopeMembership::closedDatabase)
+              .filter(database -> waits.awaits(scopes.logs().log(database).name().scope(), record))
+              .isPresent();
+    }
+
     private boolean replaceBlocks(Entry entry, PurgeRecord record) {
       Optional<Runnable> copy = copier.taskBefore(name.orElseThrow(), record);
-      if (copy.isPresent() && copier.awaitsSync(target.scope(), record)) {
+      // A record arrives before the new edits of its document, which an earlier copy would hide.
+      if (awaitsMemberLog(record) || (copy.isPresent() && waits.awaits(target.scope(), record))) {
         setState(entry, State.PENDING);
         delayed.computeIfAbsent(
             target, any -> executor.runAfter(SYNC_CHECK_DELAY, () -> enqueue(target)));
@@ -451,6 +470,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
         } else {
           setState(entry, State.APPLIED);
           copier.onApplied(record);
+          waits.onDecided(record);
         }
         return next.isEmpty();
       } catch (StubReplacer.MissingKeyException e) {

@@ -110,8 +110,8 @@ public final class PurgeService implements ReplicaEvents.Listener {
             committer,
             gate,
             compactor,
-            new RestoredValueCopier(
-                histories, documents, gate, author, commits, links, ports.ticker()),
+            new RestoredValueCopier(histories, documents, gate, author, commits),
+            new SyncWaits(links, ports.ticker()),
             this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, updater, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
@@ -236,8 +236,9 @@ public final class PurgeService implements ReplicaEvents.Listener {
             .name(target.document())
             .filter(name -> name.scope().equals(target.scope()))
             .isPresent()) {
-      fetcher.start(target);
+      boolean wasHidden = revokedPurges.purgerOf(target).isPresent();
       revokedPurges.check(target);
+      fetcher.start(target, !wasHidden && revokedPurges.purgerOf(target).isPresent());
     } else {
       fetcher.stop(target);
       revokedPurges.remove(target);

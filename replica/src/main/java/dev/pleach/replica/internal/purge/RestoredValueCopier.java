@@ -10,11 +10,9 @@ import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.Ticker;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.commit.DocumentCache;
@@ -22,11 +20,9 @@ import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.TransactionGate;
-import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -47,20 +43,12 @@ import org.slf4j.LoggerFactory;
 final class RestoredValueCopier {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredValueCopier.class);
 
-  /** Continuous edits must not postpone a purge indefinitely. */
-  private static final long WAIT_NANOS_MAX = Duration.ofMinutes(1).toNanos();
-
   private final LocalStore local;
   private final HistoryReader histories;
   private final DocumentCache documents;
   private final TransactionGate gate;
   private final LocalAuthor author;
   private final LocalCommitQueue commits;
-  private final PeerLinks links;
-  private final Ticker ticker;
-
-  /** The time at which each record began to wait for a sync, in nanoseconds. */
-  private final Map<DocumentId, Long> waitStarts = new HashMap<>();
 
   /** The undos whose values are safe from each record that is being applied. */
   private final Map<DocumentId, List<Cid>> handled = new HashMap<>();
@@ -70,17 +58,13 @@ final class RestoredValueCopier {
       DocumentCache documents,
       TransactionGate gate,
       LocalAuthor author,
-      LocalCommitQueue commits,
-      PeerLinks links,
-      Ticker ticker) {
+      LocalCommitQueue commits) {
     this.local = histories.local();
     this.histories = histories;
     this.documents = documents;
     this.gate = gate;
     this.author = author;
     this.commits = commits;
-    this.links = links;
-    this.ticker = ticker;
   }
 
   /** Returns the task that must run, outside any other commit, before a record is applied. */
@@ -103,18 +87,7 @@ final class RestoredValueCopier {
         });
   }
 
-  /**
-   * Returns true if the task should wait for a running sync. A record arrives before the new edits
-   * of its document, and an earlier copy would hide those edits.
-   */
-  boolean awaitsSync(ScopeId scope, PurgeRecord record) {
-    long now = ticker.nanos();
-    return now - waitStarts.computeIfAbsent(record.id(), any -> now) < WAIT_NANOS_MAX
-        && links.isAnySending(scope, now - WAIT_NANOS_MAX);
-  }
-
   void onApplied(PurgeRecord record) {
-    waitStarts.remove(record.id());
     handled.remove(record.id());
   }
 

@@ -70,7 +70,8 @@ final class RevokedPurgeTracker {
       StubTrust trust = revoked.contains(block.cid()) ? StubTrust.ADMIN : opener.trustIn(block);
       if (trust == StubTrust.LOCAL) {
         toAttest.add(target);
-      } else if (trust == StubTrust.NONE && purger.isEmpty()) {
+      } else if (trust == StubTrust.NONE && purger.isEmpty() && opener.open(block).isOpened()) {
+        // A device without the key cannot tell whether the rules allow the content.
         purger = opener.purgerOf(block);
       }
     }
