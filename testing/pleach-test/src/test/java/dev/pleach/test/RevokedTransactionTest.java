@@ -2,17 +2,22 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Problem;
+import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +81,19 @@ class RevokedTransactionTest {
     network.meet(ann, office);
 
     assertFinalSums(60, 41);
+  }
+
+  @Test
+  void removalOfADevice_keepsTheWholeTransaction() {
+    TestDevice office = addOffice("bank");
+    team.transfer(bob);
+    network.meet(bob, ann);
+    team.transfer(bob);
+    network.meet(bob, cat);
+    team.database(ann).members().removeDevice(bob.peerId());
+    network.meet(ann, office);
+
+    assertFinalSums(60, 40);
   }
 
   @Test
@@ -266,18 +284,24 @@ class RevokedTransactionTest {
               }
             });
     network.meet(bob, cat);
-    Set<Long> counts = new TreeSet<>();
-    team.collection(cat, "till").watch(event -> counts.add(countDocuments()));
-    team.collection(cat, "bank").watch(event -> counts.add(countDocuments()));
+    // The listeners of a replica run directly after each commit.
+    Map<DocumentId, Long> firstWrites = new HashMap<>();
+    Replica replica = cat.pleach().replica();
+    for (ScopeId scope : network.await(replica.scopes())) {
+      network.await(
+          replica.subscribe(
+              scope,
+              change -> {
+                if (change.cause() == ChangeCause.REEVALUATED) {
+                  firstWrites.putIfAbsent(change.document(), cat.writeCount());
+                }
+              }));
+    }
     team.database(ann).members().revoke("bob");
     network.meet(ann, cat);
 
-    assertThat(counts).containsExactly(2L);
-  }
-
-  private long countDocuments() {
-    return team.collection(cat, "till").countDocuments(Filter.all())
-        + team.collection(cat, "bank").countDocuments(Filter.all());
+    assertThat(firstWrites).hasSize(140);
+    assertThat(Set.copyOf(firstWrites.values())).hasSize(1);
   }
 
   /** Adds an admin, and leaves the owner only the till. */
