@@ -160,8 +160,9 @@ public final class JobRunner {
         timer = Optional.empty();
         schedule(Duration.ZERO);
       }
-      finished = Optional.of(finished.orElseGet(this::whenIdle));
-      return finished.get();
+      CompletableFuture<Void> result = finished.orElseGet(this::whenIdle);
+      finished = Optional.of(result);
+      return result;
     }
 
     private void setActive(boolean next) {
