@@ -104,6 +104,7 @@ public final class Members {
         state
             .member(replica.peerId().key())
             .filter(member -> hasActiveDevice(member, replica.peerId().key()))
+            .filter(any -> !await(members::isSignOutPending))
             .map(dev.pleach.dag.member.Member::id)
             .map(id -> all.stream().anyMatch(one -> one.id().equals(id)) ? id : accounts.idOf(id));
     for (dev.pleach.dag.member.Member member : all) {

@@ -306,6 +306,13 @@ public final class Accounts {
     return row != null && row.isActive() && state.role(device).isEmpty();
   }
 
+  /** Returns the entry with which a device has joined, unless the device was removed since. */
+  public Optional<Cid> joinOf(PublicKey device) {
+    return Optional.ofNullable(state.devices().get(device))
+        .filter(DeviceRecord::isActive)
+        .map(row -> row.effectiveChange().node().cid());
+  }
+
   /** Returns the devices of removed members that ask an admin for their own removal. */
   public List<PublicKey> removalRequests() {
     return state.rejoins().openRequests(state);

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.RevocationEntries;
 import dev.pleach.dag.member.Role;
@@ -19,13 +20,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Writes the entries that accounts need without a call. Executes the requests of linked members. On
- * an admin device, also removes the devices that ask to join again, and applies a role assignment
- * to the linked members that the assignment has missed. Must be used only on the engine thread.
+ * Writes the entries that accounts need without a call. Repeats a void sign-out, and executes the
+ * requests of linked members. On an admin device, also removes the devices that ask to join again,
+ * and applies a role assignment to the linked members that the assignment has missed. Must be used
+ * only on the engine thread.
  */
 final class AccountTasks implements ReplicaEvents.Listener {
   /** Lets the remaining entries of a decision arrive. */
   private static final Duration DELAY = Duration.ofMillis(200);
+
+  /** The time in which the answer of one device usually reaches the other connected devices. */
+  private static final Duration TURN = Duration.ofMillis(1_500);
+
+  private static final int TURNS_MAX = 8;
 
   private final Scopes scopes;
   private final LocalCommitQueue commits;
@@ -42,10 +49,34 @@ final class AccountTasks implements ReplicaEvents.Listener {
 
   @Override
   public void memberLogChanged(DatabaseId database) {
-    if (nextTask(scopes.logs().log(database)).isPresent()) {
+    LocalMemberLog log = scopes.logs().log(database);
+    if (nextTask(log).isPresent()) {
       due.add(database);
-      job.startAfter(DELAY);
+      job.startAfter(DELAY.plus(TURN.multipliedBy(turnOf(log))));
     }
+  }
+
+  /**
+   * Returns how many devices may answer a request before this device. A second, concurrent removal
+   * would remove a device again that has joined after the first removal.
+   */
+  private static long turnOf(LocalMemberLog log) {
+    Accounts accounts = new Accounts(log.state());
+    boolean hasRequest = accounts.nextRequest(log.self()).isPresent();
+    if (log.role().filter(Role::mayInvite).isEmpty()
+        || (!hasRequest && accounts.removalRequests().isEmpty())) {
+      return 0;
+    }
+    int earlierAdmins =
+        log.state().members().stream()
+            .filter(member -> member.role().filter(Role::mayInvite).isPresent())
+            .flatMap(member -> member.devices().stream())
+            .filter(device -> !device.isOut())
+            .map(Device::key)
+            .toList()
+            .indexOf(log.self());
+    // The devices of the affected member execute a request first.
+    return Math.min(TURNS_MAX, earlierAdmins + (hasRequest ? 1 : 0));
   }
 
   /** Writes one decision. The change of the log then schedules the next decision. */
@@ -65,6 +96,9 @@ final class AccountTasks implements ReplicaEvents.Listener {
   private Optional<Function<LocalMemberLog, List<byte[]>>> nextTask(LocalMemberLog log) {
     if (scopes.find(log.name().scope()).isEmpty() || !log.isJoined()) {
       return Optional.empty();
+    }
+    if (log.signOut().isPending(log.state())) {
+      return Optional.of(any -> entriesOf(log).removeDeviceVoluntarily(log.self()));
     }
     Accounts accounts = new Accounts(log.state());
     Optional<Function<RevocationEntries, List<byte[]>>> request = accounts.nextRequest(log.self());

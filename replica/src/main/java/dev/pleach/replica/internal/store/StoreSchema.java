@@ -190,6 +190,9 @@ public final class StoreSchema {
     /** The heads of the member log at the latest presentation of each accepted invite. */
     public static final String INVITE_HEADS = "presented/";
 
+    /** The join entry that the latest sign-out of this device has ended. */
+    public static final String SIGN_OUTS = "signed-out/";
+
     /** Member logs in which another member has received this device's join. */
     public static final String CONFIRMED_JOINS = "taken/";
 

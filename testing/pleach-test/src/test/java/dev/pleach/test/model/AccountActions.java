@@ -48,9 +48,11 @@ final class AccountActions {
   }
 
   static void signOut(Run run, Peer peer) {
-    if (isActive(peer, peer)) {
+    if (membersOf(peer).self().isPresent()) {
+      SignIn ended = run.signIns.current(peer);
       run.log(peer + " signs out");
       run.rights.removeDevice(peer, peer, () -> membersOf(peer).signOut());
+      run.model.signedOut.add(ended);
     }
   }
 

@@ -53,7 +53,9 @@ final class AccountChecks {
       boolean isActive = AccountActions.isActive(run.owner(), peer);
       SignIn signIn = run.signIns.current(peer);
       run.check(
-          isActive ? !run.rights.isOut(signIn, known) : mayBeMissing(signIn, known),
+          isActive
+              ? !run.rights.isOut(signIn, known) && !run.rights.hasSignedOut(peer)
+              : mayBeMissing(signIn, known),
           Invariant.IDENTITY,
           () -> signIn + (isActive ? " is a member after its removal" : " is no member"));
     }

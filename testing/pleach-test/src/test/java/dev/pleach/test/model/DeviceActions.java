@@ -93,6 +93,7 @@ final class DeviceActions {
       run.log(peer + " is restored from its snapshot");
       RemovalActions.recordDiscard(run, peer, any -> true);
       run.model.discards.merge(peer.name(), 1, Integer::sum);
+      run.model.signedOut.removeIf(signIn -> signIn.peer().equals(peer));
       peer.device.restore(peer.snapshot.orElseThrow());
       run.network.pass(Duration.ofSeconds(1)); // A repeated call must not create the same block.
     }

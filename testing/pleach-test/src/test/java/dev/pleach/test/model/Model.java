@@ -55,6 +55,9 @@ final class Model {
   /** The conflicting lists of tags that each write has replaced, with the visible list first. */
   final Map<Write, List<Value>> replacedTags = new HashMap<>();
 
+  /** The sign-ins whose end a device has acknowledged, and has not lost by a restore. */
+  final Set<SignIn> signedOut = new HashSet<>();
+
   Optional<Invite> recoveryLink = Optional.empty();
 
   /** The names of the collections that a device has dropped everywhere or erased. */

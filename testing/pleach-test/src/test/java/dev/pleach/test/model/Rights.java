@@ -259,8 +259,9 @@ final class Rights {
 
   boolean hasSignedOut(Peer peer) {
     Set<Cid> known = run.ledger.blocksOn(peer.device);
-    return about(run.signIns.current(peer))
-        .anyMatch(decision -> decision.isSignOut() && known.contains(decision.entry()));
+    return run.model.signedOut.contains(run.signIns.current(peer))
+        || about(run.signIns.current(peer))
+            .anyMatch(decision -> decision.isSignOut() && known.contains(decision.entry()));
   }
 
   /** Returns the entries that have removed a device. */
@@ -312,7 +313,7 @@ final class Rights {
     if (isAdded || known.stream().noneMatch(one -> isByOwner(one) && !one.isAboutDevice())) {
       roles.add(run.signIns.firstRoleOf(signIn.member()));
     }
-    if (peer.hasJoinedLate) {
+    if (peer.hasJoinedLate || hasSignedOut(peer)) {
       roles.add(Role.RELAY); // The device cannot write until a member has accepted the device.
     }
     return roles;

@@ -1,0 +1,50 @@
+package dev.pleach.replica.internal.access;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Stores that this device has signed out. The member log alone is not enough: the device of a
+ * removed member cannot write its removal, and a concurrent removal of the member voids the entry.
+ * The device would then return when its member is reinstated. Must be used only on the engine
+ * thread.
+ */
+public final class SignOutRecord {
+  private final Store store;
+  private final String name;
+  private final PublicKey self;
+
+  SignOutRecord(Store store, ScopeId logScope, PublicKey self) {
+    this.store = store;
+    this.name = StoreSchema.Records.SIGN_OUTS + logScope.hex();
+    this.self = self;
+  }
+
+  /** Records durably that the sign-in with a join entry has ended. */
+  public void put(Cid join) {
+    store.commit(Batch.ofStates(List.of(StateRecord.put(name, join.digest().bytes()))));
+  }
+
+  /** Returns true if the log lists this device as active in a sign-in that has ended. */
+  public boolean isPending(MemberState state) {
+    return store
+            .states()
+            .get(name)
+            .flatMap(
+                ended ->
+                    new Accounts(state)
+                        .joinOf(self)
+                        .filter(join -> Arrays.equals(ended, join.digest().bytes())))
+            .isPresent()
+        && !state.ownerDevices().contains(self);
+  }
+}
