@@ -1,7 +1,12 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
+import dev.pleach.test.model.SignIns.Invitation;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -66,6 +71,38 @@ final class AccountChecks {
     return run.rights.mayBeOut(signIn.peer())
         || (!run.signIns.isAmong(signIn, known)
             && (signIn.kind() == SignIn.Kind.RECOVERY || !run.model.restored.isEmpty()));
+  }
+
+  /**
+   * Replaces the founder's device, as after its loss, and checks that no document changes. The new
+   * device reaches only the host if the host has enough quota.
+   */
+  void checkRecovery(Peer witness) {
+    Peer lost = run.owner();
+    Map<String, List<Document>> expected = witness.readAll();
+    run.log("a replacement joins with the recovery link, and removes the device " + lost);
+    Invitation link = Invitation.ofRecovery(run.model.recoveryLink.orElseThrow());
+    Peer replacement = run.join("replacement", link, Role.OWNER, "*");
+    if (run.has(Feature.PRIVATE_HOST) && !run.has(Feature.HOSTING)) {
+      run.network.partition(replacement.device, run.host());
+    } else {
+      run.network.partition(lost.device);
+    }
+    run.network.settle();
+    AccountActions.removeDevice(run, replacement, lost);
+    run.network.heal();
+    run.network.settle();
+    for (Peer peer : List.of(replacement, witness)) {
+      Map<String, List<Document>> actual = peer.readAll();
+      run.check(
+          actual.equals(expected),
+          Invariant.CONVERGENCE,
+          () -> "after the recovery, " + peer + " shows " + actual + " instead of " + expected);
+    }
+    run.check(
+        AccountActions.isActive(witness, replacement) && !AccountActions.isActive(witness, lost),
+        Invariant.IDENTITY,
+        () -> "after the recovery, the members are " + witness.database().members().list());
   }
 
   /** Lets the owner sign in each device that may not write, and accept all revoked writes. */

@@ -72,6 +72,9 @@ final class FinalChecks {
     if (run.has(Feature.CONFLICT_HANDLER)) {
       ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
     }
+    if (run.has(Feature.RECOVERY) && !run.has(Feature.BANDWIDTH)) {
+      run.accounts.checkRecovery(fresh); // The traffic check needs the founder's device.
+    }
   }
 
   /**
