@@ -1,10 +1,12 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
 import dev.pleach.test.model.SignIns.Invitation;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +29,33 @@ final class AccountChecks {
     }
     Optional<String> id = self.map(Member::id);
     boolean isPerson = id.equals(Optional.of(run.signIns.idOf(signIn.member())));
-    run.check(
-        run.rights.hasSignedOut(peer)
-            ? self.isEmpty()
-            : isPerson || (self.isEmpty() && run.rights.mayBeOut(peer)),
-        Invariant.IDENTITY,
-        () -> "self() of " + signIn + " is " + self);
+    if (run.rights.hasSignedOut(peer)
+        ? self.isPresent()
+        : !isPerson && !(self.isEmpty() && run.rights.mayBeOut(peer))) {
+      fail(signIn, self.isEmpty(), "self() of " + signIn + " is " + self);
+    }
+  }
+
+  private void fail(SignIn signIn, boolean isOut, String message) {
+    boolean isKnown =
+        isOut
+            && wasRemovedBySecondAnswer(signIn)
+            && signIn.peer().database().members().joinFailure().orElse("").contains("new invite");
+    run.fail(Invariant.IDENTITY, Cause.SECOND_ANSWER.when(isKnown), message);
+  }
+
+  /** Returns true if a removal without a call is concurrent with the join of a sign-in. */
+  private boolean wasRemovedBySecondAnswer(SignIn signIn) {
+    String key = signIn.peer().device.peerId().key().hex();
+    return run.recorder.blocksSince(0).stream()
+        .filter(EntryKind.REMOVAL::matches)
+        .filter(block -> HexFormat.of().formatHex(block.payload()).contains(key))
+        .map(Block::cid)
+        .filter(entry -> !run.rights.removalsOf(signIn.peer()).contains(entry))
+        .anyMatch(
+            entry ->
+                !run.signIns.follows(signIn, entry)
+                    && !run.signIns.isAmong(signIn, run.signIns.ancestorsOf(entry)));
   }
 
   /** Checks that no device has joined with an invite that it had presented before its removal. */
@@ -57,12 +80,14 @@ final class AccountChecks {
     for (Peer peer : run.peers) {
       boolean isActive = AccountActions.isActive(run.owner(), peer);
       SignIn signIn = run.signIns.current(peer);
-      run.check(
-          isActive
-              ? !run.rights.isOut(signIn, known) && !run.rights.hasSignedOut(peer)
-              : mayBeMissing(signIn, known),
-          Invariant.IDENTITY,
-          () -> signIn + (isActive ? " is a member after its removal" : " is no member"));
+      if (isActive
+          ? run.rights.isOut(signIn, known) || run.rights.hasSignedOut(peer)
+          : !mayBeMissing(signIn, known)) {
+        fail(
+            signIn,
+            !isActive,
+            signIn + (isActive ? " is a member after its removal" : " is no member"));
+      }
     }
   }
 

@@ -23,7 +23,13 @@ enum Cause {
    * A subscriber has deleted and inserted an evicted document, and a concurrent edit does not bring
    * back the earlier content.
    */
-  EVICTED_DELETE;
+  EVICTED_DELETE,
+
+  /**
+   * Two devices that are not connected have answered one request for the removal of a device, and
+   * the second answer has removed the device after its new join.
+   */
+  SECOND_ANSWER;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

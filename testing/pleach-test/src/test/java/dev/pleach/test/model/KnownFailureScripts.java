@@ -1,6 +1,8 @@
 package dev.pleach.test.model;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Reproduces the known failures that have no seed in {@code known-failures.txt}. */
 final class KnownFailureScripts {
@@ -10,6 +12,7 @@ final class KnownFailureScripts {
     switch (cause) {
       case RESTORED_COPY -> undoBesideCopiedDocument(script);
       case COPIED_CHARACTER -> revertDeletionTwice(script);
+      case SECOND_ANSWER -> answerRequestTwice(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -35,5 +38,20 @@ final class KnownFailureScripts {
     script.meet(script.owner, script.writer);
     UndoActions.revert(script.run, script.owner, deletion);
     UndoActions.revert(script.run, script.writer, deletion);
+  }
+
+  private static void answerRequestTwice(Script script) {
+    Run run = script.run;
+    AccountActions.giveUpRole(run, script.writer, Optional.empty());
+    script.meet(script.writer, script.owner);
+    SignIns.Invitation invitation = AccountActions.inviteWriter(run, script.owner, "user");
+    script.meet(script.writer, script.owner);
+    AccountActions.signIn(run, script.writer, invitation);
+    // The admin receives the request, and answers it only after the connection has ended.
+    run.network.heal();
+    run.network.partition(script.owner.device);
+    run.network.pass(Duration.ofSeconds(1));
+    run.network.disconnectAll();
+    script.meet(script.writer, script.owner);
   }
 }
