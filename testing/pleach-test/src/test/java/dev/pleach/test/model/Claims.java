@@ -88,6 +88,9 @@ final class Claims {
    * that both sync whole.
    */
   void checkInSync(Peer peer, Peer other, Set<Edit> before, String call) {
+    if (run.hasAccounts() && (isOut(peer, other) || isOut(other, peer))) {
+      return; // The devices share only the member log.
+    }
     for (Edit edit : before) {
       String name = edit.location().collection();
       if (Stream.of(peer, other).allMatch(one -> run.copies.mustExistOn(one.device, edit))
@@ -107,5 +110,10 @@ final class Claims {
                 + edit);
       }
     }
+  }
+
+  private boolean isOut(Peer peer, Peer other) {
+    return run.rights.mayBeOut(peer)
+        && !(AccountActions.isActive(peer, peer) && AccountActions.isActive(other, peer));
   }
 }
