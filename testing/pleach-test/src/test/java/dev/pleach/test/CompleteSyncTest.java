@@ -351,4 +351,41 @@ class CompleteSyncTest {
 
     assertThat(sync(ann)).isEqualTo(Outcome.COMPLETE);
   }
+
+  @Test
+  void sync_hostFromInviteIsUnreachable_isPartialForAnAdmin() {
+    TestDevice host = host("host");
+    network.settle();
+    TestDevice admin = team.join("admin", Role.ADMIN, "*");
+    TestDevice bob = team.join("bob");
+    connectOnly(ann, admin, bob);
+    admin.restart();
+
+    assertThat(sync(admin)).isEqualTo(Outcome.PARTIAL);
+    assertThat(sync(bob)).isEqualTo(Outcome.COMPLETE);
+
+    connectOnly(host, admin);
+    assertThat(sync(admin)).isEqualTo(Outcome.COMPLETE);
+
+    connectOnly(ann, admin);
+    team.database(admin).members().removeDevice(host.peerId());
+    assertThat(sync(admin)).isEqualTo(Outcome.COMPLETE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void sync_joinAfterLeaving_waitsForAConnectedAdmin(int otherAdmins) {
+    IntStream.range(0, otherAdmins).forEach(i -> team.join("admin" + i, Role.ADMIN, "*"));
+    TestDevice bob = team.join("bob");
+    network.heal();
+    team.database(bob).members().revoke("bob");
+    assertThat(sync(bob)).isEqualTo(Outcome.COMPLETE);
+
+    bob.pleach().join(team.invite("again", Role.WRITE), "bob");
+
+    assertThat(sync(bob)).isEqualTo(Outcome.COMPLETE);
+    assertThat(team.database(bob).members().joinFailure()).isEmpty();
+    network.settle();
+    assertThat(team.database(bob).members().self().orElseThrow().role()).contains(Role.WRITE);
+  }
 }

@@ -2,11 +2,13 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.RevocationEntries;
 import dev.pleach.dag.member.Role;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -17,6 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -54,6 +58,13 @@ final class AccountTasks implements ReplicaEvents.Listener {
       due.add(database);
       job.startAfter(DELAY.plus(TURN.multipliedBy(turnOf(log))));
     }
+  }
+
+  /** Delays the answer to the peer, but keeps the turn of this device. */
+  @Override
+  public void keyRequested(ScopeId log, Consumer<CompletionStage<?>> work) {
+    scopes.find(log).flatMap(ScopeMembership::closedDatabase).ifPresent(this::memberLogChanged);
+    work.accept(job.whenIdle());
   }
 
   /**

@@ -3,7 +3,9 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.ContentKey;
+import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.CorruptDataException;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Tells what the member logs mean for the sync state: which data this device cannot decrypt, which
@@ -83,6 +86,26 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
                 (log.isLimited() ? log.state().readsOnly(log.self()) : Set.of(scope))
                     .stream().anyMatch(one -> !missingKeys(log, one).isEmpty()))
         .isPresent();
+  }
+
+  /** Returns true for a member log if an admin must act before this device can join again. */
+  boolean awaitsAdmin(ScopeId scope) {
+    return asLog(scope)
+        .filter(log -> new Accounts(log.state()).removalRequests().contains(log.self()))
+        .isPresent();
+  }
+
+  /** Returns the active relays of the database of a scope if this device is an admin there. */
+  Stream<PeerId> relaysOfAdmin(ScopeId scope) {
+    return logOf(scope).filter(log -> log.role().filter(Role::mayInvite).isPresent()).stream()
+        .map(LocalMemberLog::state)
+        .flatMap(
+            state ->
+                state.members().stream()
+                    .flatMap(member -> member.devices().stream())
+                    .map(Device::key)
+                    .filter(key -> state.role(key).equals(Optional.of(Role.RELAY))))
+        .map(PeerId::new);
   }
 
   /** Completes when {@link #isUnreadable} may be called for the scopes. */

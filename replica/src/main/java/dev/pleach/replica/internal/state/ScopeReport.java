@@ -58,8 +58,8 @@ record ScopeReport(
     /** The scope is a member log, and the sender stores the attachments of its database. */
     HOSTS_ATTACHMENTS,
     /**
-     * The scope is a member log, and the sender of the question lacks a content key. The receiver
-     * writes the keys that it owes before it answers.
+     * The scope is a member log, and the sender of the question lacks a content key or waits to
+     * join again. The receiver writes the entries that it owes before it answers.
      */
     NEEDS_KEY
   }

@@ -260,12 +260,21 @@ public final class SyncDiagnosis {
 
   /**
    * Returns false if a one-time sync is complete without the peer of a replicator. A database no
-   * longer needs a removed peer, and needs no peer after this device has signed out.
+   * longer needs a removed peer, and needs no peer after this device has signed out. An admin needs
+   * a relay even if only an invite has named the relay, because a decision revokes the writes that
+   * only the relay has.
    */
   boolean isNeeded(Replicator replicator, Predicate<ScopeId> hasSynced) {
     Predicate<ScopeId> hasSyncedOrLeft = hasSynced.or(logs::hasSignedOut);
     Set<ScopeId> owners = replicators.ownersOf(replicator.address());
-    return !replicators.isHintFor(replicator.address(), hasSyncedOrLeft)
+    boolean isRelayOfAdmin =
+        owners.stream()
+            .flatMap(logs::relaysOfAdmin)
+            .anyMatch(
+                relay ->
+                    replicator.peer().equals(Optional.of(relay))
+                        || replicator.address().text().endsWith("/p2p/" + relay));
+    return (isRelayOfAdmin || !replicators.isHintFor(replicator.address(), hasSyncedOrLeft))
         && (owners.isEmpty()
             || !owners.stream()
                 .allMatch(

@@ -82,7 +82,9 @@ public final class ReplicaEvents {
      */
     default void syncFinishing(Consumer<CompletionStage<?>> work) {}
 
-    /** Like {@link #syncFinishing}, when a peer lacks a content key of a member log's database. */
+    /**
+     * Like {@link #syncFinishing}, when a peer waits for a key or another entry in a member log.
+     */
     default void keyRequested(ScopeId log, Consumer<CompletionStage<?>> work) {}
 
     /** Called when a peer's confirmations in a scope no longer count. */
