@@ -9,10 +9,12 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Subscriptions;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Problem;
 import java.time.Duration;
@@ -214,6 +216,63 @@ class RevertedErasureTest {
     team.connect();
 
     assertMergedOnce(team.ann);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void signOut_overtakesTheAuthorsRebase_mergesTheEditOnce(boolean isDeviceLost) {
+    TestDevice dan = team.join("dan", Role.WRITE, "bank");
+    TestDevice eve = team.join("eve");
+    List<Problem> problems = watchProblems(team.ann);
+    insertAfterErasure(cat);
+    demoteBob();
+    team.network.meet(bob, cat);
+    team.database(cat).members().signOut();
+    team.network.meet(cat, dan);
+    team.network.meet(dan, team.ann);
+    team.network.meet(team.ann, eve);
+    assertThat(problems).extracting(Problem::peer).contains(Optional.of(cat.peerId()));
+
+    if (isDeviceLost) {
+      cat.stop();
+      bob.stop();
+      team.database(team.ann).members().removeDevice(cat.peerId());
+    }
+    team.connect();
+
+    assertMergedOnce(team.ann);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void authorWhoCouldNotRebase_writesBeforeTheCollectionSyncs_keepsBothEdits(boolean signsOut) {
+    TestDevice dan = team.join("dan", Role.WRITE, "bank");
+    Invite invite = team.invite("next user", Role.WRITE);
+    team.network.meet(team.ann, bob);
+    insertAfterErasure(cat);
+    if (signsOut) {
+      team.database(cat).members().signOut();
+      team.network.meet(cat, bob);
+      cat.pleach().join(invite, "cat", List.of("*"));
+      team.network.meet(cat, bob);
+      demoteBob();
+    } else {
+      team.database(cat).members().grant("cat", Role.READ, List.of());
+      team.network.meet(cat, bob);
+      demoteBob();
+      team.network.meet(team.ann, cat);
+      team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+    }
+    team.network.meet(team.ann, dan);
+    team.network.meet(dan, cat);
+
+    team.collection(cat, "till")
+        .updateOne(Filter.eq("_id", "x"), Update.set("paid", true), UpdateOptions.upsert());
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("x"))
+        .contains(
+            Document.of("_id", "x", "sum", 100, "tags", List.of("a"), "visits", 1, "paid", true));
   }
 
   @Test

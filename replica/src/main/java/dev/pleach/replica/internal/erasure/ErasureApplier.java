@@ -384,6 +384,10 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     List<Runnable> due = List.copyOf(postponedRebases.values());
     postponedRebases.clear();
     due.forEach(Runnable::run);
+    reverted.reload();
+    if (!reverted.isIdle()) {
+      job.start();
+    }
   }
 
   /** Runs the rebase of a hidden scope after the next change of a member log. */

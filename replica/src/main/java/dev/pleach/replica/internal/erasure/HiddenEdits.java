@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.AuthorRights;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
@@ -18,8 +19,10 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,8 +30,8 @@ import java.util.function.Predicate;
 /**
  * Decides which device rebases the edits that a revoked erasure has hidden. A rebase is not
  * idempotent, so only one device may be responsible for an edit. That device is the author's device
- * while the device is a member, and afterwards the first device of the first owner. Must be used
- * only on the engine thread.
+ * while a rebase by that device can still arrive, and afterwards the first device of the first
+ * owner. Must be used only on the engine thread.
  */
 final class HiddenEdits {
   private final LocalStore local;
@@ -55,11 +58,17 @@ final class HiddenEdits {
     List<Block> own = new ArrayList<>();
     List<Block> ofFormerDevices = new ArrayList<>();
     Optional<PeerId> awaited = Optional.empty();
-    for (Block block : findPending(document, log)) {
+    DocumentId hidden = document.hidden().documentId();
+    boolean isDue = RevertedErasures.hasRecord(local, hidden);
+    Map<PublicKey, Boolean> isResponsible = new HashMap<>();
+    for (Block block : findPending(document, log, isDue)) {
       Optional<PublicKey> device = state.device(block.author());
       if (finder.isLocalAuthor(block.author())) {
         own.add(block);
-      } else if (device.flatMap(state::role).isPresent()) {
+      } else if (device
+          .filter(
+              key -> isResponsible.computeIfAbsent(key, any -> mayStillRebase(key, document, log)))
+          .isPresent()) {
         awaited = device.map(PeerId::new);
       } else if (isFirstOwner) {
         ofFormerDevices.add(block);
@@ -70,10 +79,38 @@ final class HiddenEdits {
     if (!own.isEmpty() && mayWrite) {
       rebaser.rebaseOwn(document, own);
     }
+    if (isDue && mayWrite) {
+      RevertedErasures.deleteRecord(local, hidden);
+    }
     if (!ofFormerDevices.isEmpty()) {
       rebaser.rebaseForOthers(document, ofFormerDevices);
     }
     return awaited;
+  }
+
+  /**
+   * Returns true if a rebase by a device would take effect, although this device may not have
+   * received the rebase yet. The writes of a device without a role count until an admin lists them.
+   * Such a device has no rebase only if the device has signed out before learning of the
+   * revocation.
+   */
+  private static boolean mayStillRebase(
+      PublicKey device, RestoredDocument document, LocalMemberLog log) {
+    MemberState state = log.state();
+    if (state.role(device).isPresent()) {
+      return true;
+    }
+    Set<AuthorId> authors = new HashSet<>();
+    state.members().stream()
+        .flatMap(member -> member.devices().stream())
+        .filter(one -> one.key().equals(device))
+        .forEach(one -> authors.addAll(one.authors()));
+    if (!authors.stream().allMatch(one -> state.counting(one, document.name().scope()).isAll())) {
+      return false;
+    }
+    MemberState known = log.log().afterLastEntryOf(authors::contains);
+    AuthorRights eraser = known.rights(document.eraser(), document.list());
+    return known.role(device).isPresent() || eraser.hasLostRole() || !eraser.writes().isAll();
   }
 
   private static Optional<PublicKey> firstOwnerDevice(MemberState state) {
@@ -86,8 +123,11 @@ final class HiddenEdits {
 
   /**
    * Returns the valid blocks of the hidden document that no device has rebased, in causal order.
+   *
+   * @param isDue true if this device has postponed its rebase, so that its writes to the restored
+   *     document are no evidence of a rebase
    */
-  private List<Block> findPending(RestoredDocument document, LocalMemberLog log) {
+  private List<Block> findPending(RestoredDocument document, LocalMemberLog log, boolean isDue) {
     DocumentId hidden = document.hidden().documentId();
     if (local.name(hidden).isEmpty()) {
       return List.of();
@@ -97,6 +137,7 @@ final class HiddenEdits {
     Set<Cid> revoked = access.revokedBlocks(history);
     Set<AuthorId> finished = new HashSet<>();
     local.rows().tips(hidden).stream()
+        .filter(tip -> !(isDue && finder.isLocalAuthor(tip.author())))
         .filter(tip -> hasRebased(tip, document, log))
         .forEach(tip -> finished.add(tip.author()));
     List<Block> pending = new ArrayList<>(history);

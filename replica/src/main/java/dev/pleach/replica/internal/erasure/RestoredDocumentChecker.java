@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.erasure;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -54,6 +55,8 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
     /** Fetches documents of a partial scope, and prevents their eviction. */
     CompletionStage<PartialSync.Lease> lease(ScopeId scope, List<DocumentName> names);
   }
+
+  private record Erased(AuthorId eraser, SeenBlockSet seen) {}
 
   private final LocalStore local;
   private final Scopes scopes;
@@ -159,7 +162,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
   private List<RestoredDocument> read(ScopeMembership list) {
     List<Block> blocks = local.blocks().history(listId(list.scopeId()));
     Predicate<Block> isAuthorized = scopes.access(list.scopeId()).erasureFilter(() -> blocks);
-    Map<DocumentName, SeenBlockSet> restored = new LinkedHashMap<>();
+    Map<DocumentName, Erased> restored = new LinkedHashMap<>();
     for (Block block : blocks) {
       Optional<Erasure> erasure = isAuthorized.test(block) ? Optional.empty() : Erasure.of(block);
       erasure.filter(Erasure::isEntireScope).ifPresent(one -> reportScope(one.scope(list), list));
@@ -167,14 +170,18 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
           one ->
               one.entries().stream()
                   .filter(entry -> entry.nextGenerationBlock().isEmpty())
-                  .forEach(entry -> restored.put(entry.name(one.scope(list)), entry.seen())));
+                  .forEach(
+                      entry ->
+                          restored.put(
+                              entry.name(one.scope(list)),
+                              new Erased(block.author(), entry.seen()))));
     }
     restored.keySet().removeIf(this::isErased);
     Map<DocumentName, DocumentName> predecessors = new HashMap<>();
     restored.keySet().forEach(name -> predecessors.put(successor(name), name));
     List<RestoredDocument> documents = new ArrayList<>();
     restored.forEach(
-        (name, seen) -> {
+        (name, erased) -> {
           DocumentName first = name;
           while (predecessors.containsKey(first)) {
             first = Objects.requireNonNull(predecessors.get(first));
@@ -183,7 +190,8 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
               new RestoredDocument(
                   list.scopeId(),
                   name,
-                  seen,
+                  erased.eraser(),
+                  erased.seen(),
                   local.tombstones().current(first),
                   local.tombstones().current(successor(name))));
         });
@@ -307,7 +315,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
             device,
             "lacks writes that have followed the erasure; they return when device "
                 + device.get()
-                + " syncs the collection, or is removed");
+                + " syncs the collection, or when an admin removes that device");
       }
     } catch (CorruptDataException | NotAllowedException | IllegalArgumentException e) {
       LOG.warn("the edits of {} stay hidden: {}", document.hidden().documentId(), e.getMessage());

@@ -72,29 +72,40 @@ final class RevertedErasures {
   }
 
   /**
-   * Rebases one document. The record of a scope that is not joined waits for the next reload. An
-   * owner may have rebased the edits of a device that was removed in the meantime, so such a device
-   * leaves its edits to the {@link RestoredDocumentChecker}.
+   * Rebases one document. The record of a scope that is not joined or not writable waits for the
+   * next reload. An owner may have rebased the edits of a device that was removed in the meantime,
+   * so such a device leaves its edits and their record to the {@link RestoredDocumentChecker}.
    */
   void step() {
     DocumentId document = pending.keySet().iterator().next();
     Optional<DocumentName> hidden = local.name(document);
     if (hidden.isEmpty() || scopes.find(hidden.get().scope()).isPresent()) {
       finder.refreshAuthors();
-      hidden.ifPresent(name -> rebase(name, Objects.requireNonNull(pending.get(document))));
-      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
+      Digest restored = Objects.requireNonNull(pending.get(document));
+      if (hidden.map(name -> rebase(name, restored)).orElse(true)) {
+        deleteRecord(local, document);
+      }
     }
     pending.remove(document);
   }
 
-  private void rebase(DocumentName hidden, Digest restored) {
+  /** Returns true if this device has still to rebase its edits of a hidden document. */
+  static boolean hasRecord(LocalStore local, DocumentId hidden) {
+    return local.store().states().get(RECORD + hidden.hex()).isPresent();
+  }
+
+  static void deleteRecord(LocalStore local, DocumentId hidden) {
+    local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + hidden.hex()))));
+  }
+
+  private boolean rebase(DocumentName hidden, Digest restored) {
     try {
-      if (!hiddenEdits.mayBeRebasedByOwner(hidden)) {
-        rebaser.rebaseAfterRevert(
-            hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
-      }
+      return !hiddenEdits.mayBeRebasedByOwner(hidden)
+          && rebaser.rebaseAfterRevert(
+              hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
     } catch (CorruptDataException | IllegalArgumentException e) {
       LOG.error("the edits in the hidden document {} cannot be rebased", hidden.documentId(), e);
+      return true;
     }
   }
 }
