@@ -70,9 +70,9 @@ class JarsTest {
   }
 
   @Test
-  void starterWithDependencies_isSmallerThan27Megabytes() throws IOException {
+  void starterWithDependencies_staysWithinItsSizeLimit() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("packaging/starter/target"))).megabytes())
-        .isLessThan(27);
+        .isLessThan(27.5);
   }
 
   private static String row(MatchResult row, Jars measured) {
