@@ -2,18 +2,20 @@ package dev.pleach.dag.member;
 
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Objects;
 import java.util.RandomAccess;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable list that shares its array with the list that it extends. A log stores its state
- * after every entry, so copied lists would need quadratic memory. Thread-safe.
+ * after every entry, so copied lists would need quadratic memory. Any thread may read a list, but
+ * only the thread that uses the {@link MemberLog} may append.
  */
 final class AppendOnlyList<T> extends AbstractList<T> implements RandomAccess {
-  private final AtomicReferenceArray<T> items;
+  private final @Nullable Object[] items;
   private final int size;
 
-  private AppendOnlyList(AtomicReferenceArray<T> items, int size) {
+  private AppendOnlyList(@Nullable Object[] items, int size) {
     this.items = items;
     this.size = size;
   }
@@ -24,25 +26,23 @@ final class AppendOnlyList<T> extends AbstractList<T> implements RandomAccess {
     if (size == 0) {
       return List.of(item);
     }
-    if (list instanceof AppendOnlyList<T> shared
-        && size < shared.items.length()
-        && shared.items.compareAndSet(size, null, item)) {
-      return new AppendOnlyList<>(shared.items, size + 1);
-    }
-    AtomicReferenceArray<T> copy = new AtomicReferenceArray<>(2 * size);
-    for (int i = 0; i < size; i++) {
-      copy.set(i, list.get(i));
-    }
-    copy.set(size, item);
-    return new AppendOnlyList<>(copy, size + 1);
+    @Nullable Object[] items =
+        list instanceof AppendOnlyList<T> shared
+                && size < shared.items.length
+                && shared.items[size] == null
+            ? shared.items
+            : list.toArray(new Object[2 * size]);
+    items[size] = item;
+    return new AppendOnlyList<>(items, size + 1);
   }
 
   @Override
+  @SuppressWarnings("unchecked") // only append writes the array
   public T get(int index) {
     if (index >= size) {
       throw new IndexOutOfBoundsException("index " + index + " in a list of " + size);
     }
-    return items.get(index);
+    return (T) Objects.requireNonNull(items[index]);
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Stores the content keys of one database that this device can decrypt. Not thread-safe. */
 public final class Keyring {
@@ -56,6 +57,7 @@ public final class Keyring {
   private boolean hasKeyPerCollection;
   private Optional<Integer> firstKeyId = Optional.empty();
   private int processedEntries;
+  private @Nullable MemberLog processedLog;
 
   private record DerivedKeyId(int id, ScopeId scope) {}
 
@@ -99,6 +101,11 @@ public final class Keyring {
   @SuppressWarnings("ReferenceEquality") // only a new key replaces the map
   public boolean read(MemberLog log) {
     PersistentHashMap<Integer, ContentKey> before = keys;
+    if (log != processedLog) {
+      processedLog = log;
+      processedEntries = 0;
+      unopened.clear();
+    }
     if (hasNewInvite) {
       hasNewInvite = false;
       List<Entry> entries = List.copyOf(unopened);

@@ -224,10 +224,14 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
 
   /**
    * Returns true if a peer has ever sent all documents of the current subscriptions of a partial
-   * scope. Recent changes may be missing.
+   * scope, and the subscriptions exceed no limit of a peer now. Recent changes may be missing.
    */
   public boolean wasServed(ScopeId scope) {
-    return !limits.unserved().contains(scope) || requests.coverage(scope).isComplete();
+    Coverage coverage = requests.coverage(scope);
+    return coverage.isComplete()
+        || (coverage != Coverage.FILTER_TOO_EXPENSIVE
+            && coverage != Coverage.TOO_MANY_DOCUMENTS
+            && !limits.unserved().contains(scope));
   }
 
   /** Returns true if an eviction of a document waits for a peer that accepts the document. */
