@@ -11,6 +11,8 @@ import dev.pleach.replica.Coverage;
 import dev.pleach.simulator.SeededRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Performs the actions that sync only some documents, and checks their results. */
 final class SubscriptionActions {
@@ -150,8 +152,19 @@ final class SubscriptionActions {
     Subscriptions subscriptions = peer.database().subscriptions(name);
     Filter any = filterOf(peer, name);
     List<Document> all = run.owner().readAll().get(name);
-    List<Document> expected = all.stream().filter(any::matches).toList();
     List<Document> stored = peer.readAll().get(name);
+    // A device that has joined again keeps the documents with its revoked writes.
+    Set<Document> kept =
+        DocumentView.readAll(run, peer).stream()
+            .filter(
+                view ->
+                    view.expected().revoked.stream()
+                        .anyMatch(edit -> edit.author.equals(peer.name())))
+            .flatMap(view -> view.shown().stream())
+            .filter(stored::contains)
+            .collect(Collectors.toSet());
+    List<Document> expected =
+        all.stream().filter(one -> any.matches(one) || kept.contains(one)).toList();
     run.check(
         stored.equals(expected),
         Invariant.SUBSCRIBED_EXACTLY,
