@@ -29,7 +29,13 @@ enum Cause {
    * Two devices that are not connected have answered one request for the removal of a device, and
    * the second answer has removed the device after its new join.
    */
-  SECOND_ANSWER;
+  SECOND_ANSWER,
+
+  /**
+   * An admin has removed a device that has concurrently signed in for another member. The revoked
+   * writes of the new sign-in are then listed under the former member.
+   */
+  FORMER_MEMBER;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

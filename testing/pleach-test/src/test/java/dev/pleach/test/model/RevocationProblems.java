@@ -57,11 +57,13 @@ final class RevocationProblems {
       return;
     }
     for (Edit edit : view.expected().revoked) {
-      run.check(
-          ids.contains(run.signIns.idOf(run.signIns.of(edit.cid).member()))
-              || run.rights.isInRevokedPurge(view, edit),
-          Invariant.REVOCATIONS_REPORTED,
-          () -> view + ": no problem names the member of the revoked " + edit);
+      if (!ids.contains(run.signIns.idOf(run.signIns.of(edit.cid).member()))
+          && !run.rights.isInRevokedPurge(view, edit)) {
+        run.fail(
+            Invariant.REVOCATIONS_REPORTED,
+            run.rights.causeOfWrongMember(edit).filter(any -> !ids.isEmpty()),
+            view + ": no problem names the member of the revoked " + edit);
+      }
     }
   }
 }

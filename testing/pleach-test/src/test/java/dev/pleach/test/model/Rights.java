@@ -108,8 +108,18 @@ final class Rights {
             edit ->
                 run.fail(
                     Invariant.RIGHTS,
-                    Optional.empty(),
+                    causeOfWrongMember(edit),
                     edit + " is still revoked after its acceptance on " + decider));
+  }
+
+  /** Returns a cause if an admin has removed a device without knowing its latest sign-in. */
+  Optional<Cause> causeOfWrongMember(Edit edit) {
+    SignIn signIn = run.signIns.of(edit.cid);
+    return Cause.FORMER_MEMBER.when(
+        !run.signIns.ofDevice(edit.author).get(0).equals(signIn)
+            && about(signIn)
+                .anyMatch(
+                    one -> one.isAboutDevice() && !run.signIns.isAmong(signIn, one.received())));
   }
 
   private boolean covers(Acceptance acceptance, Edit edit) {

@@ -384,12 +384,14 @@ final class Run {
 
   /** Checks the invariants that hold whenever the network has settled. */
   void checkSettled() {
+    // A device that has crashed starts during the checks, and has then not settled.
+    List<Peer> settled = peers.stream().filter(peer -> peer.device.isRunning()).toList();
     for (Peer peer : peers) {
       attempt(() -> QueryChecks.check(this, peer));
       if (mayPurge()) {
         attempt(() -> twin.checkIfChanged(peer));
       }
-      if (rights.hasDecisions() && !peer.isDiskFull) {
+      if (rights.hasDecisions() && !peer.isDiskFull && settled.contains(peer)) {
         attempt(() -> checkRevocations(peer));
       }
     }
