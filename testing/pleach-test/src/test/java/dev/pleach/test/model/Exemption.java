@@ -5,7 +5,7 @@ package dev.pleach.test.model;
  * sentence in docs/explanation/guarantees.md. The sequential law has no exemption.
  */
 enum Exemption {
-  ONLY_COPY("Data on a single device is lost with that device."),
+  ONLY_COPY("Data on a single device is lost with that device"),
   ERASED("An erasure also removes the concurrent edits of the document."),
 
   REVOKED_ERASURE(
