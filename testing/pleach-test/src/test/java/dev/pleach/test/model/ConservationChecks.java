@@ -201,7 +201,12 @@ final class ConservationChecks {
           Exemption.SPLIT.covers(cannotWait)
               || views.stream().anyMatch(view -> followsRevokedErasure(view, other));
     }
-    run.check(isExempt, Invariant.ATOMICITY, () -> message + (isSettled ? ", and is silent" : ""));
+    if (!isExempt) {
+      run.fail(
+          Invariant.ATOMICITY,
+          Cause.UNDECIDED_PART.when(revoking.isPresent() && run.rights.isUndecidedPart(part)),
+          message + (isSettled ? ", and is silent" : ""));
+    }
   }
 
   private boolean awaitsRebase(DocumentView view, Edit edit) {

@@ -358,7 +358,7 @@ final class Rights {
                 isInRevokedPurge(view, edit) && (!isSettled || reportsRevokedPurge(view)))) {
           run.fail(
               Invariant.RIGHTS,
-              Optional.empty(),
+              Cause.PURGED_PART.when(isUndecidedPart(edit) && isInRevokedPurge(view, edit)),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
@@ -368,6 +368,13 @@ final class Rights {
         run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
       }
     }
+  }
+
+  /** Returns true if an edit is a part of a transaction in a collection that a decider lacked. */
+  boolean isUndecidedPart(Edit edit) {
+    return edit.call.size() > 1
+        && about(run.signIns.of(edit.cid))
+            .anyMatch(decision -> decision.revokesWrites() && decision.isUndecided(edit));
   }
 
   private boolean reportsRevokedPurge(DocumentView view) {
