@@ -4,7 +4,10 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +50,7 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
   }
 
   /** Adds a request, unless its author may not make the request in the given state. */
-  AccountRequests with(EntryNode node, byte[] payload, MemberState state) {
+  AccountRequests with(EntryNode node, byte[] payload, MemberState state, CausalContext context) {
     int level = payload.length == SUBJECT_BYTES + 1 ? (payload[SUBJECT_BYTES] & 0xff) - 1 : -2;
     if (level < -1 || level >= Role.WRITE.ordinal()) {
       return this;
@@ -61,6 +64,36 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
     }
     SortedMap<Digest, RoleAssignment> all = new TreeMap<>(bySubject);
     all.merge(subject, request, (old, next) -> level(old.role()) < level ? old : next);
+    AccountRequests result = new AccountRequests(all);
+    List<DeviceRecord> concurrent = new ArrayList<>();
+    state.devices().forEach(concurrent::add);
+    concurrent.removeIf(one -> context.happenedBefore(one.effectiveChange().node(), node));
+    concurrent.sort(Comparator.comparing(one -> one.effectiveChange().node()));
+    for (DeviceRecord joined : concurrent) {
+      result = result.withJoin(joined, state, context);
+    }
+    return result;
+  }
+
+  /**
+   * Extends the requested removal of a device to a device that has joined with its invite, unless
+   * the requester knew of the join. A direct removal would have voided the invite.
+   */
+  AccountRequests withJoin(DeviceRecord joined, MemberState state, CausalContext context) {
+    DeviceRecord.Change join = joined.effectiveChange();
+    Optional<RoleAssignment> request =
+        join.invite()
+            .flatMap(invite -> state.device(invite.author()))
+            .map(inviter -> bySubject.get(Revocations.subjectOf(inviter)))
+            .filter(
+                one ->
+                    one.node().compareTo(join.node()) < 0
+                        || !context.happenedBefore(join.node(), one.node()));
+    if (request.isEmpty() || !joined.isActive()) {
+      return this;
+    }
+    SortedMap<Digest, RoleAssignment> all = new TreeMap<>(bySubject);
+    all.putIfAbsent(Revocations.subjectOf(joined.key()), request.get());
     return new AccountRequests(all);
   }
 

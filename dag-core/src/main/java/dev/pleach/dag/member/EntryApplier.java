@@ -127,7 +127,7 @@ final class EntryApplier {
     adminRecords =
         extension.type() == Extension.Type.REQUEST
             ? adminRecords.with(
-                adminRecords.requests().with(node, extension.payload().bytes(), before))
+                adminRecords.requests().with(node, extension.payload().bytes(), before, context))
             : adminRecords.withExtension(node, extension, context);
   }
 
@@ -228,6 +228,8 @@ final class EntryApplier {
               invite.member(),
               inviteChange.invite()),
           RevocationCutoff.NONE);
+      DeviceRecord joined = requirePresent(devices.get(device.key()));
+      adminRecords = adminRecords.with(adminRecords.requests().withJoin(joined, before, context));
     }
     bindAuthor(join.certificate());
     recordWrappedKey(join.wrappedKey(), Set.of());

@@ -232,4 +232,30 @@ class GivingUpRightsTest extends MemberFixture {
     assertThatThrownBy(() -> members(tablet).removeDevice(bob.peerId()))
         .hasMessageContaining("requires 'owner'");
   }
+
+  @ParameterizedTest
+  @CsvSource({"BY_MEMBER, 0", "BY_ADMIN, 0", "BY_ADMIN, 8"})
+  void removeDevice_thiefAddsDevicesConcurrently_removesThemToo(Added added, int earlierEntries) {
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice tablet = addTablet(bob, added);
+    TestDevice stolen = added == Added.BY_MEMBER ? tablet : bob;
+    TestDevice kept = added == Added.BY_MEMBER ? bob : tablet;
+    join(network.device("laptop"), members(stolen).inviteOwnDevice(Optional.empty()));
+    TestDevice thief = network.device("thief");
+    TestDevice accomplice = network.device("accomplice");
+    network.partition(kept);
+    // The number of entries decides whether the removal precedes the joins in the order of the log.
+    for (int i = 0; i < earlierEntries; i++) {
+      members(kept).inviteOwnDevice(Optional.empty());
+    }
+    members(kept).removeDevice(stolen.peerId());
+    join(thief, members(stolen).inviteOwnDevice(Optional.empty()));
+    join(accomplice, members(thief).inviteOwnDevice(Optional.empty()));
+
+    heal();
+
+    assertThat(activeDevices(owner))
+        .contains(kept.name(), "laptop")
+        .doesNotContain(stolen.name(), "thief", "accomplice");
+  }
 }
