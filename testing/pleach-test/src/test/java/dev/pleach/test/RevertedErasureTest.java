@@ -414,4 +414,28 @@ class RevertedErasureTest {
 
     assertThat(team.collection(bob, "bank").findById("later")).isPresent();
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void grant_afterTheOwnersRebase_reportsOnlyASecondRebase(boolean hasAuthorMerged) {
+    insertAfterErasure(cat);
+    demoteBob();
+    team.database(team.ann).members().revoke("cat");
+    if (hasAuthorMerged) {
+      team.network.meet(bob, cat);
+    }
+    team.network.meet(team.ann, bob);
+    assertThat(team.collection(team.ann, "till").findById("x").orElseThrow().int64("visits"))
+        .hasValue(1L);
+    List<Problem> problems = watchProblems(team.ann);
+
+    team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+    team.network.meet(team.ann, cat);
+    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.set("note", "later"));
+    team.connect();
+
+    assertThat(problems)
+        .filteredOn(one -> one.toString().contains("twice"))
+        .hasSize(hasAuthorMerged ? 1 : 0);
+  }
 }

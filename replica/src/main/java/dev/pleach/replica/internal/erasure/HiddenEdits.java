@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Decides which device rebases the edits that a revoked erasure has hidden. A rebase is not
@@ -146,16 +147,61 @@ final class HiddenEdits {
         .rebasedBlocks(hidden)
         .ifPresent(rebased -> pending.removeIf(block -> rebased.contains(block.tip())));
     if (!pending.isEmpty()) {
-      DocumentId list = ScopeMembership.erasureListName(document.list()).documentId();
-      List<Block> blocks = local.blocks().history(list);
-      Predicate<Block> isAuthorized = scopes.access(document.list()).erasureFilter(() -> blocks);
-      blocks.stream()
-          .filter(isAuthorized)
-          .flatMap(block -> RebaseMarker.of(block).stream())
-          .filter(marker -> marker.hidden().equals(hidden))
+      markersOf(document)
           .forEach(marker -> pending.removeIf(block -> marker.blocks().contains(block.tip())));
     }
     return pending;
+  }
+
+  private Stream<RebaseMarker> markersOf(RestoredDocument document) {
+    DocumentId list = ScopeMembership.erasureListName(document.list()).documentId();
+    List<Block> blocks = local.blocks().history(list);
+    return blocks.stream()
+        .filter(scopes.access(document.list()).erasureFilter(() -> blocks))
+        .flatMap(block -> RebaseMarker.of(block).stream())
+        .filter(marker -> marker.hidden().equals(document.hidden().documentId()));
+  }
+
+  /**
+   * Returns true if an owner has rebased an edit, and the rebase that its author made before
+   * learning of its removal has regained effect.
+   */
+  boolean isRebasedTwice(RestoredDocument document, LocalMemberLog log) {
+    DocumentId hidden = document.hidden().documentId();
+    List<Tip> rebased =
+        local.rows().tips(hidden).stream()
+            .filter(tip -> markersOf(document).anyMatch(one -> one.blocks().contains(tip)))
+            .toList();
+    if (rebased.isEmpty()) {
+      return false;
+    }
+    List<Block> history = new ArrayList<>(local.blocks().history(document.target().documentId()));
+    Set<Cid> revoked = scopes.access(document.target().scope()).revokedBlocks(history);
+    history.removeIf(block -> revoked.contains(block.cid()));
+    for (Tip tip : rebased) {
+      List<Cid> before = authority(hidden, tip);
+      if (history.stream()
+          .filter(block -> block.author().equals(tip.author()))
+          .map(block -> block.fields().authority())
+          .distinct()
+          .map(after -> entriesBetween(before, after, log))
+          .anyMatch(
+              entries ->
+                  !entries.isEmpty()
+                      && !endsRole(entries, state -> state.role(tip.author()), log))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean endsRole(
+      List<Block> entries, Function<MemberState, Optional<Role>> role, LocalMemberLog log) {
+    return entries.stream()
+        .anyMatch(
+            entry ->
+                role.apply(log.log().at(List.of(entry.cid()))).isEmpty()
+                    && role.apply(log.log().at(entry.links())).isPresent());
   }
 
   /**
@@ -184,11 +230,8 @@ final class HiddenEdits {
     return log != null
         && local.rows().tips(id).stream()
             .filter(tip -> finder.isLocalAuthor(tip.author()))
-            .flatMap(tip -> entriesBetween(authority(id, tip), log.log().heads(), log).stream())
-            .anyMatch(
-                entry ->
-                    log.log().at(List.of(entry.cid())).role(log.self()).isEmpty()
-                        && log.log().at(entry.links()).role(log.self()).isPresent());
+            .map(tip -> entriesBetween(authority(id, tip), log.log().heads(), log))
+            .anyMatch(entries -> endsRole(entries, state -> state.role(log.self()), log));
   }
 
   private List<Block> entriesBetween(List<Cid> earlier, List<Cid> later, LocalMemberLog log) {

@@ -79,7 +79,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
 
   private final Map<DocumentId, RestoredDocument> due = new LinkedHashMap<>();
 
-  /** The documents whose hidden incarnation may still get blocks, by the id of that incarnation. */
+  /** The documents that are checked again after new blocks, by the ids of their incarnations. */
   private final Map<DocumentId, RestoredDocument> known = new HashMap<>();
 
   private final Set<ScopeId> dueLists = new LinkedHashSet<>();
@@ -87,7 +87,8 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
   /** The lists with a hidden document that no connected peer has sent to this subscriber. */
   private final Set<ScopeId> unfetchedLists = new HashSet<>();
 
-  private final Set<DocumentName> reported = new HashSet<>();
+  private final Set<String> reportedMessages = new HashSet<>();
+  private final Set<ScopeId> reportedScopes = new HashSet<>();
 
   RestoredDocumentChecker(
       JobRunner jobs,
@@ -217,6 +218,9 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
       return;
     }
     known.put(hidden, document);
+    if (local.name(hidden).isPresent()) {
+      known.put(document.target().documentId(), document);
+    }
     boolean isFirst = !awaited.containsKey(scope);
     awaited.computeIfAbsent(scope, any -> new LinkedHashMap<>()).put(hidden, document);
     if (isFirst) {
@@ -302,7 +306,6 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
       boolean isAdmin = isWhole && isAdmin(log);
       if (isWhole && (lacksOwnWrites(document) || (isAdmin && lacksSeenWrites(document)))) {
         report(
-            document.name(),
             document,
             Optional.empty(),
             "lacks writes that the erasure has deleted; they return only from a device or a backup that has not received the erasure");
@@ -310,12 +313,17 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
       Optional<PeerId> device = hiddenEdits.rebase(document, log);
       if (isAdmin && device.isPresent()) {
         report(
-            document.hidden(),
             document,
             device,
             "lacks writes that have followed the erasure; they return when device "
                 + device.get()
                 + " syncs the collection, or when an admin removes that device");
+      }
+      if (isAdmin && hiddenEdits.isRebasedTwice(document, log)) {
+        report(
+            document,
+            Optional.empty(),
+            "may contain the writes after the erasure twice, because an owner and their author have both restored the writes; check its numbers and lists");
       }
     } catch (CorruptDataException | NotAllowedException | IllegalArgumentException e) {
       LOG.warn("the edits of {} stay hidden: {}", document.hidden().documentId(), e.getMessage());
@@ -343,7 +351,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
   private void reportScope(ScopeId scope, ScopeMembership list) {
     if (logOf(list.scopeId()).filter(RestoredDocumentChecker::isAdmin).isPresent()
         && !local.tombstones().isScopeErased(scope)
-        && reported.add(ScopeMembership.erasureListName(scope))) {
+        && reportedScopes.add(scope)) {
       events.report(
           Problem.of(
                   Problem.Kind.REVOKED_ERASURE,
@@ -357,15 +365,13 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
     return log.role().filter(Role::mayInvite).isPresent();
   }
 
-  private void report(
-      DocumentName incarnation, RestoredDocument document, Optional<PeerId> device, String detail) {
-    if (reported.add(incarnation)) {
-      DocumentId id = document.target().documentId();
+  private void report(RestoredDocument document, Optional<PeerId> device, String detail) {
+    DocumentId id = document.target().documentId();
+    String message = "the erasure of document " + id + " is revoked, but the document " + detail;
+    if (reportedMessages.add(message)) {
       Problem problem =
-          Problem.of(
-                  Problem.Kind.REVOKED_ERASURE,
-                  "the erasure of document " + id + " is revoked, but the document " + detail)
-              .withDocument(incarnation.scope(), id);
+          Problem.of(Problem.Kind.REVOKED_ERASURE, message)
+              .withDocument(document.target().scope(), id);
       events.report(device.map(peer -> problem.withPeer(peer, Direction.BOTH)).orElse(problem));
     }
   }
