@@ -781,7 +781,7 @@ public final class Database implements JsonConvertible {
    * partial} collection returns false at once. The initial sync is finished when a peer or remote
    * storage that has the whole collection has delivered all of its data, and no connected peer is
    * known to have more. This is needed only once: later calls return immediately, even offline and
-   * after restarts.
+   * after restarts. Each call also waits for a missing key that hides received changes.
    *
    * @return false if the timeout expires first, in which case the sync continues, or if the
    *     collection is evicted or dropped during the wait
@@ -811,7 +811,15 @@ public final class Database implements JsonConvertible {
         deadline ->
             all.opener()
                 .open(name)
-                .thenCompose(open -> all.waits().awaitInitialSync(name, deadline)));
+                .thenCompose(open -> all.waits().awaitInitialSync(name, deadline))
+                .thenCompose(
+                    hasArrived ->
+                        hasArrived
+                            ? replica
+                                .syncStates()
+                                .awaitKeys(
+                                    all.catalogue().secrets().membership(name).scopeId(), deadline)
+                            : CompletableFuture.completedFuture(false)));
   }
 
   /**

@@ -213,6 +213,23 @@ public final class SyncStates {
   }
 
   /**
+   * Waits until this device has the keys of all stored blocks of a scope. The result is false if a
+   * key is still missing at the deadline.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Boolean> awaitKeys(ScopeId scope, CompletionStage<Void> deadline) {
+    return executor.composeWait(
+        () -> {
+          CompletableFuture<Boolean> result = new CompletableFuture<>();
+          syncState.completeWhenReadable(scope, result);
+          deadline.thenRun(() -> result.complete(false));
+          return result;
+        });
+  }
+
+  /**
    * Returns the scopes that this device has left, although it has the only copy of some of their
    * attachments.
    */

@@ -134,8 +134,12 @@ class CompleteSyncTest {
     assertThat(state(newcomer).reason())
         .isEqualTo(Optional.of(SyncReason.MISSING_KEY).filter(any -> usesKey));
 
+    assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isEqualTo(!usesKey);
+    var initialSync = team.database(newcomer).awaitInitialSyncAsync("till", TIMEOUT);
+
     connectOnly(newcomer, ann);
     assertThat(sync(newcomer)).isEqualTo(Outcome.COMPLETE);
+    assertThat(network.await(initialSync)).isTrue();
     assertThat(team.sum(newcomer, "till")).isEqualTo(usesKey ? 7 : 100);
     assertThat(state(newcomer).isComplete()).isTrue();
   }
@@ -387,5 +391,32 @@ class CompleteSyncTest {
     assertThat(team.database(bob).members().joinFailure()).isEmpty();
     network.settle();
     assertThat(team.database(bob).members().self().orElseThrow().role()).contains(Role.WRITE);
+  }
+
+  @Test
+  void sync_writerHasAcceptedTheOnlyCopy_isCompleteOnlyAfterPassingTheCopyOn() {
+    TestDevice bob = team.join("bob");
+    team.database(ann).evictCollection("till");
+    team.connect();
+
+    assertThat(state(bob).isSaved()).isFalse();
+    assertThat(sync(bob)).isEqualTo(Outcome.PARTIAL);
+
+    team.database(ann).createCollection("till");
+    team.connect();
+    assertThat(sync(bob)).isEqualTo(Outcome.COMPLETE);
+    assertThat(state(bob).isSaved()).isTrue();
+  }
+
+  @Test
+  void isSaved_syncWithThePeerThatHasEvictedTheWrite_staysFalse() {
+    TestDevice bob = team.join("bob");
+    till(bob).insertOne(Document.of("_id", "y"));
+    team.connect();
+    team.database(bob).evictCollection("till");
+    team.connect();
+
+    assertThat(sync(ann)).isEqualTo(Outcome.PARTIAL);
+    assertThat(state(ann).isSaved()).isFalse();
   }
 }

@@ -33,8 +33,10 @@ import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -64,6 +66,13 @@ public final class StoredReplica implements ReplicaView {
   private final Set<ScopeId> memberLogs = new HashSet<>();
   private final BooleanSupplier isInDoubt;
   private final WallClock clock;
+
+  /**
+   * The scopes that each connected peer may have deleted. A session keeps the last claim of its
+   * peer, so only a new report confirms such a scope.
+   */
+  private final Map<PeerId, Set<ScopeId>> released = new HashMap<>();
+
   private final ScopeCompleteness completeness;
 
   /**
@@ -193,7 +202,8 @@ public final class StoredReplica implements ReplicaView {
    */
   public void recordAgreement(PeerId peer, ScopeId scope, boolean isSent) {
     if (!isInDoubt()) {
-      recordSync(peer, scope, commitSequence(), isSent);
+      boolean isReleased = released.getOrDefault(peer, Set.of()).contains(scope);
+      recordSync(peer, scope, commitSequence(), isSent && !isReleased);
     }
     events.notifyListeners(any -> any.scopeInSync(scope));
     events.notifyListeners(any -> any.peerInSync(peer, scope));
@@ -205,6 +215,9 @@ public final class StoredReplica implements ReplicaView {
    */
   public void recordSync(PeerId peer, ScopeId scope, long sequence, boolean hasAll) {
     agreements.recordSync(peer.key(), scope, sequence, hasAll, clock.millis());
+    if (hasAll) {
+      Optional.ofNullable(released.get(peer)).ifPresent(own -> own.remove(scope));
+    }
     if (hasAll && sequence == commitSequence()) {
       events.notifyListeners(any -> any.peerAcknowledged(peer, scope));
     }
@@ -212,10 +225,16 @@ public final class StoredReplica implements ReplicaView {
 
   /** Durably withdraws the confirmations of a peer that is about to delete its copy of a scope. */
   public void withdrawAgreement(PeerId peer, ScopeId scope) {
+    released.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
     agreements.withdraw(peer.key(), scope);
     events.notifyListeners(any -> any.agreementWithdrawn(scope));
     events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
     store.commit(Batch.ofStates(drainUnwritten()));
+  }
+
+  /** Trusts the claims of a peer again, because the next session receives new claims. */
+  public void onSessionEnded(PeerId peer) {
+    released.remove(peer);
   }
 
   /** Records that a remote storage has all that this replica had of a scope after a commit. */

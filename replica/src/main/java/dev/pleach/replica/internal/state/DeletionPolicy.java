@@ -86,8 +86,7 @@ public final class DeletionPolicy {
    * can be removing the peer without knowing of the data.
    */
   boolean countsForOnlyCopy(PeerId peer, ScopeId scope) {
-    Optional<LocalMemberLog> log =
-        scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
+    Optional<LocalMemberLog> log = logOf(scope);
     if (log.isEmpty() || !storagePeers().isEmpty()) {
       return counts(peer);
     }
@@ -154,6 +153,22 @@ public final class DeletionPolicy {
    */
   public boolean mayBeOnlyCopy(ScopeId scope, DocumentId document) {
     return isHandedOver(scope) || hasLocalEdits(document);
+  }
+
+  /**
+   * Returns true if this device has accepted data that must reach a further peer, because the data
+   * would be unreachable after this device has signed out or left.
+   */
+  boolean mustPassOn(ScopeId scope) {
+    return isHandedOver(scope)
+        && logOf(scope)
+            .filter(
+                log -> log.role().filter(role -> role.mayInvite() || role == Role.RELAY).isEmpty())
+            .isPresent();
+  }
+
+  private Optional<LocalMemberLog> logOf(ScopeId scope) {
+    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
   }
 
   boolean hasLocalEdits(DocumentId document) {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
@@ -22,6 +23,7 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,11 +57,15 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
   /** Contains only scopes with a missing key, so the blocks are rarely read. */
   private final Map<ScopeId, UsedKeys> usedKeys = new HashMap<>();
 
+  private final Map<CompletableFuture<Boolean>, ScopeId> keyWaits = new LinkedHashMap<>();
+  private final JobRunner.Handle keyCheck;
+
   MemberLogStatus(JobRunner jobs, LocalStore local, Scopes scopes, LocalAuthor author) {
     this.jobs = jobs;
     this.local = local;
     this.scopes = scopes;
     this.author = author;
+    this.keyCheck = jobs.register(JobRunner.Policy.CONTINUOUS, this::checkKeyWaits);
   }
 
   private Optional<LocalMemberLog> logOf(ScopeId scope) {
@@ -126,6 +132,34 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
       }
     }
     return result;
+  }
+
+  /** Completes a result with true as soon as this device can decrypt all blocks of a scope. */
+  void completeWhenReadable(ScopeId scope, CompletableFuture<Boolean> result) {
+    keyWaits.keySet().removeIf(CompletableFuture::isDone);
+    keyWaits.put(result, scope);
+    checkKeyWait(result, scope);
+  }
+
+  private void checkKeyWait(CompletableFuture<Boolean> result, ScopeId scope) {
+    var unused =
+        load(List.of(scope))
+            .thenApply(
+                loaded -> !isUnreadable(scope) && result.complete(scopes.find(scope).isPresent()))
+            .exceptionally(result::completeExceptionally);
+  }
+
+  @Override
+  public void memberLogChanged(DatabaseId database) {
+    keyWaits.keySet().removeIf(CompletableFuture::isDone);
+    if (!keyWaits.isEmpty()) {
+      keyCheck.start(); // The reevaluation with the new keys starts after this event.
+    }
+  }
+
+  private boolean checkKeyWaits() {
+    new LinkedHashMap<>(keyWaits).forEach(this::checkKeyWait);
+    return false;
   }
 
   private UsedKeys scan(ScopeId scope) {

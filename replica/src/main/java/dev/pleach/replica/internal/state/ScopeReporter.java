@@ -184,5 +184,6 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   public void peerDisconnected(PeerId peer) {
     refusals.remove(peer);
     incomplete.remove(peer);
+    stored.onSessionEnded(peer);
   }
 }

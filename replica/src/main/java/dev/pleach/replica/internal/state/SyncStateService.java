@@ -176,6 +176,11 @@ public final class SyncStateService {
     return diagnosis;
   }
 
+  /** Completes a result with true as soon as this device can decrypt all blocks of a scope. */
+  public void completeWhenReadable(ScopeId scope, CompletableFuture<Boolean> result) {
+    logs.completeWhenReadable(scope, result);
+  }
+
   public void setStoragePeers(Set<PeerId> peers) {
     policy.setStoragePeers(peers);
     inquiries.repeatAll();

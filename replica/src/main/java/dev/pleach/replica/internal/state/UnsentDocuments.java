@@ -119,6 +119,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
         stored.completeness().hasRecord(scope)
             && stored.completeness().isComplete(scope)
             && stored.lastSyncTime(scope).isEmpty();
+    boolean includesOthers = isRestored || policy.mustPassOn(scope);
     tracked.loaded =
         jobs.runNow(
             JobRunner.Policy.CONTINUOUS,
@@ -126,7 +127,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
               Changes page = log.changes(scope, position[0], PAGE_SIZE);
               position[0] = page.next();
               page.documents().stream()
-                  .filter(document -> isRestored || policy.hasLocalEdits(document))
+                  .filter(document -> includesOthers || policy.hasLocalEdits(document))
                   .forEach(document -> add(tracked, document));
               return !page.documents().isEmpty();
             });
