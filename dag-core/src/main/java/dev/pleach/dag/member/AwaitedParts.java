@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,7 +62,9 @@ public final class AwaitedParts {
     for (AuthorId author : authors) {
       state.memberOf(author).ifPresent(id -> subjects.add(id.digest()));
       state.memberId(author).ifPresent(id -> subjects.add(id.digest()));
-      state.device(author).ifPresent(key -> subjects.add(Revocations.subjectOf(key)));
+      // The removal of a device also applies to its retired keys.
+      Optional.ofNullable(state.authors().get(author))
+          .ifPresent(key -> subjects.add(Revocations.subjectOf(key)));
     }
     for (Digest subject : subjects) {
       Revocations about = state.adminRecords().about(subject);

@@ -2,15 +2,19 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -177,8 +181,35 @@ public final class OpenDecision {
 
   /** Returns the payloads of the extensions that accept writes, and await further parts. */
   public static List<byte[]> accept(Cid member, ReceivedBlocks listing) {
+    return accept(member.digest(), listing);
+  }
+
+  private static List<byte[]> accept(Digest subject, ReceivedBlocks listing) {
     return CutoffEncoder.encode(listing, scope -> false).stream()
-        .map(cutoff -> new Amendment(member.digest(), Optional.empty(), cutoff).encode())
+        .map(cutoff -> new Amendment(subject, Optional.empty(), cutoff).encode())
         .toList();
+  }
+
+  /**
+   * Returns the payloads of the extensions that give revoked writes effect. The extensions name
+   * devices, because a concurrent entry can assign an author key to another member.
+   */
+  public static List<byte[]> acceptByDevice(MemberState state, Map<ScopeId, List<Tip>> tips) {
+    Map<Digest, Map<ScopeId, List<Cid>>> byDevice = new TreeMap<>();
+    tips.forEach(
+        (scope, ofScope) -> {
+          for (Tip tip : ofScope) {
+            PublicKey device = Objects.requireNonNull(state.authors().get(tip.author()));
+            byDevice
+                .computeIfAbsent(Revocations.subjectOf(device), any -> new TreeMap<>())
+                .computeIfAbsent(scope, any -> new ArrayList<>())
+                .add(tip.cid());
+          }
+        });
+    List<byte[]> payloads = new ArrayList<>();
+    byDevice.forEach(
+        (device, blocks) ->
+            payloads.addAll(accept(device, new ReceivedBlocks(blocks, Optional.empty()))));
+    return payloads;
   }
 }

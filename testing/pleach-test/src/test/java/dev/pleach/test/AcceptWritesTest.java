@@ -3,8 +3,12 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Document;
+import dev.pleach.replica.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,5 +42,29 @@ class AcceptWritesTest extends MemberFixture {
     assertThat(members(owner).revokedWrites("bob")).isEmpty();
     assertNotes(owner, "first", "bob", "own", "phone", "tablet");
     assertNotes(carol, "first", "bob", "own", "phone", "tablet");
+  }
+
+  @Test
+  void acceptWrites_restoresACollection_reportsAndRestoresItsDocumentsAfterTheirArrival() {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    network.partition(owner);
+    database(bob).createCollection("trips").insertOne(Document.of("_id", "lake"));
+    network.settle();
+    members(owner).revoke("bob");
+    heal();
+    List<Problem> problems = new ArrayList<>();
+    owner.pleach().watchProblems(problems::add);
+    network.settle();
+    problems.clear();
+
+    members(owner).acceptWrites("bob");
+    network.settle();
+    assertThat(problems).extracting(Problem::kind).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
+    members(owner).acceptWrites("bob");
+    network.settle();
+
+    assertThat(database(owner).collection("trips").findById("lake")).isPresent();
   }
 }

@@ -314,6 +314,22 @@ class RevokedTransactionTest {
     return office;
   }
 
+  @Test
+  void revokedPartBeforeAnOwnWrite_isReported() {
+    addOffice("bank");
+    team.transfer(bob);
+    network.meet(bob, cat);
+    deposit(cat, "bank");
+    List<Problem.Kind> problems = new ArrayList<>();
+    cat.pleach().watchProblems(problem -> problems.add(problem.kind()));
+    team.database(ann).members().revoke("bob");
+    network.meet(ann, cat);
+
+    assertSums(100, 41);
+    assertThat(problems).contains(Problem.Kind.TRANSACTION_SPLIT);
+    assertFinalSums(100, 1);
+  }
+
   private void deposit(TestDevice device, String collection) {
     team.collection(device, collection).updateOne(X, Update.inc("sum", 1));
   }

@@ -65,12 +65,17 @@ public final class Reevaluator {
    *     the set
    */
   public void reevaluate(List<DocumentId> changed, Set<Cid> checked, Predicate<Block> wasListed) {
+    Set<DocumentId> exposed = new LinkedHashSet<>();
     try {
-      pipeline.commit(new Reevaluation(changed, all -> gate.planWaits(all, wasListed, checked)));
+      pipeline.commit(
+          new Reevaluation(changed, all -> gate.planWaits(all, wasListed, checked, exposed)));
     } catch (RuntimeException e) {
       checked.clear(); // A retry must plan the waits again.
       throw e;
     }
+    exposed.stream()
+        .flatMap(id -> local.name(id).stream())
+        .forEach(name -> SplitTransactions.report(publisher, name));
     documents.trim();
   }
 

@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -33,6 +34,7 @@ final class SplitTransactions {
   private final Map<DocumentId, List<Block>> cachedHistories = new HashMap<>();
   private final Map<Cid, List<Block>> cachedTransactions = new HashMap<>();
   private final Map<DocumentId, Set<Cid>> hidden = new TreeMap<>();
+  private final Set<DocumentId> exposed = new TreeSet<>();
 
   SplitTransactions(
       LocalStore local, HistoryReader histories, TransactionGate gate, Set<Cid> checked) {
@@ -56,10 +58,17 @@ final class SplitTransactions {
         List<Block> transaction = parts.reachableFrom(changed);
         transaction.forEach(part -> checked.add(part.cid()));
         transaction.forEach(part -> documents.add(part.document()));
-        if (transaction.stream()
-            .flatMap(part -> TransactionMarker.dependenciesIn(part).stream())
-            .anyMatch(gate::isMissingOrRevoked)) {
-          hide(transaction);
+        List<TransactionMarker.Dependency> lacking =
+            transaction.stream()
+                .flatMap(part -> TransactionMarker.dependenciesIn(part).stream())
+                .filter(gate::isMissingOrRevoked)
+                .toList();
+        if (!lacking.isEmpty()
+            && !tryHide(transaction)
+            && lacking.stream().anyMatch(gate::isLostByDecision)) {
+          transaction.stream()
+              .filter(parts::hasEffect)
+              .forEach(part -> exposed.add(part.document()));
         }
       }
     }
@@ -67,10 +76,11 @@ final class SplitTransactions {
   }
 
   /**
-   * Hides parts, their descendants, and the transactions of those descendants. Hides nothing if
-   * this device has written one of the blocks, because a user's own writes must stay visible.
+   * Hides parts, their descendants, and the transactions of those descendants. Hides nothing and
+   * returns false if this device has written one of the blocks, because a user's own writes must
+   * stay visible.
    */
-  private void hide(List<Block> transaction) {
+  private boolean tryHide(List<Block> transaction) {
     Map<Cid, Block> found = new HashMap<>();
     Set<Cid> queued = new HashSet<>();
     transaction.forEach(part -> queued.add(part.cid()));
@@ -86,7 +96,7 @@ final class SplitTransactions {
       for (Block block : cachedHistories.computeIfAbsent(part.document(), histories::read)) {
         if (block.cid().equals(part.cid()) || block.links().stream().anyMatch(found::containsKey)) {
           if (access.isLocalAuthor(block.author())) {
-            return;
+            return false;
           }
           found.put(block.cid(), block);
           if (queued.add(block.cid())) {
@@ -101,6 +111,7 @@ final class SplitTransactions {
     }
     found.forEach(
         (cid, block) -> hidden.computeIfAbsent(block.document(), any -> new HashSet<>()).add(cid));
+    return true;
   }
 
   /** Returns the heads that stay visible in each document that must wait. */
@@ -119,5 +130,21 @@ final class SplitTransactions {
           versions.put(document, Frontier.of(List.copyOf(heads)));
         });
     return versions;
+  }
+
+  /** Returns the documents that show a part of an incomplete transaction, and cannot wait. */
+  Set<DocumentId> exposedDocuments() {
+    return exposed;
+  }
+
+  /** Reports that a document shows a part of a transaction that a decision has left incomplete. */
+  static void report(ChangePublisher publisher, DocumentName name) {
+    Problem problem =
+        Problem.of(
+                Problem.Kind.TRANSACTION_SPLIT,
+                "the document shows a part of a transaction whose author may no longer write"
+                    + " another part; sync with the author, and ask an admin to accept the writes")
+            .withDocument(name.scope(), name.documentId());
+    publisher.notifyListeners(listener -> listener.problem(problem));
   }
 }

@@ -250,11 +250,13 @@ final class TransactionClosure {
     }
   }
 
-  /** Reads only an edit, because no transaction contains an erasure or a purge. */
+  /** Reads only an edit or its stub, because no transaction contains an erasure or a purge. */
   private Optional<Block> readAt(DocumentName name, AuthorId author, long seq) {
     List<Cid> blocks = histories.editsAt(name, author, seq);
     return blocks.size() == 1
-        ? read(name, blocks.get(0)).filter(block -> block.payloadType() == Block.TYPE_OPS)
+        ? read(name, blocks.get(0))
+            .filter(
+                block -> block.isStub() ? block.isOpened() : block.payloadType() == Block.TYPE_OPS)
         : Optional.empty();
   }
 

@@ -20,7 +20,6 @@ import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -463,9 +462,13 @@ public final class TransactionGate {
    *
    * @param changed the documents to reevaluate; the call adds the other documents of their
    *     transactions, so that readers see each transaction change as a whole
+   * @param exposed receives the documents that cannot wait for a revoked part
    */
   Map<DocumentId, StateRecord> planWaits(
-      Set<DocumentId> changed, Predicate<Block> wasListed, Set<Cid> checked) {
+      Set<DocumentId> changed,
+      Predicate<Block> wasListed,
+      Set<Cid> checked,
+      Set<DocumentId> exposed) {
     var split = new SplitTransactions(local, histories, this, checked);
     List<DocumentId> queue = new ArrayList<>(changed);
     for (int i = 0; i < queue.size(); i++) {
@@ -479,6 +482,7 @@ public final class TransactionGate {
         LOG.debug("the transactions of document {} cannot be read: {}", document, e.getMessage());
       }
     }
+    exposed.addAll(split.exposedDocuments());
     Map<DocumentId, StateRecord> records = new LinkedHashMap<>();
     split
         .visibleVersions()
@@ -524,12 +528,11 @@ public final class TransactionGate {
     return waiting.isMissingOrRevoked(dependency);
   }
 
-  /** Returns true if a whole scope lacks a part whose author may no longer write there. */
+  /**
+   * Returns true if a part is absent or revoked, and a decision limits the writes of its author.
+   */
   boolean isLostByDecision(TransactionMarker.Dependency dependency) {
-    ScopeId scope = dependency.part().scope();
-    return isMissingOrRevoked(dependency)
-        && !histories.access(scope).visibleWrites(dependency.author()).isAll()
-        && !PartialScopeRecord.exists(local.store(), scope);
+    return isMissingOrRevoked(dependency) && waiting.hasRestrictedAuthor(dependency);
   }
 
   boolean isMissing(TransactionMarker.Dependency dependency) {

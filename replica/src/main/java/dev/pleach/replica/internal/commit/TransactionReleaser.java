@@ -7,14 +7,15 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
-import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -99,7 +100,10 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   /** Waits for other parts instead of parts that this device will not receive. */
   public void replaceMissingParts(
       Map<TransactionMarker.Dependency, List<TransactionMarker.Part>> replacements) {
-    if (replacements.keySet().stream().anyMatch(gate::isLostByDecision)) {
+    // A part outside the subscriptions is absent on purpose.
+    if (replacements.keySet().stream()
+        .filter(gate::isLostByDecision)
+        .anyMatch(one -> !PartialScopeRecord.exists(local.store(), one.part().scope()))) {
       giveUp(() -> gate.planReplacement(replacements));
     } else {
       commit(() -> gate.planReplacement(replacements));
@@ -133,20 +137,12 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     commit(plan);
     missing.forEach(
         (document, parts) -> {
-          if (!gate.contains(document) && parts.stream().anyMatch(gate::isLostByDecision)) {
-            local.name(document).ifPresent(this::reportSplit);
+          Set<TransactionMarker.Dependency> remaining = new HashSet<>(gate.missingParts(document));
+          if (parts.stream()
+              .anyMatch(one -> !remaining.contains(one) && gate.isLostByDecision(one))) {
+            local.name(document).ifPresent(name -> SplitTransactions.report(publisher, name));
           }
         });
-  }
-
-  private void reportSplit(DocumentName name) {
-    Problem problem =
-        Problem.of(
-                Problem.Kind.TRANSACTION_SPLIT,
-                "the document shows a part of a transaction whose author may no longer write"
-                    + " another part; sync with the author, and ask an admin to accept the writes")
-            .withDocument(name.scope(), name.documentId());
-    publisher.notifyListeners(listener -> listener.problem(problem));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.pleach.dag.walk.Walk;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
 import dev.pleach.replica.internal.scope.BlockOpener;
@@ -267,6 +268,13 @@ public final class WaitingDocuments {
   /** Returns true if a part of a joined scope is neither stored nor erased. */
   boolean isMissing(Dependency part) {
     return isJoined(part) && !isErased(part) && !isStored(part);
+  }
+
+  /** Returns true if a decision limits the author of a part in some scope of the database. */
+  boolean hasRestrictedAuthor(Dependency part) {
+    return scopes.find(part.part().scope()).flatMap(ScopeMembership::closedDatabase).stream()
+        .flatMap(database -> scopes.scopesOf(database).stream())
+        .anyMatch(scope -> !histories.access(scope).visibleWrites(part.author()).isAll());
   }
 
   private boolean isLacking(Dependency part, Map<DocumentId, WriteBatch.DocumentWrite> writes) {

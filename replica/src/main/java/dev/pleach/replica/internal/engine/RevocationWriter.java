@@ -230,10 +230,10 @@ public final class RevocationWriter {
                           .computeIfAbsent(one.document(), any -> new ArrayList<>())
                           .add(one.tip()));
         });
-    List<byte[]> payloads =
-        new ArrayList<>(RevokedWriteScan.encodeAcceptances(log.state(), account, tips));
+    List<byte[]> payloads = new ArrayList<>(OpenDecision.acceptByDevice(log.state(), tips));
     var awaited = cutoffs.get().awaitedBy(log.state(), edits);
-    if (!awaited.isEmpty()) {
+    // An entry is written even without findings, so that the log validates the role of the caller.
+    if (!awaited.isEmpty() || payloads.isEmpty()) {
       payloads.addAll(
           OpenDecision.accept(
               account, new ReceivedBlocks(Map.of(), Optional.empty(), awaited, Set.of())));

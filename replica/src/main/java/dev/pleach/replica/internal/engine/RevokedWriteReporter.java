@@ -112,7 +112,7 @@ final class RevokedWriteReporter implements ReplicaEvents.Listener {
         (scope, findings) -> {
           Map<Cid, Set<DocumentId>> further = new TreeMap<>();
           for (RevokedWriteScan.Finding finding : findings) {
-            Cid member = log.state().memberId(finding.tip().author()).orElseThrow();
+            Cid member = finding.member();
             Set<Cid> tips =
                 named
                     .computeIfAbsent(scope, any -> new HashMap<>())

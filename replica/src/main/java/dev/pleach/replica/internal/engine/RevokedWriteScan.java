@@ -7,9 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.MemberState;
-import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
@@ -42,14 +40,20 @@ import java.util.function.Function;
 public final class RevokedWriteScan {
   private static final int PAGE_SIZE = 256;
 
-  /** A document, and the tip that an admin must list to give the revoked content effect. */
-  public record Finding(DocumentId document, Tip tip) {}
+  /**
+   * A document with revoked content.
+   *
+   * @param tip the tip that an admin must list to give the content effect
+   * @param member the account for which the device was signed in when the device wrote the tip
+   */
+  public record Finding(DocumentId document, Tip tip, Cid member) {}
 
   private final JobRunner jobs;
   private final LocalStore local;
   private final Scopes scopes;
   private final LocalMemberLog log;
   private final Map<ScopeId, List<Finding>> found = new TreeMap<>();
+  private final Map<AuthorId, Optional<Cid>> members = new HashMap<>();
 
   RevokedWriteScan(JobRunner jobs, LocalStore local, Scopes scopes, LocalMemberLog log) {
     this.jobs = jobs;
@@ -114,8 +118,7 @@ public final class RevokedWriteScan {
         scope ->
             Optional.of(
                 (document, tip) ->
-                    log.state()
-                        .memberId(tip.author())
+                    memberOf(tip)
                         .filter(member::equals)
                         .flatMap(any -> affectedDocument(document, tip))));
   }
@@ -155,28 +158,12 @@ public final class RevokedWriteScan {
   }
 
   /**
-   * Returns the payloads of the extensions that give the findings effect. Peers apply an extension
-   * only to the member that the extension names, so each linked member of an account needs its own.
+   * Returns the account for which an author key was signed in. The current state can name an
+   * earlier account of the device, if a removal was concurrent with the sign-in.
    */
-  public static List<byte[]> encodeAcceptances(
-      MemberState state, Cid primary, Map<ScopeId, List<Tip>> tips) {
-    Accounts accounts = new Accounts(state);
-    Map<Cid, Map<ScopeId, List<Cid>>> byMember = new TreeMap<>();
-    // An entry is written even without findings, so that the log validates the role of the caller.
-    byMember.put(primary, new TreeMap<>());
-    tips.forEach(
-        (scope, ofScope) -> {
-          for (Tip tip : ofScope) {
-            byMember
-                .computeIfAbsent(
-                    accounts.memberOf(tip.author()).orElseThrow(), any -> new TreeMap<>())
-                .computeIfAbsent(scope, any -> new ArrayList<>())
-                .add(tip.cid());
-          }
-        });
-    List<byte[]> payloads = new ArrayList<>();
-    byMember.forEach((member, blocks) -> payloads.addAll(OpenDecision.accept(member, blocks)));
-    return payloads;
+  private Optional<Cid> memberOf(Tip tip) {
+    return members.computeIfAbsent(
+        tip.author(), author -> log.log().afterLastEntryOf(author::equals).memberId(author));
   }
 
   private Optional<DocumentId> affectedDocument(DocumentId document, Tip tip) {
@@ -248,11 +235,9 @@ public final class RevokedWriteScan {
   private void check(ScopeId scope, Test test, DocumentId document) {
     for (Tip tip : local.rows().tips(document)) {
       test.apply(document, tip)
+          .flatMap(affected -> memberOf(tip).map(member -> new Finding(affected, tip, member)))
           .ifPresent(
-              affected ->
-                  found
-                      .computeIfAbsent(scope, any -> new ArrayList<>())
-                      .add(new Finding(affected, tip)));
+              finding -> found.computeIfAbsent(scope, any -> new ArrayList<>()).add(finding));
     }
   }
 

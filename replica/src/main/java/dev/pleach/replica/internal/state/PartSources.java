@@ -280,6 +280,8 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
             if (links.shares(peer, sender.scope())
                 || (isDeclined && links.isLinked(peer) && declined.add(sender))) {
               checkNow();
+            } else if (!isDeclined && links.isLinked(peer)) {
+              unshared.markOffered(sender);
             }
           });
     } else {

@@ -57,14 +57,33 @@ final class UnsharedParts {
         (part, origin) -> {
           if (isNeeded.test(part)) {
             origins.put(part, origin);
-            byte[] key = origin.sender().peer().key().bytes();
-            byte[] value = Arrays.copyOf(key, key.length + 1);
-            value[key.length] = (byte) (origin.isWithheld() ? 1 : 0);
-            records.add(StateRecord.put(recordName(part), value));
+            records.add(toRecord(part, origin));
           }
         });
     unwritten.clear();
     return records;
+  }
+
+  private static StateRecord toRecord(Dependency part, Origin origin) {
+    byte[] key = origin.sender().peer().key().bytes();
+    byte[] value = Arrays.copyOf(key, key.length + 1);
+    value[key.length] = (byte) (origin.isWithheld() ? 1 : 0);
+    return StateRecord.put(recordName(part), value);
+  }
+
+  /** Records durably that a sender offers the scope, so that its parts are not withheld. */
+  void markOffered(Sender sender) {
+    List<StateRecord> records = new ArrayList<>();
+    for (Map.Entry<Dependency, Origin> entry : origins.entrySet()) {
+      Origin origin = entry.getValue();
+      if (origin.isWithheld() && origin.sender().equals(sender)) {
+        entry.setValue(new Origin(sender, false, origin.sinceNanos()));
+        records.add(toRecord(entry.getKey(), entry.getValue()));
+      }
+    }
+    if (!records.isEmpty()) {
+      store.commit(Batch.ofStates(records));
+    }
   }
 
   /** Reads the record of a part. Returns true if the call has added the part. */

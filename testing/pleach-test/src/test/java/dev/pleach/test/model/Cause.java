@@ -29,25 +29,7 @@ enum Cause {
    * Two devices that are not connected have answered one request for the removal of a device, and
    * the second answer has removed the device after its new join.
    */
-  SECOND_ANSWER,
-
-  /**
-   * An admin has removed a device that has concurrently signed in for another member. The revoked
-   * writes of the new sign-in are then listed under the former member.
-   */
-  FORMER_MEMBER,
-
-  /**
-   * A decision has revoked a part of a transaction, and a device shows a part in a collection that
-   * the deciding device lacked, without a report.
-   */
-  UNDECIDED_PART,
-
-  /**
-   * A listing awaits a part of a transaction, but the part arrives as the stub of a revoked purge,
-   * and stays revoked.
-   */
-  PURGED_PART;
+  SECOND_ANSWER;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

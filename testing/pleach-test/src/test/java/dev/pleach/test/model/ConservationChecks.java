@@ -203,9 +203,7 @@ final class ConservationChecks {
     }
     if (!isExempt) {
       run.fail(
-          Invariant.ATOMICITY,
-          Cause.UNDECIDED_PART.when(revoking.isPresent() && run.rights.isUndecidedPart(part)),
-          message + (isSettled ? ", and is silent" : ""));
+          Invariant.ATOMICITY, Optional.empty(), message + (isSettled ? ", and is silent" : ""));
     }
   }
 

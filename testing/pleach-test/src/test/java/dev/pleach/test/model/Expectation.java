@@ -31,10 +31,19 @@ final class Expectation {
   private final Map<Edit, Set<Edit>> seenByEdit = new HashMap<>();
   private final Set<Edit> content;
 
+  /** The edits without a key, which show nothing but still win against a concurrent delete. */
+  private final Set<Edit> unreadable;
+
   Expectation(Set<Edit> edits, Set<Edit> revoked) {
+    this(edits, revoked, Set.of());
+  }
+
+  Expectation(Set<Edit> edits, Set<Edit> revoked, Set<Edit> unreadable) {
     this.edits = edits;
     this.revoked = revoked;
+    this.unreadable = unreadable;
     this.content = contentOf(edits);
+    content.removeAll(unreadable);
   }
 
   boolean exists() {
@@ -50,6 +59,7 @@ final class Expectation {
   private boolean isUndone(Edit edit) {
     return edits.stream()
         .filter(undo -> undo.target.equals(Optional.of(edit)) && !revoked.contains(undo))
+        .filter(undo -> !unreadable.contains(undo))
         .anyMatch(
             undo ->
                 (undo.kind == Edit.Kind.DELETE ? undo.origin().isUpsert() : content.contains(undo))
@@ -121,7 +131,9 @@ final class Expectation {
 
   private Set<Edit> contentOf(Set<Edit> version) {
     Set<Edit> remaining = Ledger.select(version, edit -> !revoked.contains(edit));
-    Set<Edit> deletes = Ledger.select(remaining, edit -> edit.kind == Edit.Kind.DELETE);
+    Set<Edit> deletes =
+        Ledger.select(
+            remaining, edit -> edit.kind == Edit.Kind.DELETE && !unreadable.contains(edit));
     if (deletes.isEmpty()) {
       return remaining;
     }

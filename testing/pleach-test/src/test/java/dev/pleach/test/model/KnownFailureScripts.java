@@ -13,7 +13,6 @@ final class KnownFailureScripts {
       case RESTORED_COPY -> undoBesideCopiedDocument(script);
       case COPIED_CHARACTER -> revertDeletionTwice(script);
       case SECOND_ANSWER -> answerRequestTwice(script);
-      case FORMER_MEMBER -> removeDeviceBesideSignIn(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -54,17 +53,5 @@ final class KnownFailureScripts {
     run.network.pass(Duration.ofSeconds(1));
     run.network.disconnectAll();
     script.meet(script.writer, script.owner);
-  }
-
-  private static void removeDeviceBesideSignIn(Script script) {
-    Run run = script.run;
-    AccountActions.signOut(run, script.writer);
-    AccountActions.removeDevice(run, script.owner, script.writer);
-    AccountActions.signIn(
-        run, script.writer, AccountActions.inviteWriter(run, script.admin, "user"));
-    script.meet(script.writer, script.admin);
-    script.write(script.writer);
-    script.meet(script.writer, script.admin);
-    script.meet(script.owner, script.admin);
   }
 }

@@ -5,6 +5,7 @@ import dev.pleach.replica.Problem;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Records the problems that devices report, and compares the problems with the revoked writes. */
@@ -61,7 +62,7 @@ final class RevocationProblems {
           && !run.rights.isInRevokedPurge(view, edit)) {
         run.fail(
             Invariant.REVOCATIONS_REPORTED,
-            run.rights.causeOfWrongMember(edit).filter(any -> !ids.isEmpty()),
+            Optional.empty(),
             view + ": no problem names the member of the revoked " + edit);
       }
     }

@@ -89,4 +89,21 @@ class RevocationScriptsTest {
           script.grant(script.writer, Role.READ);
         });
   }
+
+  @Test
+  void removalBesideSignIn_reportsTheWritesUnderTheNewMember() {
+    assertNoViolation(
+        "SIGN_OUTS+DEVICE_REMOVALS",
+        script -> {
+          Run run = script.run;
+          AccountActions.signOut(run, script.writer);
+          AccountActions.removeDevice(run, script.owner, script.writer);
+          AccountActions.signIn(
+              run, script.writer, AccountActions.inviteWriter(run, script.admin, "user"));
+          script.meet(script.writer, script.admin);
+          script.write(script.writer);
+          script.meet(script.writer, script.admin);
+          script.meet(script.owner, script.admin);
+        });
+  }
 }

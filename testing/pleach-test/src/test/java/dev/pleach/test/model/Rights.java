@@ -108,18 +108,8 @@ final class Rights {
             edit ->
                 run.fail(
                     Invariant.RIGHTS,
-                    causeOfWrongMember(edit),
+                    Optional.empty(),
                     edit + " is still revoked after its acceptance on " + decider));
-  }
-
-  /** Returns a cause if an admin has removed a device without knowing its latest sign-in. */
-  Optional<Cause> causeOfWrongMember(Edit edit) {
-    SignIn signIn = run.signIns.of(edit.cid);
-    return Cause.FORMER_MEMBER.when(
-        !run.signIns.ofDevice(edit.author).get(0).equals(signIn)
-            && about(signIn)
-                .anyMatch(
-                    one -> one.isAboutDevice() && !run.signIns.isAmong(signIn, one.received())));
   }
 
   private boolean covers(Acceptance acceptance, Edit edit) {
@@ -215,15 +205,13 @@ final class Rights {
     return decisions.stream().filter(decision -> concerns(decision, signIn));
   }
 
-  /** The removal of a device concerns neither a later sign-in nor one that had already ended. */
+  /** The removal of a device concerns all its sign-ins, except those that follow the removal. */
   private boolean concerns(Decision decision, SignIn signIn) {
     if (!decision.isAboutDevice()) {
       return decision.subject().equals(signIn.member());
     }
     return decision.subject().equals(signIn.peer().name())
-        && !run.signIns.follows(signIn, decision.entry())
-        && run.signIns.latest(decision.subject(), decision.received()::contains).position()
-            <= signIn.position();
+        && !run.signIns.follows(signIn, decision.entry());
   }
 
   private boolean mayLoseInvite(String device) {
@@ -352,13 +340,18 @@ final class Rights {
                     || known.stream().anyMatch(decision -> decision.leavesToOthers(edit))
                     || mayLoseInvite(signIn)
                     || isContestedPrice(edit))
+            // An admin cannot list an erased edit, and a device that is out receives no erasure.
+            && !Exemption.ERASED.covers(
+                !known.isEmpty()
+                    && mayBeOut(view.peer())
+                    && run.erasures.hasReached(run.owner().device, edit.document))
             && !Exemption.CUTOFF.covers(
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))
             && !Exemption.REVOKED_PURGE.covers(
                 isInRevokedPurge(view, edit) && (!isSettled || reportsRevokedPurge(view)))) {
           run.fail(
               Invariant.RIGHTS,
-              Cause.PURGED_PART.when(isUndecidedPart(edit) && isInRevokedPurge(view, edit)),
+              Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
@@ -368,13 +361,6 @@ final class Rights {
         run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
       }
     }
-  }
-
-  /** Returns true if an edit is a part of a transaction in a collection that a decider lacked. */
-  boolean isUndecidedPart(Edit edit) {
-    return edit.call.size() > 1
-        && about(run.signIns.of(edit.cid))
-            .anyMatch(decision -> decision.revokesWrites() && decision.isUndecided(edit));
   }
 
   private boolean reportsRevokedPurge(DocumentView view) {

@@ -47,11 +47,8 @@ final class Visibility {
         Exemption.WAITING.covers(view.isWaiting()) ? editsBeforeWait(view) : stored.edits;
     return new Expectation(
         edits,
-        Ledger.select(
-            edits,
-            edit ->
-                stored.revoked.contains(edit)
-                    || Exemption.NO_KEY.covers(unreadable.contains(edit.cid))));
+        Ledger.select(edits, stored.revoked::contains),
+        Ledger.select(edits, edit -> Exemption.NO_KEY.covers(unreadable.contains(edit.cid))));
   }
 
   private Set<Cid> unreadableBlocks(DocumentView view) {
