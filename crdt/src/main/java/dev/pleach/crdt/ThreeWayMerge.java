@@ -98,7 +98,7 @@ final class ThreeWayMerge {
       if (base == null || isNew || !isSame(base, local)) {
         replace(place, local);
       }
-    } else if (isNew && place.node(type).isEmpty()) {
+    } else if (isNew && place.node(type).isEmpty() && !isNewMapWithFields(place, local)) {
       replace(place, local);
     } else {
       Node current = place.node(type).orElse(Node.empty(type));
@@ -108,6 +108,14 @@ final class ThreeWayMerge {
           local,
           current);
     }
+  }
+
+  /** Such a map is merged field by field, because a copy would turn increments into assignments. */
+  private static boolean isNewMapWithFields(Location place, Node local) {
+    return place.nodes().isEmpty()
+        && local instanceof Node.OfMap
+        && local.value() instanceof Value.MapValue map
+        && !map.entries().isEmpty();
   }
 
   private static boolean hasVisibleString(Location place) {
@@ -240,7 +248,10 @@ final class ThreeWayMerge {
         local instanceof Node.OfNumber number
             && number.write() != (base instanceof Node.OfNumber old ? old.write() : 0);
     Optional<Node> current = place.node(local.type()).or(() -> place.node(ContainerType.NUMBER));
-    if (!wasPlain && (isSet || (!wasSameType && (base != null || current.isEmpty())))) {
+    // An increment of an absent field must add to a number that has not arrived yet.
+    boolean isAbsent = !place.isElement() && place.nodes().isEmpty() && exact(local).signum() != 0;
+    if (!wasPlain
+        && (isSet || (!wasSameType && (base != null || (current.isEmpty() && !isAbsent))))) {
       replace(place, local);
       return;
     }

@@ -438,4 +438,49 @@ class RevertedErasureTest {
         .filteredOn(one -> one.toString().contains("twice"))
         .hasSize(hasAuthorMerged ? 1 : 0);
   }
+
+  @Test
+  void removal_revokesAWriteAfterTheAuthorsRebase_doesNotRepeatTheRebase() {
+    insertAfterErasure(cat);
+    demoteBob();
+    team.connect();
+    team.network.disconnectAll();
+    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.set("note", "late"));
+    team.network.meet(cat, bob);
+
+    team.database(team.ann).members().revoke("cat");
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("x"))
+        .contains(Document.of("_id", "x", "sum", 100, "tags", List.of("a"), "visits", 1));
+  }
+
+  @Test
+  void revert_beforeTheErasedNumberHasReturned_keepsAnIncrement() {
+    insertAfterErasure(cat);
+    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.inc("sum", 1));
+
+    removeBob();
+
+    assertThat(team.sum(team.ann, "till")).isEqualTo(101);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void revert_afterTheAuthorHasBecomeAReader_mergesTheEditOnce(boolean stepsDown) {
+    insertAfterErasure(cat);
+    if (stepsDown) {
+      team.database(cat).members().grant("cat", Role.READ, List.of());
+    }
+    demoteBob();
+    if (!stepsDown) {
+      team.database(team.ann).members().grant("cat", Role.READ, List.of());
+    }
+    team.network.meet(team.ann, cat);
+    assertMergedOnce(team.ann);
+
+    team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+    team.connect();
+    assertMergedOnce(team.ann);
+  }
 }

@@ -5,6 +5,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.AuthorRights;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -91,14 +92,15 @@ final class HiddenEdits {
 
   /**
    * Returns true if a rebase by a device would take effect, although this device may not have
-   * received the rebase yet. The writes of a device without a role count until an admin lists them.
-   * Such a device has no rebase only if the device has signed out before learning of the
-   * revocation.
+   * received the rebase yet. The writes of a device that may not write count until an admin lists
+   * them. Such a device has no rebase only if the device has given up its right before learning of
+   * the revocation.
    */
   private static boolean mayStillRebase(
       PublicKey device, RestoredDocument document, LocalMemberLog log) {
     MemberState state = log.state();
-    if (state.role(device).isPresent()) {
+    ScopeId scope = document.name().scope();
+    if (mayWrite(state, device, scope)) {
       return true;
     }
     Set<AuthorId> authors = new HashSet<>();
@@ -106,12 +108,12 @@ final class HiddenEdits {
         .flatMap(member -> member.devices().stream())
         .filter(one -> one.key().equals(device))
         .forEach(one -> authors.addAll(one.authors()));
-    if (!authors.stream().allMatch(one -> state.counting(one, document.name().scope()).isAll())) {
+    if (!authors.stream().allMatch(one -> state.counting(one, scope).isAll())) {
       return false;
     }
     MemberState known = log.log().afterLastEntryOf(authors::contains);
     AuthorRights eraser = known.rights(document.eraser(), document.list());
-    return known.role(device).isPresent() || eraser.hasLostRole() || !eraser.writes().isAll();
+    return mayWrite(known, device, scope) || eraser.hasLostRole() || !eraser.writes().isAll();
   }
 
   private static Optional<PublicKey> firstOwnerDevice(MemberState state) {
@@ -153,6 +155,11 @@ final class HiddenEdits {
     return pending;
   }
 
+  boolean isRebasedByOwner(RestoredDocument document) {
+    return local.name(document.hidden().documentId()).isPresent()
+        && markersOf(document).findAny().isPresent();
+  }
+
   private Stream<RebaseMarker> markersOf(RestoredDocument document) {
     DocumentId list = ScopeMembership.erasureListName(document.list()).documentId();
     List<Block> blocks = local.blocks().history(list);
@@ -168,40 +175,60 @@ final class HiddenEdits {
    */
   boolean isRebasedTwice(RestoredDocument document, LocalMemberLog log) {
     DocumentId hidden = document.hidden().documentId();
-    List<Tip> rebased =
-        local.rows().tips(hidden).stream()
-            .filter(tip -> markersOf(document).anyMatch(one -> one.blocks().contains(tip)))
-            .toList();
-    if (rebased.isEmpty()) {
+    List<RebaseMarker> markers = markersOf(document).toList();
+    if (markers.isEmpty()) {
       return false;
     }
-    List<Block> history = new ArrayList<>(local.blocks().history(document.target().documentId()));
-    Set<Cid> revoked = scopes.access(document.target().scope()).revokedBlocks(history);
-    history.removeIf(block -> revoked.contains(block.cid()));
-    for (Tip tip : rebased) {
-      List<Cid> before = authority(hidden, tip);
-      if (history.stream()
-          .filter(block -> block.author().equals(tip.author()))
-          .map(block -> block.fields().authority())
-          .distinct()
-          .map(after -> entriesBetween(before, after, log))
-          .anyMatch(
-              entries ->
-                  !entries.isEmpty()
-                      && !endsRole(entries, state -> state.role(tip.author()), log))) {
-        return true;
+    Map<AuthorId, Tip> rebased = new HashMap<>();
+    for (Block block : local.blocks().history(hidden)) {
+      if (markers.stream().anyMatch(marker -> marker.blocks().contains(block.tip()))) {
+        rebased.put(block.author(), block.tip());
       }
     }
-    return false;
+    ScopeId scope = document.target().scope();
+    return rebased.values().stream()
+        .anyMatch(
+            tip ->
+                laterWrites(tip, tip.author()::equals, document, log)
+                    .anyMatch(
+                        entries ->
+                            !endsRight(
+                                entries, state -> state.mayWrite(tip.author(), scope), log)));
   }
 
-  private static boolean endsRole(
-      List<Block> entries, Function<MemberState, Optional<Role>> role, LocalMemberLog log) {
+  /**
+   * Finds the valid writes of some authors to the restored document that have followed a hidden
+   * block. Returns for each write the entries of the member log that were received in between.
+   */
+  private Stream<List<Block>> laterWrites(
+      Tip hidden, Predicate<AuthorId> authors, RestoredDocument document, LocalMemberLog log) {
+    List<Block> history = local.blocks().history(document.target().documentId());
+    Set<Cid> excluded = scopes.access(document.target().scope()).excludedBlocks(history);
+    List<Cid> before = authority(document.hidden().documentId(), hidden);
+    return history.stream()
+        .filter(block -> authors.test(block.author()) && !excluded.contains(block.cid()))
+        .map(block -> block.fields().authority())
+        .distinct()
+        .map(after -> entriesBetween(before, after, log))
+        .filter(entries -> !entries.isEmpty());
+  }
+
+  private static boolean mayWrite(MemberState state, PublicKey device, ScopeId scope) {
+    return state
+        .role(device)
+        .filter(Role::mayWrite)
+        .flatMap(role -> state.member(device))
+        .filter(member -> member.only().isEmpty() || member.only().contains(scope))
+        .isPresent();
+  }
+
+  private static boolean endsRight(
+      List<Block> entries, Predicate<MemberState> hasRight, LocalMemberLog log) {
     return entries.stream()
         .anyMatch(
             entry ->
-                role.apply(log.log().at(List.of(entry.cid()))).isEmpty()
-                    && role.apply(log.log().at(entry.links())).isPresent());
+                !hasRight.test(log.log().at(List.of(entry.cid())))
+                    && hasRight.test(log.log().at(entry.links())));
   }
 
   /**
@@ -209,18 +236,15 @@ final class HiddenEdits {
    * author's rebase has no marker, but precedes the author's other writes to the restored document.
    */
   private boolean hasRebased(Tip hiddenTip, RestoredDocument document, LocalMemberLog log) {
-    DocumentId target = document.target().documentId();
-    ScopeAccess access = scopes.access(document.target().scope());
     Optional<PublicKey> device = log.state().device(hiddenTip.author());
-    List<Cid> knownBefore = authority(document.hidden().documentId(), hiddenTip);
-    return local.rows().tips(target).stream()
-        .filter(tip -> log.state().device(tip.author()).equals(device))
-        .filter(tip -> access.visibleWrites(tip.author()).names(tip.cid()))
-        .anyMatch(tip -> !entriesBetween(knownBefore, authority(target, tip), log).isEmpty());
+    return laterWrites(
+            hiddenTip, author -> log.state().device(author).equals(device), document, log)
+        .findAny()
+        .isPresent();
   }
 
   /**
-   * Returns true if this device has had no role at some time after an edit of a hidden document, so
+   * Returns true if this device has lost the right to write after an edit of a hidden document, so
    * that an owner may have rebased the edit.
    */
   boolean mayBeRebasedByOwner(DocumentName hidden) {
@@ -231,7 +255,9 @@ final class HiddenEdits {
         && local.rows().tips(id).stream()
             .filter(tip -> finder.isLocalAuthor(tip.author()))
             .map(tip -> entriesBetween(authority(id, tip), log.log().heads(), log))
-            .anyMatch(entries -> endsRole(entries, state -> state.role(log.self()), log));
+            .anyMatch(
+                entries ->
+                    endsRight(entries, state -> mayWrite(state, log.self(), hidden.scope()), log));
   }
 
   private List<Block> entriesBetween(List<Cid> earlier, List<Cid> later, LocalMemberLog log) {

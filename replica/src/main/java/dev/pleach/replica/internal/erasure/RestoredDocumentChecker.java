@@ -218,7 +218,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
       return;
     }
     known.put(hidden, document);
-    if (local.name(hidden).isPresent()) {
+    if (hiddenEdits.isRebasedByOwner(document)) {
       known.put(document.target().documentId(), document);
     }
     boolean isFirst = !awaited.containsKey(scope);
