@@ -781,7 +781,8 @@ public final class Database implements JsonConvertible {
    * partial} collection returns false at once. The initial sync is finished when a peer or remote
    * storage that has the whole collection has delivered all of its data, and no connected peer is
    * known to have more. This is needed only once: later calls return immediately, even offline and
-   * after restarts. Each call also waits for a missing key that hides received changes.
+   * after restarts. The initial sync includes the keys of its data, unless the device restarts
+   * first.
    *
    * @return false if the timeout expires first, in which case the sync continues, or if the
    *     collection is evicted or dropped during the wait

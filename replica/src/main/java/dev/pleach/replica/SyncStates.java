@@ -213,7 +213,7 @@ public final class SyncStates {
   }
 
   /**
-   * Waits until this device has the keys of all stored blocks of a scope. The result is false if a
+   * Waits until this device has the keys for the initial sync of a scope. The result is false if a
    * key is still missing at the deadline.
    *
    * @hidden

@@ -134,12 +134,9 @@ class CompleteSyncTest {
     assertThat(state(newcomer).reason())
         .isEqualTo(Optional.of(SyncReason.MISSING_KEY).filter(any -> usesKey));
 
-    assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isEqualTo(!usesKey);
-    var initialSync = team.database(newcomer).awaitInitialSyncAsync("till", TIMEOUT);
-
     connectOnly(newcomer, ann);
     assertThat(sync(newcomer)).isEqualTo(Outcome.COMPLETE);
-    assertThat(network.await(initialSync)).isTrue();
+
     assertThat(team.sum(newcomer, "till")).isEqualTo(usesKey ? 7 : 100);
     assertThat(state(newcomer).isComplete()).isTrue();
   }
@@ -418,5 +415,52 @@ class CompleteSyncTest {
 
     assertThat(sync(ann)).isEqualTo(Outcome.PARTIAL);
     assertThat(state(ann).isSaved()).isFalse();
+  }
+
+  @Test
+  void isSaved_theOnlyConfirmingPeerHasSignedOut_isFalse() {
+    TestDevice bob = team.join("bob");
+    TestDevice cat = team.join("cat");
+    till(bob).insertOne(Document.of("_id", "y"));
+    network.meet(bob, cat);
+    assertThat(state(bob).isSaved()).isTrue();
+
+    team.database(cat).members().signOut();
+    network.meet(bob, cat);
+    assertThat(state(bob).unsentDocuments()).isEqualTo(1);
+
+    network.meet(bob, ann);
+    assertThat(state(bob).isSaved()).isTrue();
+  }
+
+  @Test
+  void isSaved_anotherWriterEvictsWhatTheOwnerHas_staysTrue() {
+    TestDevice bob = team.join("bob");
+    TestDevice cat = team.join("cat");
+    till(ann).insertOne(Document.of("_id", "y"));
+    network.meet(ann, bob);
+    connectOnly(bob, cat);
+    network.settle();
+
+    team.database(bob).evictCollection("till");
+
+    assertThat(sync(cat)).isEqualTo(Outcome.COMPLETE);
+    assertThat(state(cat).isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void awaitInitialSync_keyIsMissing_waitsWhileDataIsUnreadable(boolean usesKey) {
+    TestDevice host = host("host");
+    Invite invite = inviteWithFormerKey(host, team.join("bob"), usesKey);
+    sendInvite(host);
+    TestDevice newcomer = join("new", invite);
+    team.database(newcomer).awaitCollection("till", TIMEOUT);
+
+    assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isEqualTo(!usesKey);
+
+    connectOnly(newcomer, ann);
+    assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isTrue();
+    assertThat(team.sum(newcomer, "till")).isEqualTo(usesKey ? 7 : 100);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Records when this replica and a peer last had the same data in a scope. The time is a {@link
@@ -167,6 +169,21 @@ public final class LastAgreements {
         .map(Entry::agreed)
         .filter(one -> one != NEVER)
         .max(Long::compare);
+  }
+
+  /** Returns the latest agreement on a scope with one of the peers that pass a test. */
+  Optional<Long> latest(ScopeId scope, Predicate<PublicKey> filter) {
+    return byScope.getOrDefault(scope.hex(), Map.of()).entrySet().stream()
+        .filter(one -> one.getValue().agreed != NEVER)
+        .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Entry::agreed).reversed()))
+        .filter(one -> filter.test(peerOf(one.getKey())))
+        .map(one -> one.getValue().agreed)
+        .findFirst();
+  }
+
+  private static PublicKey peerOf(String name) {
+    return PublicKey.of(
+        Digest.parse(name.substring(RECORD.length(), name.lastIndexOf('/'))).bytes());
   }
 
   Optional<Long> lastUpload(ScopeId scope) {

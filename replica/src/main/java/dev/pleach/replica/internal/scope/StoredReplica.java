@@ -252,6 +252,14 @@ public final class StoredReplica implements ReplicaView {
         .max(Long::compare);
   }
 
+  /** Does what {@link #sentUpTo} does, but ignores the peers that may no longer sync the scope. */
+  public Optional<Long> sentToMembersUpTo(ScopeId scope) {
+    return Stream.concat(
+            agreements.latest(scope, peer -> isVisibleTo(scope, peer)).stream(),
+            agreements.lastUpload(scope).stream())
+        .max(Long::compare);
+  }
+
   public Optional<Instant> lastSyncTime(ScopeId scope) {
     return agreements.lastSyncTime(scope);
   }

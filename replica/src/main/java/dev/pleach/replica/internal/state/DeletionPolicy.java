@@ -14,6 +14,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -124,9 +125,18 @@ public final class DeletionPolicy {
    * Returns true if this device will keep the whole scope, and then records durably that a peer
    * relies on this device.
    */
-  boolean accept(ScopeId scope) {
+  boolean accept(PeerId peer, ScopeId scope) {
     if (isLeaving(scope) || PartialScopeRecord.exists(local.store(), scope)) {
       return false;
+    }
+    if (acceptsAsOrdinaryMember(peer, scope)) {
+      long commit = CommitSequence.read(local.store().indexes()).current();
+      if (!onlyCopyUpTo(scope).equals(Optional.of(commit))) {
+        write(
+            StateRecord.put(
+                HANDED_OVER + scope.hex(),
+                ByteBuffer.allocate(Long.BYTES).putLong(commit).array()));
+      }
     }
     recordHandOver(scope);
     return true;
@@ -156,15 +166,24 @@ public final class DeletionPolicy {
   }
 
   /**
-   * Returns true if this device has accepted data that must reach a further peer, because the data
-   * would be unreachable after this device has signed out or left.
+   * Returns the last commit up to which a sole admin device relies on this writer or reader. The
+   * data must reach a further peer, because the data is unreachable after this device has signed
+   * out.
    */
-  boolean mustPassOn(ScopeId scope) {
-    return isHandedOver(scope)
-        && logOf(scope)
-            .filter(
-                log -> log.role().filter(role -> role.mayInvite() || role == Role.RELAY).isEmpty())
-            .isPresent();
+  Optional<Long> onlyCopyUpTo(ScopeId scope) {
+    return local
+        .store()
+        .states()
+        .get(HANDED_OVER + scope.hex())
+        .filter(value -> value.length == Long.BYTES)
+        .map(value -> ByteBuffer.wrap(value).getLong());
+  }
+
+  private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {
+    return logOf(scope)
+        .filter(log -> log.role().filter(Role::mayRead).isPresent())
+        .filter(log -> adminsOf(log.state()).equals(List.of(peer.key())))
+        .isPresent();
   }
 
   private Optional<LocalMemberLog> logOf(ScopeId scope) {

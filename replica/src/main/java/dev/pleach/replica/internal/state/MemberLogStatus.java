@@ -60,6 +60,9 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
   private final Map<CompletableFuture<Boolean>, ScopeId> keyWaits = new LinkedHashMap<>();
   private final JobRunner.Handle keyCheck;
 
+  /** The scopes whose initial sync has ended in this process while a key was missing. */
+  private final Set<ScopeId> arrivedWithoutKey = new HashSet<>();
+
   MemberLogStatus(JobRunner jobs, LocalStore local, Scopes scopes, LocalAuthor author) {
     this.jobs = jobs;
     this.local = local;
@@ -118,8 +121,7 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
   CompletableFuture<Void> load(List<ScopeId> all) {
     CompletableFuture<Void> result = CompletableFuture.completedFuture(null);
     for (ScopeId scope : all) {
-      if (asLog(scope).isEmpty()
-          && logOf(scope).filter(log -> !missingKeys(log, scope).isEmpty()).isPresent()) {
+      if (lacksKeyFor(scope)) {
         UsedKeys known = usedKeys.get(scope);
         UsedKeys used =
             known == null || known.isOutdated || known.loaded.isCompletedExceptionally()
@@ -134,18 +136,43 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
     return result;
   }
 
-  /** Completes a result with true as soon as this device can decrypt all blocks of a scope. */
+  /**
+   * Completes a result with true as soon as this device can decrypt the blocks of the initial sync
+   * of a scope. A key that is missing later does not delay the start of an application.
+   */
   void completeWhenReadable(ScopeId scope, CompletableFuture<Boolean> result) {
+    if (!arrivedWithoutKey.contains(scope)) {
+      result.complete(true);
+      return;
+    }
     keyWaits.keySet().removeIf(CompletableFuture::isDone);
     keyWaits.put(result, scope);
     checkKeyWait(result, scope);
+  }
+
+  @Override
+  public void completenessChanged(ScopeId scope) {
+    if (lacksKeyFor(scope)) {
+      arrivedWithoutKey.add(scope);
+    }
+  }
+
+  private boolean lacksKeyFor(ScopeId scope) {
+    return asLog(scope).isEmpty()
+        && logOf(scope).filter(log -> !missingKeys(log, scope).isEmpty()).isPresent();
   }
 
   private void checkKeyWait(CompletableFuture<Boolean> result, ScopeId scope) {
     var unused =
         load(List.of(scope))
             .thenApply(
-                loaded -> !isUnreadable(scope) && result.complete(scopes.find(scope).isPresent()))
+                loaded -> {
+                  if (isUnreadable(scope)) {
+                    return false;
+                  }
+                  arrivedWithoutKey.remove(scope);
+                  return result.complete(scopes.find(scope).isPresent());
+                })
             .exceptionally(result::completeExceptionally);
   }
 
@@ -256,6 +283,9 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
 
   @Override
   public void scopeLeft(ScopeId scope) {
+    if (arrivedWithoutKey.remove(scope)) {
+      keyCheck.start();
+    }
     usedKeys.remove(scope);
   }
 }

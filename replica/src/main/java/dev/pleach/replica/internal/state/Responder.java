@@ -108,7 +108,7 @@ final class Responder implements ReplicaEvents.Listener {
               .orElse(DocumentEntries.NONE);
       // The question comes first, because the peer may be about to delete the only complete copy.
       Answer unused = reporter.receive(peer, question);
-      boolean keeps = question.has(Flag.KEEP) && policy.accept(scope);
+      boolean keeps = question.has(Flag.KEEP) && policy.accept(peer, scope);
       if (keeps) {
         flags.add(Flag.KEEP);
         reporter.onReleased(peer, scope);
@@ -128,7 +128,7 @@ final class Responder implements ReplicaEvents.Listener {
 
   /** Answers a peer of an earlier release. */
   private void onLeaving(PeerId peer, ScopeId scope) {
-    if (policy.accept(scope)) {
+    if (policy.accept(peer, scope)) {
       reporter.onReleased(peer, scope);
       notices.send(peer, PeerNotices.Kind.STAYING, scope.bytes());
     }

@@ -176,7 +176,9 @@ public final class SyncStateService {
     return diagnosis;
   }
 
-  /** Completes a result with true as soon as this device can decrypt all blocks of a scope. */
+  /**
+   * Completes a result with true as soon as this device can decrypt its initial sync of a scope.
+   */
   public void completeWhenReadable(ScopeId scope, CompletableFuture<Boolean> result) {
     logs.completeWhenReadable(scope, result);
   }

@@ -60,6 +60,11 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     boolean isOutdated;
 
+    /** The highest confirmed commit for which edits were omitted. */
+    long sentUpTo;
+
+    Optional<Long> onlyCopyUpTo = Optional.empty();
+
     void put(DocumentId document, long sequence) {
       edits.remove(document);
       edits.put(document, sequence);
@@ -100,26 +105,37 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     CompletableFuture<Void> result = CompletableFuture.completedFuture(null);
     for (ScopeId scope : all) {
       Tracked known = scopes.get(scope);
-      Tracked tracked =
-          known == null || known.isOutdated || known.loaded.isCompletedExceptionally()
-              ? scan(scope)
-              : known;
+      Tracked tracked = known == null || isOutdated(scope, known) ? scan(scope) : known;
       result = result.thenCompose(previous -> tracked.loaded);
     }
     return result;
+  }
+
+  private boolean isOutdated(ScopeId scope, Tracked known) {
+    return known.isOutdated
+        || known.loaded.isCompletedExceptionally()
+        || stored.sentToMembersUpTo(scope).orElse(0L) < known.sentUpTo
+        || !policy.onlyCopyUpTo(scope).equals(known.onlyCopyUpTo);
   }
 
   private Tracked scan(ScopeId scope) {
     Tracked tracked = new Tracked();
     scopes.put(scope, tracked);
     ChangeLog log = new ChangeLog(local.store().indexes());
-    Position[] position = {firstUnconfirmed(scope)};
+    Optional<Long> sent = stored.sentToMembersUpTo(scope);
+    tracked.sentUpTo = sent.orElse(0L);
+    tracked.onlyCopyUpTo = policy.onlyCopyUpTo(scope);
+    boolean hasOnlyCopy = tracked.onlyCopyUpTo.orElse(0L) > tracked.sentUpTo;
+    Position[] position = {
+      hasOnlyCopy
+          ? sent.map(ChangeLog::positionAfter).orElse(Position.START)
+          : firstUnconfirmed(scope, sent)
+    };
     // The documents of a restored backup have other authors, but may exist nowhere else.
     boolean isRestored =
         stored.completeness().hasRecord(scope)
             && stored.completeness().isComplete(scope)
             && stored.lastSyncTime(scope).isEmpty();
-    boolean includesOthers = isRestored || policy.mustPassOn(scope);
     tracked.loaded =
         jobs.runNow(
             JobRunner.Policy.CONTINUOUS,
@@ -127,18 +143,17 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
               Changes page = log.changes(scope, position[0], PAGE_SIZE);
               position[0] = page.next();
               page.documents().stream()
-                  .filter(document -> includesOthers || policy.hasLocalEdits(document))
+                  .filter(document -> isRestored || hasOnlyCopy || policy.hasLocalEdits(document))
                   .forEach(document -> add(tracked, document));
               return !page.documents().isEmpty();
             });
     return tracked;
   }
 
-  private Position firstUnconfirmed(ScopeId scope) {
+  private Position firstUnconfirmed(ScopeId scope, Optional<Long> sentUpTo) {
     Optional<ByteBuffer> record =
         local.store().states().get(RECORD + scope.hex()).map(ByteBuffer::wrap);
-    return stored
-        .sentUpTo(scope)
+    return sentUpTo
         .map(
             sent ->
                 // The record no longer applies if a peer has withdrawn the confirmation.
@@ -161,7 +176,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
       for (ScopeId scope : new TreeSet<>(confirmed)) {
         Optional<Long> sent = stored.sentUpTo(scope);
         if (sent.isPresent()
-            && !log.changes(scope, firstUnconfirmed(scope), 1).documents().isEmpty()) {
+            && !log.changes(scope, firstUnconfirmed(scope, sent), 1).documents().isEmpty()) {
           long now = CommitSequence.read(local.store().indexes()).current();
           records.add(
               StateRecord.put(
@@ -187,8 +202,12 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
       return Set.of();
     }
     stored
-        .sentUpTo(scope)
-        .ifPresent(sent -> tracked.edits.values().removeIf(sequence -> sequence <= sent));
+        .sentToMembersUpTo(scope)
+        .ifPresent(
+            sent -> {
+              tracked.sentUpTo = Math.max(tracked.sentUpTo, sent);
+              tracked.edits.values().removeIf(sequence -> sequence <= sent);
+            });
     return tracked.edits.keySet();
   }
 
