@@ -29,6 +29,7 @@ final class CopyChecks {
   private final Map<Peer, Set<Edit>> discarded = new HashMap<>();
 
   private final Set<Edit> lost = new HashSet<>();
+  private final Set<Edit> uploaded = new HashSet<>();
 
   /** The lost edits whose last copy an erasure has deleted. */
   private final Set<Edit> erased = new HashSet<>();
@@ -105,6 +106,15 @@ final class CopyChecks {
     return run.network.devices().stream()
             .anyMatch(device -> run.ledger.blocksOn(device).contains(edit.cid))
         || isInFolder(edit);
+  }
+
+  /** Returns true if an edit is in the folder, or was there before an erasure. */
+  boolean hasReachedFolder(Edit edit) {
+    if (isInFolder(edit)) {
+      uploaded.add(edit);
+      return true;
+    }
+    return uploaded.contains(edit) && run.erasures.wasErased(edit.document);
   }
 
   boolean isInFolder(Edit edit) {

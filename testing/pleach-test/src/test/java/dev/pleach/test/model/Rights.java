@@ -241,7 +241,20 @@ final class Rights {
   /** Returns true if some call may have ended the membership of a device. */
   boolean mayBeOut(Peer peer) {
     SignIn signIn = run.signIns.current(peer);
-    return mayLoseInvite(signIn) || about(signIn).anyMatch(one -> one.role() == Role.RELAY);
+    return mayLoseInvite(signIn)
+        || mayHaveCancelledInvite(signIn)
+        || about(signIn).anyMatch(one -> one.role() == Role.RELAY);
+  }
+
+  /** Returns true if the inviter has given up its rights without knowing of the join. */
+  private boolean mayHaveCancelledInvite(SignIn signIn) {
+    return signIn.inviter().stream()
+        .flatMap(this::about)
+        .anyMatch(
+            one ->
+                one.isVoluntary()
+                    && !one.role().mayInvite()
+                    && !run.signIns.isAmong(signIn, one.received()));
   }
 
   /** Returns true if some blocks contain a removal of a device that nothing can void. */

@@ -55,7 +55,7 @@ final class SyncStateChecks {
         .filter(
             edit ->
                 run.recorder.devicesOf(edit.cid).stream().allMatch(peer.name()::equals)
-                    && !run.copies.isInFolder(edit))
+                    && !run.copies.hasReachedFolder(edit))
         .toList();
   }
 
