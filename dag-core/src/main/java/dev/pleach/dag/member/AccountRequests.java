@@ -67,8 +67,8 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
     AccountRequests result = new AccountRequests(all);
     List<DeviceRecord> concurrent = new ArrayList<>();
     state.devices().forEach(concurrent::add);
-    concurrent.removeIf(one -> context.happenedBefore(one.effectiveChange().node(), node));
-    concurrent.sort(Comparator.comparing(one -> one.effectiveChange().node()));
+    concurrent.removeIf(one -> context.happenedBefore(admissionOf(one), node));
+    concurrent.sort(Comparator.comparing(AccountRequests::admissionOf));
     for (DeviceRecord joined : concurrent) {
       result = result.withJoin(joined, state, context);
     }
@@ -80,21 +80,27 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
    * the requester knew of the join. A direct removal would have voided the invite.
    */
   AccountRequests withJoin(DeviceRecord joined, MemberState state, CausalContext context) {
-    DeviceRecord.Change join = joined.effectiveChange();
+    EntryNode join = admissionOf(joined);
     Optional<RoleAssignment> request =
-        join.invite()
-            .flatMap(invite -> state.device(invite.author()))
+        joined
+            .effectiveChange()
+            .invite()
+            .map(invite -> state.authors().get(invite.author()))
             .map(inviter -> bySubject.get(Revocations.subjectOf(inviter)))
             .filter(
-                one ->
-                    one.node().compareTo(join.node()) < 0
-                        || !context.happenedBefore(join.node(), one.node()));
-    if (request.isEmpty() || !joined.isActive()) {
+                one -> one.node().compareTo(join) < 0 || !context.happenedBefore(join, one.node()));
+    if (request.isEmpty()) {
       return this;
     }
     SortedMap<Digest, RoleAssignment> all = new TreeMap<>(bySubject);
     all.putIfAbsent(Revocations.subjectOf(joined.key()), request.get());
     return new AccountRequests(all);
+  }
+
+  /** Returns the join of an active device. The record of another device has only its invite. */
+  private static EntryNode admissionOf(DeviceRecord device) {
+    DeviceRecord.Change change = device.effectiveChange();
+    return change.invite().filter(any -> !device.isActive()).orElse(change.node());
   }
 
   /** Ends the request about a subject if a later entry has decided about the subject. */

@@ -41,6 +41,8 @@ public final class AuthorRights {
         decisions.addAll(all.applyingTo(author));
         accepted.addAll(all.accepted());
       }
+      Optional.ofNullable(state.rejoins().retiredAuthors().get(author))
+          .ifPresent(retired -> decisions.removeIf(retired::isExemptFrom));
       Cid account = state.memberId(author).orElseThrow();
       // A linked member without a device gets no entries of its own.
       if (!state.memberOf(author).equals(Optional.of(account))
@@ -84,7 +86,17 @@ public final class AuthorRights {
       return Seen.ALL;
     }
     return Seen.of(
-        rows(listings().filter(listing -> denying.stream().allMatch(one -> one.accepts(listing)))));
+        rows(listings().filter(listing -> denying.stream().allMatch(one -> counts(listing, one)))));
+  }
+
+  /** A removed device may accept its own writes once the device has joined again as an admin. */
+  private boolean counts(Listing listing, Decision decision) {
+    return decision.accepts(listing)
+        || (accepted.contains(listing)
+            && state
+                .adminRecords()
+                .about(decision.subject())
+                .isExempt(listing.node().author(), decision));
   }
 
   /**

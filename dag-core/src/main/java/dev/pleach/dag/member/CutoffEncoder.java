@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,10 +57,12 @@ final class CutoffEncoder {
     parts.replaceAll(part -> part.with(CutoffMarker.CURRENT).with(CutoffMarker.CONTINUED));
     Optional<Set<ScopeId>> undecided =
         received.undecided().filter(scopes -> scopes.size() <= SCOPES_MAX);
+    Set<ScopeId> decided = new HashSet<>(received.tips().keySet());
+    decided.removeAll(received.provisional());
     parts.add(
         last.with(
             undecided.isPresent() ? CutoffMarker.UNDECIDED : CutoffMarker.DECIDED,
-            items(undecided.orElse(received.tips().keySet()), SCOPES_MAX)));
+            items(undecided.orElse(decided), SCOPES_MAX)));
     return parts;
   }
 

@@ -16,6 +16,8 @@ import java.util.Set;
  *     decided, and list no block. Empty if only the collections of {@code tips} are decided.
  * @param awaited the sequence numbers up to which the kept transactions need further blocks
  * @param searched the decided collections whose kept transactions were all read
+ * @param provisional the collections of {@code tips} that stay undecided, although their listed
+ *     blocks stay in effect
  * @hidden
  */
 @InternalApi
@@ -23,12 +25,28 @@ public record ReceivedBlocks(
     Map<ScopeId, List<Cid>> tips,
     Optional<Set<ScopeId>> undecided,
     Map<AwaitedParts.Chain, Long> awaited,
-    Set<ScopeId> searched) {
+    Set<ScopeId> searched,
+    Set<ScopeId> provisional) {
   /** Leaves all collections to another device. */
   public static final ReceivedBlocks UNDECIDED = new ReceivedBlocks(Map.of(), Optional.empty());
 
   /** Creates a listing that records nothing about transactions. */
   public ReceivedBlocks(Map<ScopeId, List<Cid>> tips, Optional<Set<ScopeId>> undecided) {
     this(tips, undecided, Map.of(), Set.of());
+  }
+
+  /** Creates a listing that decides all collections of its tips. */
+  public ReceivedBlocks(
+      Map<ScopeId, List<Cid>> tips,
+      Optional<Set<ScopeId>> undecided,
+      Map<AwaitedParts.Chain, Long> awaited,
+      Set<ScopeId> searched) {
+    this(tips, undecided, awaited, searched, Set.of());
+  }
+
+  /** Returns a listing with the same blocks that leaves some collections undecided. */
+  public ReceivedBlocks withProvisional(Set<ScopeId> scopes) {
+    return new ReceivedBlocks(
+        tips, undecided.filter(any -> scopes.isEmpty()), awaited, searched, scopes);
   }
 }

@@ -16,8 +16,20 @@ record Rejoins(
     PersistentHashMap<PublicKey, Request> requests) {
   static final Rejoins NONE = new Rejoins(PersistentHashMap.empty(), PersistentHashMap.empty());
 
-  /** An author key that stays with the member to which its device belonged before the removal. */
-  record RetiredAuthor(AuthorId author, PublicKey device, Cid member) {}
+  /**
+   * An author key that stays with the member to which its device belonged before the removal.
+   *
+   * @param removals the number of decisions about the device when the key was retired
+   */
+  record RetiredAuthor(AuthorId author, PublicKey device, Cid member, int removals) {
+    /** Returns true if a decision about the device only revokes the invite of a later sign-in. */
+    boolean isExemptFrom(Decision decision) {
+      return decision.subject().equals(Revocations.subjectOf(device))
+          && decision.earlier().count() >= removals
+          && !(decision.node().entry() instanceof Entry.RemoveDevice removal
+              && removal.device().equals(device));
+    }
+  }
 
   /**
    * A request of a device for its own removal. The request ends with the next role assignment of
@@ -31,15 +43,18 @@ record Rejoins(
    */
   Rejoins withJoin(
       DeviceRecord device, EntryNode join, AdminRecords records, CausalContext context) {
+    List<Decision> removals = records.about(Revocations.subjectOf(device.key())).decisions();
     if (device.authors().contains(join.author())
-        || records.about(Revocations.subjectOf(device.key())).decisions().stream()
+        || removals.stream()
             .noneMatch(one -> one.isCurrent() && context.happenedBefore(one.node(), join))) {
       return this;
     }
     PersistentHashMap<AuthorId, RetiredAuthor> all = retiredAuthors;
     for (AuthorId author : device.authors()) {
       if (!all.containsKey(author)) {
-        all = all.put(author, new RetiredAuthor(author, device.key(), device.member()));
+        all =
+            all.put(
+                author, new RetiredAuthor(author, device.key(), device.member(), removals.size()));
       }
     }
     return new Rejoins(all, requests);

@@ -71,6 +71,11 @@ record Revocations(
     return new Predecessors(decisions.size(), Set.copyOf(concurrent));
   }
 
+  /** Returns true if an author key was bound after a decision. */
+  boolean isExempt(AuthorId author, Decision decision) {
+    return exemptions(author).contains(decision);
+  }
+
   private Predecessors exemptions(AuthorId author) {
     Predecessors found = laterAuthors.get(author);
     return found == null ? Predecessors.NONE : found;

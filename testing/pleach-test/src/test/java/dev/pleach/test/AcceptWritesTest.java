@@ -67,4 +67,21 @@ class AcceptWritesTest extends MemberFixture {
 
     assertThat(database(owner).collection("trips").findById("lake")).isPresent();
   }
+
+  @Test
+  void acceptWrites_onTheRemovedDeviceAfterItsReturnAsAnAdmin_restoresItsWrites() {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    TestDevice bob = add("bob", Role.ADMIN);
+    network.disconnectAll();
+    insert(bob, "late");
+    members(owner).removeDevice(bob.peerId());
+    heal();
+    join(bob, members(owner).inviteDevice("bob", Optional.empty()));
+    assertNotes(owner, "first");
+
+    members(bob).acceptWrites("bob");
+    network.settle();
+
+    assertNotes(owner, "first", "late");
+  }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that signing out, leaving and stepping down change no document, on any kind of device. */
 @Tag("long")
@@ -234,7 +235,7 @@ class GivingUpRightsTest extends MemberFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"BY_MEMBER, 0", "BY_ADMIN, 0", "BY_ADMIN, 8"})
+  @CsvSource({"BY_MEMBER, 0", "BY_ADMIN, 0", "BY_ADMIN, 20"})
   void removeDevice_thiefAddsDevicesConcurrently_removesThemToo(Added added, int earlierEntries) {
     TestDevice bob = add("bob", Role.WRITE);
     TestDevice tablet = addTablet(bob, added);
@@ -251,11 +252,50 @@ class GivingUpRightsTest extends MemberFixture {
     members(kept).removeDevice(stolen.peerId());
     join(thief, members(stolen).inviteOwnDevice(Optional.empty()));
     join(accomplice, members(thief).inviteOwnDevice(Optional.empty()));
+    members(thief).signOut();
+    network.settle();
 
     heal();
 
     assertThat(activeDevices(owner))
         .contains(kept.name(), "laptop")
         .doesNotContain(stolen.name(), "thief", "accomplice");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
+  void signIn_inviterIsRemovedConcurrently_keepsTheWritesOfEarlierSignIns(int earlierEntries) {
+    TestDevice admin = add("admin", Role.ADMIN);
+    TestDevice tablet = add("tablet", Role.WRITE);
+    insert(tablet, "saved");
+    network.settle();
+    members(tablet).signOut();
+    Invite invite = members(admin).invite(InviteTerms.of(Role.WRITE).withName("next"));
+    network.settle();
+    network.partition(owner);
+    join(tablet, invite);
+    for (int i = 0; i < earlierEntries; i++) {
+      invite("guest" + i, Role.READ);
+    }
+
+    members(owner).removeDevice(admin.peerId());
+    heal();
+
+    assertNotes(owner, "first", "saved");
+  }
+
+  @Test
+  void removeDevice_ofAnOfflineAdminsOwnPhone_keepsWhatTheAdminHasReceived() {
+    TestDevice bob = add("bob", Role.ADMIN);
+    TestDevice tablet = addTablet(bob, Added.BY_ADMIN);
+    network.disconnectAll();
+    insert(bob, "saved");
+    network.meet(bob, tablet);
+    network.settle();
+    members(tablet).removeDevice(bob.peerId());
+    members(tablet).signOut();
+    network.meet(tablet, owner);
+
+    assertNotes(tablet, "first", "saved");
   }
 }

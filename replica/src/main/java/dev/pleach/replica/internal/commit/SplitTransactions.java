@@ -9,6 +9,7 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -65,7 +66,7 @@ final class SplitTransactions {
                 .toList();
         if (!lacking.isEmpty()
             && !tryHide(transaction)
-            && lacking.stream().anyMatch(gate::isLostByDecision)) {
+            && lacking.stream().anyMatch(this::isLostByDecision)) {
           transaction.stream()
               .filter(parts::hasEffect)
               .forEach(part -> exposed.add(part.document()));
@@ -73,6 +74,12 @@ final class SplitTransactions {
       }
     }
     return documents;
+  }
+
+  /** A part that is absent from a partial scope may be outside the subscriptions. */
+  private boolean isLostByDecision(TransactionMarker.Dependency part) {
+    return gate.isLostByDecision(part)
+        && !(gate.isMissing(part) && PartialScopeRecord.exists(local.store(), part.part().scope()));
   }
 
   /**

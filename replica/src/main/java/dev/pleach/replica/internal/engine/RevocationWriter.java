@@ -144,13 +144,14 @@ public final class RevocationWriter {
             .filter(one -> one.key().equals(key))
             .toList();
     ReceivedBlocks received =
-        received(
-            log,
-            devices,
-            scope -> !incomplete.contains(scope) && knowsAcceptedWork(log, devices, scope),
-            scope -> false);
+        received(log, devices, scope -> !incomplete.contains(scope), scope -> false);
+    Set<ScopeId> provisional = new HashSet<>(received.tips().keySet());
+    provisional.removeIf(scope -> knowsAcceptedWork(log, devices, scope));
     return MemberLogChange.of(
-        any -> log.entries().revocations(log.state()).removeDevice(key, received));
+        any ->
+            log.entries()
+                .revocations(log.state())
+                .removeDevice(key, received.withProvisional(provisional)));
   }
 
   /** Returns false if a member might withdraw its own work that other devices have received. */
