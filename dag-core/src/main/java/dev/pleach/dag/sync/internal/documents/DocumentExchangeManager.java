@@ -263,6 +263,9 @@ public final class DocumentExchangeManager {
     if (isNewRequest && pusher.precedesLargePack(message)) {
       return; // The peer reopens the exchange with its new heads.
     }
+    if (isNewRequest && open != null && awaitsStore(message.document())) {
+      return; // Both sides have opened, and either side repeats its request after the write.
+    }
     if (open == null && byDocument.size() >= OPEN_MAX) {
       context.resetExchange(message.xid(), ErrorCode.BUSY);
       return;
