@@ -467,7 +467,8 @@ class RevertedErasureTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void revert_afterTheAuthorHasBecomeAReader_mergesTheEditOnce(boolean stepsDown) {
+  void revert_afterTheAuthorHasBecomeAReader_reportsTheEditUntilAGrant(boolean stepsDown) {
+    List<Problem> problems = watchProblems(team.ann);
     insertAfterErasure(cat);
     if (stepsDown) {
       team.database(cat).members().grant("cat", Role.READ, List.of());
@@ -477,7 +478,7 @@ class RevertedErasureTest {
       team.database(team.ann).members().grant("cat", Role.READ, List.of());
     }
     team.network.meet(team.ann, cat);
-    assertMergedOnce(team.ann);
+    assertThat(problems).extracting(Problem::peer).contains(Optional.of(cat.peerId()));
 
     team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
     team.connect();

@@ -92,15 +92,16 @@ final class HiddenEdits {
 
   /**
    * Returns true if a rebase by a device would take effect, although this device may not have
-   * received the rebase yet. The writes of a device that may not write count until an admin lists
-   * them. Such a device has no rebase only if the device has given up its right before learning of
-   * the revocation.
+   * received the rebase yet. The writes of a device without a role count until an admin lists them.
+   * Such a device has no rebase only if the device has signed out before learning of the
+   * revocation.
    */
   private static boolean mayStillRebase(
       PublicKey device, RestoredDocument document, LocalMemberLog log) {
     MemberState state = log.state();
     ScopeId scope = document.name().scope();
-    if (mayWrite(state, device, scope)) {
+    // A reader stays responsible, because a grant would give its own rebase effect.
+    if (state.role(device).isPresent()) {
       return true;
     }
     Set<AuthorId> authors = new HashSet<>();
@@ -113,7 +114,7 @@ final class HiddenEdits {
     }
     MemberState known = log.log().afterLastEntryOf(authors::contains);
     AuthorRights eraser = known.rights(document.eraser(), document.list());
-    return mayWrite(known, device, scope) || eraser.hasLostRole() || !eraser.writes().isAll();
+    return known.role(device).isPresent() || eraser.hasLostRole() || !eraser.writes().isAll();
   }
 
   private static Optional<PublicKey> firstOwnerDevice(MemberState state) {
@@ -185,15 +186,15 @@ final class HiddenEdits {
         rebased.put(block.author(), block.tip());
       }
     }
-    ScopeId scope = document.target().scope();
+
     return rebased.values().stream()
         .anyMatch(
             tip ->
                 laterWrites(tip, tip.author()::equals, document, log)
                     .anyMatch(
                         entries ->
-                            !endsRight(
-                                entries, state -> state.mayWrite(tip.author(), scope), log)));
+                            !endsRole(
+                                entries, state -> state.role(tip.author()).isPresent(), log)));
   }
 
   /**
@@ -213,22 +214,13 @@ final class HiddenEdits {
         .filter(entries -> !entries.isEmpty());
   }
 
-  private static boolean mayWrite(MemberState state, PublicKey device, ScopeId scope) {
-    return state
-        .role(device)
-        .filter(Role::mayWrite)
-        .flatMap(role -> state.member(device))
-        .filter(member -> member.only().isEmpty() || member.only().contains(scope))
-        .isPresent();
-  }
-
-  private static boolean endsRight(
-      List<Block> entries, Predicate<MemberState> hasRight, LocalMemberLog log) {
+  private static boolean endsRole(
+      List<Block> entries, Predicate<MemberState> hasRole, LocalMemberLog log) {
     return entries.stream()
         .anyMatch(
             entry ->
-                !hasRight.test(log.log().at(List.of(entry.cid())))
-                    && hasRight.test(log.log().at(entry.links())));
+                !hasRole.test(log.log().at(List.of(entry.cid())))
+                    && hasRole.test(log.log().at(entry.links())));
   }
 
   /**
@@ -244,7 +236,7 @@ final class HiddenEdits {
   }
 
   /**
-   * Returns true if this device has lost the right to write after an edit of a hidden document, so
+   * Returns true if this device has had no role at some time after an edit of a hidden document, so
    * that an owner may have rebased the edit.
    */
   boolean mayBeRebasedByOwner(DocumentName hidden) {
@@ -256,8 +248,7 @@ final class HiddenEdits {
             .filter(tip -> finder.isLocalAuthor(tip.author()))
             .map(tip -> entriesBetween(authority(id, tip), log.log().heads(), log))
             .anyMatch(
-                entries ->
-                    endsRight(entries, state -> mayWrite(state, log.self(), hidden.scope()), log));
+                entries -> endsRole(entries, state -> state.role(log.self()).isPresent(), log));
   }
 
   private List<Block> entriesBetween(List<Cid> earlier, List<Cid> later, LocalMemberLog log) {

@@ -317,7 +317,7 @@ public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
             device,
             "lacks writes that have followed the erasure; they return when device "
                 + device.get()
-                + " syncs the collection, or when an admin removes that device");
+                + " syncs the collection with the right to write, or when an admin removes that device");
       }
       if (isAdmin && hiddenEdits.isRebasedTwice(document, log)) {
         report(
