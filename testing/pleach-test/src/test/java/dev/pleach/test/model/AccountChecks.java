@@ -41,7 +41,12 @@ final class AccountChecks {
         isOut
             && wasRemovedBySecondAnswer(signIn)
             && signIn.peer().database().members().joinFailure().orElse("").contains("new invite");
-    run.fail(Invariant.IDENTITY, Cause.SECOND_ANSWER.when(isKnown), message);
+    run.fail(
+        Invariant.IDENTITY,
+        Cause.SECOND_ANSWER
+            .when(isKnown)
+            .or(() -> run.rights.causeOfVoidedSignIn(signIn).filter(any -> isOut)),
+        message);
   }
 
   /** Returns true if a removal without a call is concurrent with the join of a sign-in. */

@@ -29,7 +29,19 @@ enum Cause {
    * Two devices that are not connected have answered one request for the removal of a device, and
    * the second answer has removed the device after its new join.
    */
-  SECOND_ANSWER;
+  SECOND_ANSWER,
+
+  /**
+   * The removal of a member has voided the concurrent sign-out of its device, and so also applies
+   * to the next sign-in of the device.
+   */
+  VOIDED_SIGN_OUT,
+
+  /**
+   * A decision has revoked the erasure of a collection and a later write to the new collection.
+   * Accepting the writes does not restore that write.
+   */
+  RECREATED_COLLECTION;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -201,7 +201,11 @@ final class CopyChecks {
         && !edit.write.stream().allMatch(run.model.writesIn(shown)::contains)) {
       run.fail(
           Invariant.DURABILITY,
-          Optional.empty(),
+          Cause.RECREATED_COLLECTION.when(
+              run.rights.isContested(edit)
+                  && !edit.document
+                      .scope()
+                      .equals(run.owner().database().scope(edit.location().collection()))),
           edit + " followed a revoked erasure, and is missing in " + shown);
     }
   }

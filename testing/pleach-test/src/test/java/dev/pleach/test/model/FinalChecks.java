@@ -149,7 +149,7 @@ final class FinalChecks {
     }
     run.copies.checkDelivered(compared);
     for (Peer peer : compared) {
-      checkErased(peer);
+      checkErased(peer, compared);
       run.check(
           !areAllWritesAuthorized || !Checks.hasHiddenChanges(run, peer),
           Invariant.CONVERGENCE,
@@ -205,14 +205,22 @@ final class FinalChecks {
   }
 
   /**
-   * An erasure may be lost with the data of its device, or revoked with the rights of its author.
+   * An erasure may be lost with the data of its device, or revoked with the rights of its author. A
+   * device that is out delivers its erasures only when it joins again.
    */
-  private void checkErased(Peer peer) {
+  private void checkErased(Peer peer, List<Peer> members) {
     Set<TrackedDocument> erased =
         model.erased.keySet().stream()
             .filter(
                 author -> !model.restored.contains(author) && !run.rights.hasLostAdminRole(author))
-            .flatMap(author -> model.erased.get(author).stream())
+            .flatMap(
+                author ->
+                    model.erased.get(author).stream()
+                        .filter(
+                            document ->
+                                members.stream()
+                                    .anyMatch(
+                                        one -> run.erasures.hasReached(one.device, document))))
             .collect(Collectors.toSet());
     for (Write write :
         run.ledger.edits(edit -> erased.contains(edit.document)).stream()

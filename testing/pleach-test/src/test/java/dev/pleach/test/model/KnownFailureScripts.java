@@ -13,6 +13,7 @@ final class KnownFailureScripts {
       case RESTORED_COPY -> undoBesideCopiedDocument(script);
       case COPIED_CHARACTER -> revertDeletionTwice(script);
       case SECOND_ANSWER -> answerRequestTwice(script);
+      case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -53,5 +54,17 @@ final class KnownFailureScripts {
     run.network.pass(Duration.ofSeconds(1));
     run.network.disconnectAll();
     script.meet(script.writer, script.owner);
+  }
+
+  private static void removeMemberBesideSignOut(Script script) {
+    Run run = script.run;
+    MemberActions.changeRole(run, script.owner, script.writer, Optional.empty());
+    AccountActions.signOut(run, script.writer);
+    AccountActions.signIn(
+        run, script.writer, AccountActions.inviteWriter(run, script.admin, "user"));
+    script.meet(script.writer, script.admin);
+    script.write(script.writer);
+    script.meet(script.writer, script.admin);
+    script.meet(script.owner, script.admin);
   }
 }

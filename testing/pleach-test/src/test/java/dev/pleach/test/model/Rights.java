@@ -112,13 +112,38 @@ final class Rights {
                     edit + " is still revoked after its acceptance on " + decider));
   }
 
+  /**
+   * Returns a cause if the previous member of a device was removed beside the device's sign-out.
+   */
+  Optional<Cause> causeOfVoidedSignIn(SignIn signIn) {
+    SignIn previous =
+        run.signIns.latest(
+            signIn.peer().name(), join -> run.recorder.positionOf(join) < signIn.position());
+    return Cause.VOIDED_SIGN_OUT.when(
+        !previous.equals(signIn)
+            && about(previous)
+                .filter(end -> end.isAboutDevice() && run.signIns.follows(signIn, end.entry()))
+                .anyMatch(
+                    end ->
+                        about(previous)
+                            .anyMatch(
+                                removal ->
+                                    !removal.isAboutDevice()
+                                        && removal.role() == Role.RELAY
+                                        && !removal.received().contains(end.entry())
+                                        && !run.signIns.follows(signIn, removal.entry()))));
+  }
+
   private boolean covers(Acceptance acceptance, Edit edit) {
     return acceptance.member.equals(run.signIns.of(edit.cid).member())
         && acceptance.received.contains(edit.cid);
   }
 
+  /** An acceptance also awaits the other parts of a transaction. */
   private boolean isAccepted(Edit edit) {
-    return acceptances.stream().anyMatch(one -> covers(one, edit));
+    return acceptances.stream()
+        .anyMatch(
+            one -> covers(one, edit) || edit.call.stream().anyMatch(part -> covers(one, part)));
   }
 
   /** Returns true if an admin has taken the right to erase and purge from a device. */
@@ -364,7 +389,7 @@ final class Rights {
                 isInRevokedPurge(view, edit) && (!isSettled || reportsRevokedPurge(view)))) {
           run.fail(
               Invariant.RIGHTS,
-              Optional.empty(),
+              causeOfVoidedSignIn(signIn),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
@@ -384,7 +409,16 @@ final class Rights {
   private boolean mustRevoke(Peer peer, Decision decision, Edit edit) {
     SignIn signIn = run.signIns.of(edit.cid);
     boolean needsKnownJoin = decision.isAboutDevice() || signIn.kind() == SignIn.Kind.ADDED_DEVICE;
+    // The removal of an own device stays undecided until the deciding device is in sync with a
+    // peer.
+    boolean mayBeUndecided =
+        decision.isAboutDevice()
+            && run.signIns
+                .latest(decision.subject(), decision.received()::contains)
+                .member()
+                .equals(Run.OWNER);
     return isByOwner(decision)
+        && !mayBeUndecided
         && run.ledger.blocksOn(peer.device).containsAll(decision.entries())
         && (!needsKnownJoin || run.signIns.isAmong(signIn, decision.received()))
         && !decision.role().mayWrite()

@@ -56,9 +56,17 @@ final class Visibility {
       return Set.of();
     }
     return run.ask(view.peer(), replica -> replica.history(view.document().id())).stream()
-        .filter(block -> block.payloadType() == Block.TYPE_SEALED)
+        .filter(block -> block.payloadType() == Block.TYPE_SEALED || hasSealedRecord(view, block))
         .map(Block::cid)
         .collect(Collectors.toSet());
+  }
+
+  /** Returns true for a stub whose purge record has arrived, but cannot be decrypted. */
+  private boolean hasSealedRecord(DocumentView view, Block block) {
+    return block.isStub()
+        && !block.isOpened()
+        && run.ask(view.peer(), replica -> replica.purgers(block.document()))
+            .containsKey(block.cid());
   }
 
   /** Reads the record of a wait, which consists of a time and the digests of the visible heads. */
