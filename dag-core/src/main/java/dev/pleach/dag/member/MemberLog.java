@@ -228,8 +228,9 @@ public final class MemberLog {
 
   /**
    * Returns true if a device has a role after some entries and the entry of an invite, or if an
-   * entry that is not among their ancestors gives the device a role. Entries that are not in the
-   * log are ignored.
+   * entry that is not among their ancestors gives the device a role. For the device of a removed
+   * member, such an entry that removes the device without its request counts too. Entries that are
+   * not in the log are ignored.
    *
    * @hidden
    */
@@ -242,6 +243,7 @@ public final class MemberLog {
     TreeMap<EntryNode, Boolean> pending = new TreeMap<>();
     heads.values().forEach(head -> pending.put(head, false));
     known.forEach(entry -> pending.put(requireNode(entry), true));
+    boolean isWaiting = new Accounts(at(known)).belongsToRemovedMember(device);
     while (pending.containsValue(false)) {
       Map.Entry<EntryNode, Boolean> next = pending.pollLastEntry();
       EntryNode node = next.getKey();
@@ -250,9 +252,21 @@ public final class MemberLog {
           && at(node.links().stream().map(EntryNode::cid).toList()).role(device).isEmpty()) {
         return true;
       }
+      if (!next.getValue() && isWaiting && isUnrequestedRemoval(node, device)) {
+        return true;
+      }
       node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));
     }
     return at(known).role(device).isPresent();
+  }
+
+  private boolean isUnrequestedRemoval(EntryNode node, PublicKey device) {
+    return node.entry() instanceof Entry.RemoveDevice removal
+        && removal.device().equals(device)
+        && !CutoffMarker.isVoluntary(removal)
+        && !new Accounts(at(node.links().stream().map(EntryNode::cid).toList()))
+            .removalRequests()
+            .contains(device);
   }
 
   /**

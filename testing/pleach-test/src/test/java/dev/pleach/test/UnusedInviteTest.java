@@ -144,4 +144,20 @@ class UnusedInviteTest extends MemberFixture {
 
     assertThat(activeDevices(owner)).containsExactly("owner", "phone");
   }
+
+  @Test
+  void removeDevice_whileTheDeviceOfARemovedMemberWaitsToJoin_endsTheJoin() {
+    join(phone, invite("bob", Role.WRITE));
+    members(owner).revoke("bob");
+    Invite invite = invite("carol", Role.WRITE);
+    network.settle();
+    network.disconnectAll();
+    join(phone, invite);
+
+    members(owner).removeDevice(phone.peerId());
+
+    assertPhoneStaysRemoved();
+    join(phone, invite);
+    assertNotes(phone, "first", "secret");
+  }
 }
