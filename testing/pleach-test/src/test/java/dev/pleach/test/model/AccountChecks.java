@@ -45,8 +45,18 @@ final class AccountChecks {
         Invariant.IDENTITY,
         Cause.SECOND_ANSWER
             .when(isKnown)
-            .or(() -> run.rights.causeOfVoidedSignIn(signIn).filter(any -> isOut)),
+            .or(() -> run.rights.causeOfVoidedSignIn(signIn).filter(any -> isOut))
+            .or(() -> Cause.REPLACED_JOIN.when(hasReplacedJoin(signIn))),
         message);
+  }
+
+  private boolean hasReplacedJoin(SignIn signIn) {
+    return run.signIns.joins().entrySet().stream()
+        .filter(join -> join.getValue().peer().equals(signIn.peer()))
+        .filter(join -> !join.getValue().member().equals(signIn.member()))
+        .map(Map.Entry::getKey)
+        .anyMatch(
+            join -> !run.signIns.follows(signIn, join) && run.recorder.devicesOf(join).size() > 1);
   }
 
   /** Returns true if a removal without a call is concurrent with the join of a sign-in. */

@@ -38,6 +38,11 @@ enum Cause {
   VOIDED_SIGN_OUT,
 
   /**
+   * A device has replaced an unconfirmed join that a peer had received, and the first join wins.
+   */
+  REPLACED_JOIN,
+
+  /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */

@@ -116,9 +116,7 @@ final class Rights {
    * Returns a cause if the previous member of a device was removed beside the device's sign-out.
    */
   Optional<Cause> causeOfVoidedSignIn(SignIn signIn) {
-    SignIn previous =
-        run.signIns.latest(
-            signIn.peer().name(), join -> run.recorder.positionOf(join) < signIn.position());
+    SignIn previous = previousOf(signIn);
     return Cause.VOIDED_SIGN_OUT.when(
         !previous.equals(signIn)
             && about(previous)
@@ -132,6 +130,11 @@ final class Rights {
                                         && removal.role() == Role.RELAY
                                         && !removal.received().contains(end.entry())
                                         && !run.signIns.follows(signIn, removal.entry()))));
+  }
+
+  private SignIn previousOf(SignIn signIn) {
+    return run.signIns.latest(
+        signIn.peer().name(), join -> run.recorder.positionOf(join) < signIn.position());
   }
 
   private boolean covers(Acceptance acceptance, Edit edit) {
@@ -376,6 +379,7 @@ final class Rights {
                                 !decision.unsynced().contains(collection)
                                     || decision.hasMissedSyncedPart(edit))
                     || known.stream().anyMatch(decision -> decision.leavesToOthers(edit))
+                    || known.stream().anyMatch(decision -> keepsRevoked(decision, edit))
                     || mayLoseInvite(signIn)
                     || isContestedPrice(edit))
             // An admin cannot list an erased edit, and a device that is out receives no erasure.
@@ -399,6 +403,14 @@ final class Rights {
         run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
       }
     }
+  }
+
+  /** The removal of a device does not list what an earlier decision has revoked. */
+  private boolean keepsRevoked(Decision removal, Edit edit) {
+    return removal.isAboutDevice()
+        && about(run.signIns.of(edit.cid))
+            .anyMatch(
+                earlier -> removal.received().contains(earlier.entry()) && earlier.hasMissed(edit));
   }
 
   private boolean reportsRevokedPurge(DocumentView view) {
