@@ -67,8 +67,20 @@ final class RevokedWriteReporter implements ReplicaEvents.Listener {
     if (log.role().filter(Role::mayInvite).isEmpty()) {
       searched.remove(database);
     } else if (searched.add(database)) {
-      var unused = newScan.apply(database).ofAllMembers().thenAccept(found -> report(log, found));
+      search(database, scopes.scopesOf(database));
     }
+  }
+
+  /** A collection that was left may still have documents. */
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    searchedDatabaseOf(scope).ifPresent(database -> search(database, List.of(scope)));
+  }
+
+  private void search(DatabaseId database, List<ScopeId> collections) {
+    LocalMemberLog log = scopes.logs().log(database);
+    var unused =
+        newScan.apply(database).ofAllMembers(collections).thenAccept(found -> report(log, found));
   }
 
   @Override

@@ -124,7 +124,7 @@ public final class RevokedWriteScan {
   }
 
   /** Finds the writes of all members. Skips the collections in which nobody has lost a right. */
-  CompletionStage<Map<ScopeId, List<Finding>>> ofAllMembers() {
+  CompletionStage<Map<ScopeId, List<Finding>>> ofAllMembers(List<ScopeId> collections) {
     MemberState state = log.state();
     List<AuthorId> authors =
         state.members().stream()
@@ -133,6 +133,7 @@ public final class RevokedWriteScan {
             .toList();
     Map<ScopeId, Boolean> isRestricted = new HashMap<>();
     return scan(
+        collections,
         scope ->
             isRestricted.computeIfAbsent(
                     scope,
@@ -211,8 +212,13 @@ public final class RevokedWriteScan {
 
   private CompletionStage<Map<ScopeId, List<Finding>>> scan(
       Function<ScopeId, Optional<Test>> tests) {
+    return scan(scopes.scopesOf(log.database()), tests);
+  }
+
+  private CompletionStage<Map<ScopeId, List<Finding>>> scan(
+      List<ScopeId> collections, Function<ScopeId, Optional<Test>> tests) {
     List<BackgroundJob> parts =
-        scopes.scopesOf(log.database()).stream()
+        collections.stream()
             .filter(scope -> !scope.equals(log.name().scope()))
             .map(
                 scope ->
