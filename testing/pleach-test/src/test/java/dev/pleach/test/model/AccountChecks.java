@@ -132,6 +132,17 @@ final class AccountChecks {
     AccountActions.removeDevice(run, replacement, lost);
     run.network.heal();
     run.network.settle();
+    if (run.ledger.edits().stream()
+        .anyMatch(
+            edit ->
+                edit.author.equals(lost.name())
+                    && edit.call.size() > 1
+                    && run.copies.isDiscarded(edit))) {
+      // The removal revokes the remaining parts of an incomplete transaction.
+      run.rights.accept(replacement, Run.OWNER);
+      run.network.settle();
+      FinalChecks.awaitLostParts(run, List.of(replacement, witness));
+    }
     for (Peer peer : List.of(replacement, witness)) {
       Map<String, List<Document>> actual = peer.readAll();
       run.check(

@@ -43,6 +43,12 @@ enum Cause {
   REPLACED_JOIN,
 
   /**
+   * A device that has joined again no longer lists a collection whose creation is revoked, and
+   * omits the revoked writes there from its unsent documents.
+   */
+  UNLISTED_COLLECTION,
+
+  /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */

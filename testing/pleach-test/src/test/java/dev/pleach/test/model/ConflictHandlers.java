@@ -166,6 +166,16 @@ final class ConflictHandlers {
         });
   }
 
+  /** A handler replaces all values that its device has received, including the revoked values. */
+  private static boolean isOverwrittenWhileRevoked(Run run, Edit remover, Expectation expected) {
+    return Exemption.CONFLICT.covers(
+        run.rights.isContested(remover)
+            && expected
+                .ofKind(Edit.Kind.BACKGROUND)
+                .anyMatch(
+                    edit -> edit.past.contains(remover) && !edit.author.equals(remover.author)));
+  }
+
   /** Returns true if a user has kept a tag while the list without the tag was a losing value. */
   private static boolean isOverwrittenAsConflict(Run run, Value tag, Edit remover, Set<Edit> sets) {
     return Exemption.CONFLICT.covers(
@@ -248,6 +258,7 @@ final class ConflictHandlers {
           ? removers.stream()
               .filter(expected::isInEffect)
               .filter(remover -> !isAddedAgain(run, adder, remover, later))
+              .filter(remover -> !isOverwrittenWhileRevoked(run, remover, expected))
               .anyMatch(remover -> !isOverwrittenAsConflict(run, tag, remover, later))
           : removers.isEmpty()
               && lists.stream().noneMatch(list -> list.contains(tag))

@@ -56,6 +56,11 @@ final class CopyChecks {
         && !Exemption.ERASED.covers(run.erasures.hasReached(device, edit.document));
   }
 
+  /** Returns true if the last copy of an edit is gone without an erasure. */
+  boolean isDiscarded(Edit edit) {
+    return lost.contains(edit) && !erased.contains(edit);
+  }
+
   void check() {
     Set<Edit> droppedOnPurpose = new HashSet<>();
     for (Peer peer : run.peers) {

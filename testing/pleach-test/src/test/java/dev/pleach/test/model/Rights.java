@@ -256,6 +256,7 @@ final class Rights {
         .filter(
             inviter ->
                 mayLoseInvite(inviter)
+                    || mayLosePromotion(inviter)
                     || about(inviter)
                         .filter(decision -> !run.signIns.isAmong(signIn, decision.received()))
                         .anyMatch(
@@ -264,6 +265,20 @@ final class Rights {
                                     && (decision.isAboutDevice()
                                         || signIn.kind() != SignIn.Kind.OWN_DEVICE)))
         .isPresent();
+  }
+
+  /** Returns true if the admin who has promoted a member has concurrently lost its own role. */
+  private boolean mayLosePromotion(SignIn signIn) {
+    return about(signIn)
+        .filter(grant -> grant.role().mayInvite())
+        .anyMatch(
+            grant ->
+                about(run.signIns.of(grant.entry()))
+                    .anyMatch(
+                        one ->
+                            one.revokesAdminRole()
+                                && !one.received().contains(grant.entry())
+                                && !grant.received().contains(one.entry())));
   }
 
   /** Returns true if some call may have ended the membership of a device. */
