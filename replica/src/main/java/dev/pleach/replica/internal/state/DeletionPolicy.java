@@ -35,8 +35,8 @@ import java.util.stream.Stream;
  * release each other.
  *
  * <p>The state record {@code handed-over/<scope>} exists after this device has accepted data. The
- * record {@code storage-peers} contains the keys of the named peers (32 bytes each). Must be used
- * only on the engine thread.
+ * record may contain the value of {@link #onlyCopyUpTo}. The record {@code storage-peers} contains
+ * the keys of the named peers (32 bytes each). Must be used only on the engine thread.
  */
 public final class DeletionPolicy {
   /** The maximum number of named peers. */
