@@ -176,10 +176,10 @@ final class HiddenEdits {
    */
   boolean isRebasedTwice(RestoredDocument document, LocalMemberLog log) {
     DocumentId hidden = document.hidden().documentId();
-    List<RebaseMarker> markers = markersOf(document).toList();
-    if (markers.isEmpty()) {
+    if (!isRebasedByOwner(document)) {
       return false;
     }
+    List<RebaseMarker> markers = markersOf(document).toList();
     Map<AuthorId, Tip> rebased = new HashMap<>();
     for (Block block : local.blocks().history(hidden)) {
       if (markers.stream().anyMatch(marker -> marker.blocks().contains(block.tip()))) {
