@@ -220,7 +220,9 @@ final class FinalChecks {
                             document ->
                                 members.stream()
                                     .anyMatch(
-                                        one -> run.erasures.hasReached(one.device, document))))
+                                        one ->
+                                            one.name().equals(author)
+                                                || run.erasures.hasReached(one.device, document))))
             .collect(Collectors.toSet());
     for (Write write :
         run.ledger.edits(edit -> erased.contains(edit.document)).stream()
