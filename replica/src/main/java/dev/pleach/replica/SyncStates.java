@@ -55,8 +55,8 @@ public final class SyncStates {
   /**
    * The state of the scopes of one database.
    *
-   * @param unsentDocuments for each joined scope, the documents whose local edits are unconfirmed
-   *     or revoked
+   * @param unsentDocuments for each joined scope, and each left scope with revoked writes, the
+   *     documents whose local edits are unconfirmed or revoked
    * @param unsentAttachments the attachments that no other device is known to have
    * @param incomplete the joined scopes that lack documents which this device has requested
    * @param lastSync the oldest of the last syncs of the scopes

@@ -45,6 +45,16 @@ public final class Accounts {
     return Optional.ofNullable(state.devices().get(device)).map(row -> idOf(row.member()));
   }
 
+  /** Returns the account to which an invite adds a device, or empty for an unknown invite. */
+  public Optional<Cid> idOfInvite(byte[] secret) {
+    return invites(secret).findFirst().map(row -> idOf(row.member()));
+  }
+
+  /** Returns the device of an author key, even if the key is retired. */
+  public Optional<PublicKey> deviceOf(AuthorId author) {
+    return Optional.ofNullable(state.authors().get(author));
+  }
+
   /** Returns the primary or linked member whose decisions apply to an author key. */
   public Optional<Cid> memberOf(AuthorId author) {
     return state.memberOf(author);

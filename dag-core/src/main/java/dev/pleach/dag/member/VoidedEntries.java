@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
@@ -31,7 +32,9 @@ public final class VoidedEntries {
     MEMBER_REMOVAL,
     DEVICE_REMOVAL,
     INVITE_CANCELLATION,
-    RULES
+    RULES,
+    /** A join whose writes stay in effect, because the device has signed out. */
+    ENDED_JOIN
   }
 
   /**
@@ -100,6 +103,9 @@ public final class VoidedEntries {
     if (entry instanceof Entry.Join join) {
       DeviceRecord device =
           Objects.requireNonNull(state.devices().get(join.certificate().device()));
+      if (hasEscapedRemoval(node, join, device, state)) {
+        return findingIf(true, Kind.ENDED_JOIN, device);
+      }
       // A removal that follows the join replaces the join among the changes.
       return findingIf(
           !device.isActive()
@@ -111,6 +117,34 @@ public final class VoidedEntries {
     return entry instanceof Entry.RevokeInvite revocation
         ? examineRevocation(node, revocation, state)
         : Optional.empty();
+  }
+
+  /**
+   * Returns true if the removal of the inviting device would also apply to a device that has joined
+   * concurrently, had that device not signed out.
+   */
+  private static boolean hasEscapedRemoval(
+      EntryNode node, Entry.Join join, DeviceRecord device, MemberState state) {
+    if (device.isActive() || !device.wasActive() || !member(state, device.member()).hadRole()) {
+      return false;
+    }
+    AuthorId inviter =
+        Objects.requireNonNull(state.invites().get(join.invite()))
+            .effectiveChange()
+            .invite()
+            .orElseThrow()
+            .author();
+    return removalsOf(inviter, state).stream()
+            .anyMatch(one -> !one.isVoluntary() && !isKnownTo(Stream.of(one.node()), node))
+        && removalsOf(node.author(), state).stream()
+            .map(Decision::isPlainSignOut)
+            .reduce(Boolean::logicalAnd)
+            .orElse(false);
+  }
+
+  private static List<Decision> removalsOf(AuthorId author, MemberState state) {
+    PublicKey device = Objects.requireNonNull(state.authors().get(author));
+    return state.adminRecords().about(Revocations.subjectOf(device)).applyingTo(author);
   }
 
   private static Optional<Finding> examineRevocation(

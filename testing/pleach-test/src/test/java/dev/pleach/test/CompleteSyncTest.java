@@ -458,6 +458,8 @@ class CompleteSyncTest {
     team.database(newcomer).awaitCollection("till", TIMEOUT);
 
     assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isEqualTo(!usesKey);
+    newcomer.restart();
+    assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isEqualTo(!usesKey);
 
     connectOnly(newcomer, ann);
     assertThat(team.database(newcomer).awaitInitialSync("till", TIMEOUT)).isTrue();

@@ -241,4 +241,42 @@ class DecisionProblemsTest {
     assertThat(problems).isEmpty();
     assertThat(unresolved(ann)).isEmpty();
   }
+
+  @Test
+  void removeDevice_itsInviteeHasSignedOut_isReportedUntilTheInviteeIsRemoved() {
+    TestDevice phone = team.join("phone");
+    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
+    team.connect();
+    TestDevice unknown = joinAndWrite("unknown", invite);
+    members(unknown).signOut();
+    syncWithoutOwner();
+    // These entries put the removal after the sign-out in the order of the log.
+    IntStream.range(0, 8).forEach(i -> team.invite("guest" + i, Role.READ));
+    members(ann).removeDevice(phone.peerId());
+    team.connect();
+
+    assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, "has signed out", "removeDevice");
+    members(ann).removeDevice(unknown.peerId());
+    assertThat(unresolved(ann)).isEmpty();
+  }
+
+  @Test
+  void syncState_creationOfCollectionIsRevoked_countsItsDocumentsUntilTheyAreAccepted() {
+    TestDevice bob = team.join("bob");
+    team.database(bob).createCollection("trips").insertOne(Document.of("_id", "first"));
+    members(ann).removeDevice(bob.peerId());
+    team.connect();
+    bob.pleach().join(members(ann).inviteDevice("bob", Optional.empty()));
+    team.connect();
+    assertThat(team.database(bob).syncState().unsentDocuments()).isEqualTo(1);
+
+    // The first call restores the collection, whose documents only then reach the admin.
+    for (int call = 0; call < 2; call++) {
+      assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
+      members(ann).acceptWrites("bob");
+      team.connect();
+    }
+    assertThat(team.collection(ann, "trips").countDocuments()).isEqualTo(1);
+    assertThat(team.database(bob).syncState().isSaved()).isTrue();
+  }
 }

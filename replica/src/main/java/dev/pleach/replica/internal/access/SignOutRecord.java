@@ -21,12 +21,16 @@ import java.util.List;
 public final class SignOutRecord {
   private final Store store;
   private final String name;
+  private final String replacedPrefix;
   private final PublicKey self;
+  private final AcceptedInvites invites;
 
-  SignOutRecord(Store store, ScopeId logScope, PublicKey self) {
+  SignOutRecord(Store store, ScopeId logScope, PublicKey self, AcceptedInvites invites) {
     this.store = store;
     this.name = StoreSchema.Records.SIGN_OUTS + logScope.hex();
+    this.replacedPrefix = StoreSchema.Records.REPLACED_JOINS + logScope.hex() + "/";
     this.self = self;
+    this.invites = invites;
   }
 
   /** Records durably that the sign-in with a join entry has ended. */
@@ -34,17 +38,42 @@ public final class SignOutRecord {
     store.commit(Batch.ofStates(List.of(StateRecord.put(name, join.digest().bytes()))));
   }
 
+  /** Records durably that another invite replaces an unconfirmed join, which a peer may have. */
+  public void putReplaced(Cid join) {
+    store.commit(
+        Batch.ofStates(
+            List.of(StateRecord.put(replacedPrefix + join.digest().hex(), new byte[] {1}))));
+  }
+
   /** Returns true if the log lists this device as active in a sign-in that has ended. */
   public boolean isPending(MemberState state) {
+    return new Accounts(state)
+        .joinOf(self)
+        .filter(join -> hasEnded(join, state) || isReplaced(join, state))
+        .isPresent();
+  }
+
+  private boolean hasEnded(Cid join, MemberState state) {
     return store
             .states()
             .get(name)
-            .flatMap(
-                ended ->
-                    new Accounts(state)
-                        .joinOf(self)
-                        .filter(join -> Arrays.equals(ended, join.digest().bytes())))
+            .filter(ended -> Arrays.equals(ended, join.digest().bytes()))
             .isPresent()
         && !state.ownerDevices().contains(self);
+  }
+
+  /** Returns true if a replaced join has won against the later join for another account. */
+  private boolean isReplaced(Cid join, MemberState state) {
+    if (store.states().get(replacedPrefix + join.digest().hex()).isEmpty()
+        || state.ownerDevices().stream().allMatch(self::equals)) {
+      return false;
+    }
+    Accounts accounts = new Accounts(state);
+    return invites.all().stream()
+        .map(AcceptedInvites.Invite::secret)
+        .anyMatch(
+            secret ->
+                accounts.isInviteUsedBy(secret, self)
+                    && !accounts.idOfInvite(secret).equals(accounts.idOf(self)));
   }
 }

@@ -45,12 +45,13 @@ public final class MemberLogWriter {
   }
 
   /**
-   * Accepts an invite to a private database. If no other member has received an earlier join of
-   * this device, the earlier join is discarded, because no other entry depends on it.
+   * Accepts an invite to a private database. An earlier join of this device is discarded if no
+   * other member has confirmed the join.
    */
   public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = scopes.logs().log(database);
     if (log.role().isPresent() && !log.isJoined() && !needsRestoredLog(log, invite)) {
+      new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
       removal.commit(true);

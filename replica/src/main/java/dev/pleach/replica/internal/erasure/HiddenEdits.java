@@ -8,6 +8,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.AuthorRights;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.MemberState;
@@ -228,9 +229,15 @@ final class HiddenEdits {
    * author's rebase has no marker, but precedes the author's other writes to the restored document.
    */
   private boolean hasRebased(Tip hiddenTip, RestoredDocument document, LocalMemberLog log) {
-    Optional<PublicKey> device = log.state().device(hiddenTip.author());
+    Accounts accounts = new Accounts(log.state());
+    AuthorId editor = hiddenTip.author();
     return laterWrites(
-            hiddenTip, author -> log.state().device(author).equals(device), document, log)
+            hiddenTip,
+            author ->
+                accounts.deviceOf(author).equals(accounts.deviceOf(editor))
+                    && accounts.isRetired(author) == accounts.isRetired(editor),
+            document,
+            log)
         .findAny()
         .isPresent();
   }

@@ -132,7 +132,8 @@ public final class StoredReplica implements ReplicaView {
     return privateScopeCount > 0;
   }
 
-  boolean isVisibleTo(ScopeId scope, PublicKey peer) {
+  /** Returns true if a peer may sync a joined scope. */
+  public boolean isVisibleTo(ScopeId scope, PublicKey peer) {
     return memberships.access(scope).isVisibleTo(peer);
   }
 

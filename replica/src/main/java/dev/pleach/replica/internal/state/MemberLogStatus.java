@@ -9,8 +9,10 @@ import dev.pleach.dag.member.ContentKey;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
@@ -20,6 +22,8 @@ import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +41,8 @@ import java.util.stream.Stream;
  */
 final class MemberLogStatus implements ReplicaEvents.Listener {
   private static final int PAGE_SIZE = 64;
+  private static final String INITIAL_KEYS = StoreSchema.Records.INITIAL_KEYS;
+  private static final int INITIAL_KEYS_MAX = StateRecord.VALUE_BYTES_MAX / Integer.BYTES;
 
   /** The content keys of the stored blocks of a scope. */
   private static final class UsedKeys {
@@ -59,9 +65,6 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
 
   private final Map<CompletableFuture<Boolean>, ScopeId> keyWaits = new LinkedHashMap<>();
   private final JobRunner.Handle keyCheck;
-
-  /** The scopes whose initial sync has ended in this process while a key was missing. */
-  private final Set<ScopeId> arrivedWithoutKey = new HashSet<>();
 
   MemberLogStatus(JobRunner jobs, LocalStore local, Scopes scopes, LocalAuthor author) {
     this.jobs = jobs;
@@ -141,7 +144,7 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
    * of a scope. A key that is missing later does not delay the start of an application.
    */
   void completeWhenReadable(ScopeId scope, CompletableFuture<Boolean> result) {
-    if (!arrivedWithoutKey.contains(scope)) {
+    if (!lacksInitialKey(scope) && (lacksKeyFor(scope) || !usedKeys.containsKey(scope))) {
       result.complete(true);
       return;
     }
@@ -153,8 +156,31 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
   @Override
   public void completenessChanged(ScopeId scope) {
     if (lacksKeyFor(scope)) {
-      arrivedWithoutKey.add(scope);
+      List<Integer> missing = missingKeys(logOf(scope).orElseThrow(), scope);
+      ByteBuffer ids =
+          ByteBuffer.allocate(Math.min(missing.size(), INITIAL_KEYS_MAX) * Integer.BYTES);
+      missing.stream().limit(INITIAL_KEYS_MAX).forEach(ids::putInt);
+      local
+          .store()
+          .commit(
+              Batch.ofStates(List.of(StateRecord.put(INITIAL_KEYS + scope.hex(), ids.array()))));
     }
+  }
+
+  /** Returns true if a key has been missing since the initial sync of a scope. */
+  private boolean lacksInitialKey(ScopeId scope) {
+    if (!lacksKeyFor(scope)) {
+      return false;
+    }
+    List<Integer> missing = missingKeys(logOf(scope).orElseThrow(), scope);
+    ByteBuffer ids =
+        ByteBuffer.wrap(local.store().states().get(INITIAL_KEYS + scope.hex()).orElse(new byte[0]));
+    while (ids.remaining() >= Integer.BYTES) {
+      if (missing.contains(ids.getInt())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean lacksKeyFor(ScopeId scope) {
@@ -166,13 +192,7 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
     var unused =
         load(List.of(scope))
             .thenApply(
-                loaded -> {
-                  if (isUnreadable(scope)) {
-                    return false;
-                  }
-                  arrivedWithoutKey.remove(scope);
-                  return result.complete(scopes.find(scope).isPresent());
-                })
+                loaded -> !isUnreadable(scope) && result.complete(scopes.find(scope).isPresent()))
             .exceptionally(result::completeExceptionally);
   }
 
@@ -283,7 +303,7 @@ final class MemberLogStatus implements ReplicaEvents.Listener {
 
   @Override
   public void scopeLeft(ScopeId scope) {
-    if (arrivedWithoutKey.remove(scope)) {
+    if (keyWaits.containsValue(scope)) {
       keyCheck.start();
     }
     usedKeys.remove(scope);

@@ -98,6 +98,7 @@ public final class SyncDiagnosis {
         .thenApply(
             loaded -> {
               Map<ScopeId, Long> documents = new TreeMap<>();
+              revoked.forEach((scope, found) -> documents.put(scope, (long) found.size()));
               joined.forEach(
                   scope ->
                       documents.put(

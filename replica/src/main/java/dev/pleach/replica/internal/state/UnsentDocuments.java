@@ -60,6 +60,9 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     boolean isOutdated;
 
+    /** The peers whose confirmations of single documents have removed edits. */
+    final Set<PeerId> confirmers = new HashSet<>();
+
     /** The highest confirmed commit for which edits were omitted. */
     long sentUpTo;
 
@@ -115,6 +118,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     return known.isOutdated
         || known.loaded.isCompletedExceptionally()
         || stored.sentToMembersUpTo(scope).orElse(0L) < known.sentUpTo
+        || !known.confirmers.stream().allMatch(peer -> stored.isVisibleTo(scope, peer.key()))
         || !policy.onlyCopyUpTo(scope).equals(known.onlyCopyUpTo);
   }
 
@@ -237,7 +241,12 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
           .filter(entry -> entry.blockCount() <= blocks)
           .map(entry -> scopes.get(entry.name().scope()))
           .filter(tracked -> tracked.edits.size() < DOCUMENTS_MAX)
-          .ifPresent(tracked -> tracked.edits.remove(document));
+          .ifPresent(
+              tracked -> {
+                if (tracked.edits.remove(document) != null) {
+                  tracked.confirmers.add(peer);
+                }
+              });
     }
   }
 

@@ -193,6 +193,12 @@ public final class StoreSchema {
     /** The join entry that the latest sign-out of this device has ended. */
     public static final String SIGN_OUTS = "signed-out/";
 
+    /** The unconfirmed joins of this device that another invite has replaced. */
+    public static final String REPLACED_JOINS = "replaced-join/";
+
+    /** The content keys that were missing at the end of the initial sync of each scope. */
+    public static final String INITIAL_KEYS = "initial-keys/";
+
     /** Member logs in which another member has received this device's join. */
     public static final String CONFIRMED_JOINS = "taken/";
 

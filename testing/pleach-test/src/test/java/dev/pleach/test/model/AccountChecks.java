@@ -45,8 +45,8 @@ final class AccountChecks {
         Invariant.IDENTITY,
         Cause.SECOND_ANSWER
             .when(isKnown)
-            .or(() -> run.rights.causeOfVoidedSignIn(signIn).filter(any -> isOut))
-            .or(() -> Cause.REPLACED_JOIN.when(hasReplacedJoin(signIn))),
+            .or(() -> run.rights.causeOfVoidedSignIn(signIn, any -> true).filter(any -> isOut))
+            .or(() -> Cause.REPLACED_JOIN.when(isOut && hasReplacedJoin(signIn))),
         message);
   }
 

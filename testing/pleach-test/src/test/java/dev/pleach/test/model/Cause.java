@@ -39,14 +39,9 @@ enum Cause {
 
   /**
    * A device has replaced an unconfirmed join that a peer had received, and the first join wins.
+   * The device then signs out.
    */
   REPLACED_JOIN,
-
-  /**
-   * A device that has joined again no longer lists a collection whose creation is revoked, and
-   * omits the revoked writes there from its unsent documents.
-   */
-  UNLISTED_COLLECTION,
 
   /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.

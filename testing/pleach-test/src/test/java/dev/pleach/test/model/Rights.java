@@ -114,8 +114,10 @@ final class Rights {
 
   /**
    * Returns a cause if the previous member of a device was removed beside the device's sign-out.
+   *
+   * @param isCause selects the removals that explain the violation
    */
-  Optional<Cause> causeOfVoidedSignIn(SignIn signIn) {
+  Optional<Cause> causeOfVoidedSignIn(SignIn signIn, Predicate<Decision> isCause) {
     SignIn previous = previousOf(signIn);
     return Cause.VOIDED_SIGN_OUT.when(
         !previous.equals(signIn)
@@ -126,7 +128,8 @@ final class Rights {
                         about(previous)
                             .anyMatch(
                                 removal ->
-                                    !removal.isAboutDevice()
+                                    isCause.test(removal)
+                                        && !removal.isAboutDevice()
                                         && removal.role() == Role.RELAY
                                         && !removal.received().contains(end.entry())
                                         && !run.signIns.follows(signIn, removal.entry()))));
@@ -408,7 +411,7 @@ final class Rights {
                 isInRevokedPurge(view, edit) && (!isSettled || reportsRevokedPurge(view)))) {
           run.fail(
               Invariant.RIGHTS,
-              causeOfVoidedSignIn(signIn),
+              causeOfVoidedSignIn(signIn, removal -> !removal.isVoluntary()),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())

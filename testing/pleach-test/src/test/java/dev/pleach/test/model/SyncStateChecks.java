@@ -32,19 +32,11 @@ final class SyncStateChecks {
       }
     }
     List<Edit> unsent = unsentEdits(run, peer);
-    if (state.unsentDocuments() < unsent.stream().map(edit -> edit.document).distinct().count()
-        || (!unsent.isEmpty() && state.isSaved())) {
-      run.fail(
-          Invariant.DELIVERED,
-          Cause.UNLISTED_COLLECTION.when(
-              run.signIns.ofDevice(peer.name()).size() > 1
-                  && unsent.stream()
-                      .allMatch(
-                          edit ->
-                              run.rights.isContested(edit)
-                                  && !local.contains(edit.location().collection()))),
-          peer + " reports " + state + ", but no other device has had " + unsent);
-    }
+    run.check(
+        state.unsentDocuments() >= unsent.stream().map(edit -> edit.document).distinct().count()
+            && (unsent.isEmpty() || !state.isSaved()),
+        Invariant.DELIVERED,
+        () -> peer + " reports " + state + ", but no other device has had " + unsent);
     long photos = countUnsentPhotos(run, peer);
     run.check(
         state.unsentAttachments() >= photos && (photos == 0 || !state.isSaved()),
