@@ -103,8 +103,10 @@ public final class VoidedEntries {
     if (entry instanceof Entry.Join join) {
       DeviceRecord device =
           Objects.requireNonNull(state.devices().get(join.certificate().device()));
-      if (hasEscapedRemoval(node, join, device, state)) {
-        return findingIf(true, Kind.ENDED_JOIN, device);
+      DeviceRecord invite = Objects.requireNonNull(state.invites().get(join.invite()));
+      if (device.wasActive() && hasAvoidedRemoval(node, invite, state)) {
+        return Optional.of(
+            new Finding(Kind.ENDED_JOIN, invite.member(), Optional.of(device.key()), List.of()));
       }
       // A removal that follows the join replaces the join among the changes.
       return findingIf(
@@ -123,23 +125,21 @@ public final class VoidedEntries {
    * Returns true if the removal of the inviting device would also apply to a device that has joined
    * concurrently, had that device not signed out.
    */
-  private static boolean hasEscapedRemoval(
-      EntryNode node, Entry.Join join, DeviceRecord device, MemberState state) {
-    if (device.isActive() || !device.wasActive() || !member(state, device.member()).hadRole()) {
-      return false;
-    }
-    AuthorId inviter =
-        Objects.requireNonNull(state.invites().get(join.invite()))
-            .effectiveChange()
-            .invite()
-            .orElseThrow()
-            .author();
-    return removalsOf(inviter, state).stream()
+  private static boolean hasAvoidedRemoval(EntryNode node, DeviceRecord invite, MemberState state) {
+    AuthorId inviter = invite.effectiveChange().invite().orElseThrow().author();
+    MemberRecord account = member(state, new Accounts(state).idOf(invite.member()));
+    return member(state, invite.member()).hadRole()
+        && removalsOf(inviter, state).stream()
             .anyMatch(one -> !one.isVoluntary() && !isKnownTo(Stream.of(one.node()), node))
         && removalsOf(node.author(), state).stream()
             .map(Decision::isPlainSignOut)
             .reduce(Boolean::logicalAnd)
-            .orElse(false);
+            .orElse(false)
+        && !isKnownTo(
+            account.assignments().stream()
+                .map(RoleAssignment::node)
+                .filter(one -> !CutoffMarker.isVoluntary(one.entry())),
+            node);
   }
 
   private static List<Decision> removalsOf(AuthorId author, MemberState state) {

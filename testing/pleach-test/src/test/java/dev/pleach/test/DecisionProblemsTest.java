@@ -242,21 +242,31 @@ class DecisionProblemsTest {
     assertThat(unresolved(ann)).isEmpty();
   }
 
-  @Test
-  void removeDevice_itsInviteeHasSignedOut_isReportedUntilTheInviteeIsRemoved() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removeDevice_itsInviteeHasSignedOut_isReportedUntilAnAdminDecides(boolean hasNewUser) {
+    Invite next = team.invite("next", Role.WRITE);
     TestDevice phone = team.join("phone");
     Invite invite = members(phone).inviteOwnDevice(Optional.empty());
     team.connect();
     TestDevice unknown = joinAndWrite("unknown", invite);
     members(unknown).signOut();
     syncWithoutOwner();
+    if (hasNewUser) {
+      unknown.pleach().join(next);
+      syncWithoutOwner();
+    }
     // These entries put the removal after the sign-out in the order of the log.
-    IntStream.range(0, 8).forEach(i -> team.invite("guest" + i, Role.READ));
+    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
     members(ann).removeDevice(phone.peerId());
     team.connect();
 
     assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, "has signed out", "removeDevice");
-    members(ann).removeDevice(unknown.peerId());
+    if (hasNewUser) {
+      members(ann).grant("phone", Role.WRITE, List.of());
+    } else {
+      members(ann).removeDevice(unknown.peerId());
+    }
     assertThat(unresolved(ann)).isEmpty();
   }
 
