@@ -27,10 +27,12 @@ public final class AuthorRights {
   private final List<Decision> decisions = new ArrayList<>();
   private final List<Listing> accepted = new ArrayList<>();
   private final Seen writes;
+  private final boolean isUnadmitted;
 
   AuthorRights(MemberState state, AuthorId author, ScopeId scope) {
     this.state = state;
     this.scope = scope;
+    isUnadmitted = state.rejoins().unadmittedAuthors().containsKey(author);
     DeviceRecord found =
         Optional.ofNullable(state.authors().get(author)).map(state.devices()::get).orElse(null);
     if (found != null) {
@@ -148,12 +150,16 @@ public final class AuthorRights {
 
   /** Returns true if {@link #actsAs} may exclude a block. */
   public boolean hasLostRole() {
-    return decisions.stream()
-        .anyMatch(one -> one.denies(Role.ADMIN, scope) || one.denies(Role.OWNER, scope));
+    return isUnadmitted
+        || decisions.stream()
+            .anyMatch(one -> one.denies(Role.ADMIN, scope) || one.denies(Role.OWNER, scope));
   }
 
   /** Returns which of the blocks that name a state count with the role of an admin or an owner. */
   public Seen actsAs(Role role, MemberState named) {
+    if (isUnadmitted) {
+      return Seen.NONE;
+    }
     List<Decision> unseen =
         decisions.stream()
             .filter(

@@ -229,8 +229,8 @@ public final class MemberLog {
   /**
    * Returns true if a device has a role after some entries and the entry of an invite, or if an
    * entry that is not among their ancestors gives the device a role. For the device of a removed
-   * member, such an entry that removes the device without its request counts too. Entries that are
-   * not in the log are ignored.
+   * member, such an entry that removes the device without its request counts too, and so does an
+   * admin's removal of a device that has signed out. Entries that are not in the log are ignored.
    *
    * @hidden
    */
@@ -252,12 +252,25 @@ public final class MemberLog {
           && at(node.links().stream().map(EntryNode::cid).toList()).role(device).isEmpty()) {
         return true;
       }
-      if (!next.getValue() && isWaiting && isUnrequestedRemoval(node, device)) {
+      if (!next.getValue()
+          && ((isWaiting && isUnrequestedRemoval(node, device)) || decidesSignOut(node, device))) {
         return true;
       }
       node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));
     }
     return at(known).role(device).isPresent();
+  }
+
+  private boolean decidesSignOut(EntryNode node, PublicKey device) {
+    return node.entry() instanceof Entry.RevokeInvite
+        && at(List.of(node.cid()))
+            .adminRecords()
+            .about(Revocations.subjectOf(device))
+            .decisions()
+            .stream()
+            .filter(one -> one.isVoluntary() && !one.node().equals(node))
+            .flatMap(one -> one.listings().stream())
+            .anyMatch(listing -> listing.node().equals(node));
   }
 
   private boolean isUnrequestedRemoval(EntryNode node, PublicKey device) {

@@ -10,11 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Tracks the devices that join again after a removal. Immutable. */
+/**
+ * Tracks the devices that join again after a removal. Immutable.
+ *
+ * @param unadmittedAuthors the keys with which a device has written under a void join, before its
+ *     first valid join. Their acts as an admin never count.
+ */
 record Rejoins(
     PersistentHashMap<AuthorId, RetiredAuthor> retiredAuthors,
-    PersistentHashMap<PublicKey, Request> requests) {
-  static final Rejoins NONE = new Rejoins(PersistentHashMap.empty(), PersistentHashMap.empty());
+    PersistentHashMap<PublicKey, Request> requests,
+    PersistentHashMap<AuthorId, Boolean> unadmittedAuthors) {
+  static final Rejoins NONE =
+      new Rejoins(PersistentHashMap.empty(), PersistentHashMap.empty(), PersistentHashMap.empty());
 
   /**
    * An author key that stays with the member to which its device belonged before the removal.
@@ -47,7 +54,7 @@ record Rejoins(
     if (device.authors().contains(join.author())
         || removals.stream()
             .noneMatch(one -> one.isCurrent() && context.happenedBefore(one.node(), join))) {
-      return this;
+      return withUnadmittedAuthors(device, join);
     }
     PersistentHashMap<AuthorId, RetiredAuthor> all = retiredAuthors;
     for (AuthorId author : device.authors()) {
@@ -57,7 +64,20 @@ record Rejoins(
                 author, new RetiredAuthor(author, device.key(), device.member(), removals.size()));
       }
     }
-    return new Rejoins(all, requests);
+    return new Rejoins(all, requests, unadmittedAuthors);
+  }
+
+  private Rejoins withUnadmittedAuthors(DeviceRecord device, EntryNode join) {
+    if (device.wasActive()
+        || device.authors().isEmpty()
+        || device.authors().contains(join.author())) {
+      return this;
+    }
+    PersistentHashMap<AuthorId, Boolean> all = unadmittedAuthors;
+    for (AuthorId author : device.authors()) {
+      all = all.put(author, true);
+    }
+    return new Rejoins(retiredAuthors, requests, all);
   }
 
   /** Records a request if a device binds a known key again after the removal of its member. */
@@ -72,7 +92,8 @@ record Rejoins(
         ? new Rejoins(
             retiredAuthors,
             requests.put(
-                device.key(), new Request(device.key(), device.member(), member.assignments())))
+                device.key(), new Request(device.key(), device.member(), member.assignments())),
+            unadmittedAuthors)
         : this;
   }
 

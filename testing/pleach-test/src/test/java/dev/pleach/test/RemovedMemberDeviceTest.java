@@ -49,4 +49,21 @@ class RemovedMemberDeviceTest extends MemberFixture {
     join(tablet, members(owner).inviteDevice("bob", Optional.empty()));
     assertThat(self(tablet).name()).isEqualTo("bob");
   }
+
+  @Test
+  void join_afterVoidJoinAsAdmin_leavesItsErasureVoid() {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    TestDevice admin = add("admin", Role.ADMIN);
+    network.partition(owner);
+    TestDevice added =
+        join(network.device("added"), members(admin).inviteOwnDevice(Optional.empty()));
+    notes(added).eraseById("first");
+    members(owner).revoke("admin");
+    heal();
+
+    join(added, invite("next", Role.WRITE));
+
+    assertThat(notes(owner).findById("first")).isPresent();
+    assertThat(notes(added).findById("first")).isPresent();
+  }
 }

@@ -7,6 +7,7 @@ import dev.pleach.docdb.Invite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,5 +160,46 @@ class UnusedInviteTest extends MemberFixture {
     assertPhoneStaysRemoved();
     join(phone, invite);
     assertNotes(phone, "first", "secret");
+  }
+
+  @Test
+  void removeDevice_signedOutDeviceHasPresentedAnInvite_endsTheJoin() {
+    join(phone, invite("bob", Role.WRITE));
+    members(phone).signOut();
+    network.settle();
+    network.disconnectAll();
+    phone.pleach().join(inviteBob());
+
+    members(owner).removeDevice(phone.peerId());
+    heal();
+
+    assertThat(members(phone).self()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void join_afterExpiredInviteAndSignOut_succeeds(boolean wasMember) {
+    TestDevice writer = add("writer", Role.WRITE);
+    if (wasMember) {
+      join(phone, invite("first", Role.WRITE));
+      members(phone).signOut();
+    }
+    Invite expired = invite("late", Role.WRITE);
+    network.settle();
+    network.partition(owner);
+    writer.setClockOffset(Duration.ofDays(30));
+    phone.setClockOffset(Duration.ofDays(30));
+    owner.stop();
+    join(phone, expired);
+    members(phone).signOut();
+    owner.setClockOffset(Duration.ofDays(30));
+    owner.start();
+    heal();
+
+    join(phone, invite("next", Role.WRITE));
+    insert(phone, "second");
+    heal();
+
+    assertNotes(owner, "first", "second");
   }
 }

@@ -38,6 +38,10 @@ public final class SignOutRecord {
     store.commit(Batch.ofStates(List.of(StateRecord.put(name, join.digest().bytes()))));
   }
 
+  boolean exists() {
+    return store.states().get(name).isPresent();
+  }
+
   /** Records durably that another invite replaces an unconfirmed join, which a peer may have. */
   public void putReplaced(Cid join) {
     store.commit(

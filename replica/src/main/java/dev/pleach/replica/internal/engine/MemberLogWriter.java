@@ -50,7 +50,13 @@ public final class MemberLogWriter {
    */
   public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = scopes.logs().log(database);
-    if (log.role().isPresent() && !log.isJoined() && !needsRestoredLog(log, invite)) {
+    boolean isUnconfirmed =
+        log.role().isPresent()
+            ? !log.isJoined()
+            : log.hasAbandonedJoin()
+                && log.state().mayHaveComeTooLate(log.self())
+                && !hasDocuments(log);
+    if (isUnconfirmed && !needsRestoredLog(log, invite)) {
       new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());

@@ -106,11 +106,20 @@ final class AccountChecks {
     }
   }
 
-  /** A device does not store the recovery link, and a restore may discard an invite. */
+  /**
+   * A device does not store the recovery link, a restore may discard an invite, and an invite may
+   * have expired.
+   */
   private boolean mayBeMissing(SignIn signIn, Set<Cid> known) {
     return run.rights.mayBeOut(signIn.peer())
         || (!run.signIns.isAmong(signIn, known)
-            && (signIn.kind() == SignIn.Kind.RECOVERY || !run.model.restored.isEmpty()));
+            && (signIn.kind() == SignIn.Kind.RECOVERY
+                || signIn
+                    .inviter()
+                    .map(SignIn::peer)
+                    .filter(run.model.behindByYears::contains)
+                    .isPresent()
+                || !run.model.restored.isEmpty()));
   }
 
   /**

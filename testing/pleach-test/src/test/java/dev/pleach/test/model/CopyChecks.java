@@ -165,7 +165,10 @@ final class CopyChecks {
         erased.contains(edit)
             || (isOnRemovedMember && run.erasures.hasReached(author.device, edit.document));
     String message = edit + " has not reached the owner";
-    if (isErased && run.erasures.wasErasedByFormerAdmin(edit.document)) {
+    // A restore discards the erasure too, so nobody can report an edit that never left its device.
+    boolean isRestored =
+        run.model.restored.contains(author.name()) && run.recorder.devicesOf(edit.cid).size() == 1;
+    if (isErased && !isRestored && run.erasures.wasErasedByFormerAdmin(edit.document)) {
       run.check(
           Exemption.REVOKED_ERASURE.covers(
               run.problems.hasAnyReported(Problem.Kind.REVOKED_ERASURE)),

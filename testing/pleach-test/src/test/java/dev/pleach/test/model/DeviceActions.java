@@ -119,6 +119,9 @@ final class DeviceActions {
       int hours = random.pick(List.of(0, 1, -1, 100, -100_000));
       run.log("the clock of " + peer + " is off by " + hours + " hours");
       peer.device.setClockOffset(Duration.ofHours(hours));
+      if (hours < -1) {
+        run.model.behindByYears.add(peer);
+      }
     }
   }
 

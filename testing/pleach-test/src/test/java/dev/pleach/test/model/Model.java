@@ -80,6 +80,9 @@ final class Model {
   /** The devices that have discarded unsent work, by a restore or with {@code DISCARD}. */
   final Set<String> restored = new HashSet<>();
 
+  /** The devices whose clock has been years behind, so that their invites have expired at once. */
+  final Set<Peer> behindByYears = new HashSet<>();
+
   /**
    * Describes an acknowledged purge of one document.
    *

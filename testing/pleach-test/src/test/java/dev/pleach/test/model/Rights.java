@@ -376,9 +376,13 @@ final class Rights {
     return roles;
   }
 
-  /** Returns true if a role change explains why a device cannot decrypt a commit. */
+  /**
+   * Returns true if a change of a role or of the rules, which replaces the key, explains why a
+   * device cannot decrypt a commit.
+   */
   boolean mayLackKey(Peer peer) {
-    return hasDecisions() && (wasDemoted(peer.name()) || peer.hasJoinedLate);
+    return (hasDecisions() || run.has(Feature.STORED_RULES))
+        && (wasDemoted(peer.name()) || peer.hasJoinedLate);
   }
 
   /** Checks the revocations. A device reports a revoked purge only when the device has settled. */
