@@ -25,6 +25,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.Thresholds;
 import java.io.IOException;
@@ -217,6 +218,10 @@ public final class ApiBridge {
 
   public static Digest chunk(Attachment attachment) {
     return attachment.chunk();
+  }
+
+  public static Attachment toAttachment(ChunkSet set) {
+    return new Attachment(AttachmentReference.of(set), "application/octet-stream");
   }
 
   public static AttachmentReference stored(Attachment attachment) {

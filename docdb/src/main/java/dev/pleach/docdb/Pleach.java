@@ -24,6 +24,7 @@ import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.DatabaseDeleter;
 import dev.pleach.docdb.internal.network.DatabaseHost;
+import dev.pleach.docdb.internal.network.DatabaseHosts;
 import dev.pleach.docdb.internal.network.DatabaseLeaver;
 import dev.pleach.docdb.internal.network.InviteFactory;
 import dev.pleach.docdb.internal.network.InviteRelays;
@@ -65,6 +66,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -120,6 +122,10 @@ public final class Pleach implements AutoCloseable {
   private final CompletableFuture<DatabaseRegistry> resumedDatabases = new CompletableFuture<>();
 
   private volatile Optional<DatabaseHost> host = Optional.empty();
+
+  /** The databases that were joined with a recovery link, and may not have reached a peer yet. */
+  private final Set<DatabaseId> recoveries = new ConcurrentSkipListSet<>();
+
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
 
@@ -146,11 +152,12 @@ public final class Pleach implements AutoCloseable {
               ? Optional.of(
                   new AttachmentPrefetcher(
                       replica,
-                      executor,
                       attachments,
                       Tasks.newWorker(tracker, "pleach-attachments"),
                       options.roomForAttachments()))
               : Optional.empty();
+      chunkSets.downloadWith(set -> attachments.fetchAsync(ApiBridge.toAttachment(set)));
+      attachmentPrefetcher.ifPresent(chunkSets::watchMissing);
       names = new DatabaseNames(replica, executor, options.store().states());
       transactions = new TransactionRunner(replica, executor, undoManagers);
       topics =
@@ -347,7 +354,7 @@ public final class Pleach implements AutoCloseable {
 
   private void resumeRelays() {
     if (relays.load() || options.relay().isPresent()) {
-      updateRelays(
+      runOnEngineThread(
           () -> {
             options.relay().ifPresent(relays::set);
             relays.updateTransports();
@@ -355,7 +362,7 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
-  private void updateRelays(Runnable update) {
+  private void runOnEngineThread(Runnable update) {
     executor.awaitWrite(
         () ->
             executor.call(
@@ -557,6 +564,8 @@ public final class Pleach implements AutoCloseable {
    * relays} of the invite, unless {@linkplain PleachOptions.Builder#findsPeers peer discovery} is
    * disabled.
    *
+   * <p>With a recovery link, this node also looks for the database on its relays.
+   *
    * <p>Addresses that no transport of this node can dial are ignored. The signalling servers and
    * the topic of the invite are ignored too, because they are configured with a transport.
    */
@@ -589,15 +598,36 @@ public final class Pleach implements AutoCloseable {
     Database database = joinDatabase(invite.database());
     invite.secret().ifPresent(secret -> acceptInvite(invite.database(), secret, device));
     if (options.findsPeers()) {
-      updateRelays(() -> relays.addFrom(invite));
+      runOnEngineThread(() -> relays.addFrom(invite));
     }
-    String self = "/p2p/" + replica().peerId();
-    for (PeerAddress peer : InviteRelays.withoutTokens(invite.peers())) {
-      if (replica().canDial(peer) && !peer.text().endsWith(self)) {
+    addHints(invite.database(), InviteRelays.withoutTokens(invite.peers()));
+    if (invite.secret().filter(secret -> secret.kind() == InviteSecret.Kind.RECOVERY).isPresent()) {
+      recoveries.add(invite.database());
+      tryRelaysAsHosts();
+    }
+    return database;
+  }
+
+  /** A recovery link is older than the first host, but one server usually relays and hosts. */
+  private void tryRelaysAsHosts() {
+    recoveries.removeIf(
+        id ->
+            !databases.contains(id)
+                || replica.syncStates().isComplete(JoinedDatabase.commonScopeOf(id)));
+    for (DatabaseId id : recoveries) {
+      List<RelayAddress> known = executor.await(() -> executor.call(() -> relays.sharedWith(id)));
+      addHints(id, known.stream().map(RelayAddress::address).toList());
+    }
+  }
+
+  private void addHints(DatabaseId database, List<PeerAddress> peers) {
+    ScopeId common = JoinedDatabase.commonScopeOf(database);
+    String self = "/p2p/" + replica.peerId();
+    for (PeerAddress peer : peers) {
+      if (replica.canDial(peer) && !peer.text().endsWith(self)) {
         executor.await(() -> replica.syncStates().addReplicator(peer, common, true));
       }
     }
-    return database;
   }
 
   /**
@@ -789,7 +819,9 @@ public final class Pleach implements AutoCloseable {
    * Leaves a database. The database is no longer synced, and is not reopened after a restart. Its
    * documents remain in the store, and become visible again if this node joins the database again.
    * The argument {@code unsent} decides whether its collections continue to sync until a peer
-   * accepts them. A database that this node {@linkplain #hostFor hosts} stops syncing at once.
+   * accepts them. A database that this node {@linkplain #hostFor hosts} stops syncing at once. From
+   * then on, this node redirects the devices of the database to its {@linkplain Database#hostAt
+   * hosts}.
    *
    * @return true if the database has stopped syncing, or false if the database is among the
    *     {@linkplain #pendingRemovals pending removals}
@@ -799,6 +831,7 @@ public final class Pleach implements AutoCloseable {
     // A failed deletion of a database that is still joined must not continue after this call.
     if (databases.contains(database)) {
       executor.awaitWrite(() -> deleter.cancel(database));
+      executor.awaitWrite(() -> new DatabaseHosts(replica, database).recordRedirect(List.of()));
     }
     return executor.awaitWrite(() -> leaver.leave(database, unsent, host));
   }
@@ -928,7 +961,8 @@ public final class Pleach implements AutoCloseable {
    */
   public void setRelay(String address) {
     RelayAddress relay = RelayAddress.parse(address);
-    updateRelays(() -> relays.set(relay));
+    runOnEngineThread(() -> relays.set(relay));
+    tryRelaysAsHosts();
   }
 
   /**
@@ -944,7 +978,7 @@ public final class Pleach implements AutoCloseable {
    * to peers remain.
    */
   public void clearRelays() {
-    updateRelays(relays::clear);
+    runOnEngineThread(relays::clear);
   }
 
   /**
@@ -958,8 +992,8 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Writes a backup of all databases and all attachments to a file. See {@link
-   * Database#backup(Path)}.
+   * Writes a backup of all databases, all attachments and the {@linkplain #hostedUsers hosted
+   * users} to a file. See {@link Database#backup(Path)}.
    */
   public BackupResult backup(Path file) throws IOException {
     return WholeFile.write(file, true, out -> backup(out, BackupOptions.defaults()));
@@ -970,6 +1004,7 @@ public final class Pleach implements AutoCloseable {
    * #backup(Path)}.
    */
   public BackupResult backup(OutputStream out, BackupOptions configuration) throws IOException {
+    host.ifPresent(one -> runOnEngineThread(one::flush));
     List<Database> all = databases();
     try {
       return new BackupManager(replica, executor)
@@ -1009,8 +1044,11 @@ public final class Pleach implements AutoCloseable {
    * #restore(InputStream)}.
    */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    return new BackupManager(replica, executor)
-        .restore(in, progress, databases::contains, this::joinRestored);
+    RestoreResult result =
+        new BackupManager(replica, executor)
+            .restore(in, progress, databases::contains, this::joinRestored);
+    host.ifPresent(one -> runOnEngineThread(one::load));
+    return result;
   }
 
   /**

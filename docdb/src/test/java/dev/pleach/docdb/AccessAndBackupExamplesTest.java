@@ -62,7 +62,7 @@ class AccessAndBackupExamplesTest {
       pleach.database("garden").createCollection("todos").insertOne(Document.of("_id", "hedge"));
 
       Path file = folder.resolve("garden.car");
-      BackupResult backup = pleach.database("garden").backup(file);
+      BackupResult backup = pleach.findDatabase("garden").orElseThrow().backup(file);
       backup.warnings().forEach(System.err::println);
 
       RestoreResult restored = replacement.restore(file);

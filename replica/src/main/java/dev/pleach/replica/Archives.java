@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayInputStream;
@@ -50,6 +51,7 @@ public final class Archives {
   private final Function<List<DatabaseId>, ArchiveImporter> newImporter;
   private final ReplicaEvents events;
   private final ChunkTable chunks;
+  private final HostedChunks hosted;
   private final BlockingEngineCalls engineCalls;
 
   /**
@@ -90,6 +92,7 @@ public final class Archives {
   public Archives(Replica replica) {
     Engine engine = replica.engine;
     this.chunks = engine.chunks();
+    this.hosted = engine.hostedChunks();
     this.events = engine.events();
     this.engineCalls =
         new BlockingEngineCalls(
@@ -124,30 +127,53 @@ public final class Archives {
       OutputStream out,
       TransferProgress progress)
       throws IOException {
+    return write(content, names, incompleteScopes, List.of(), out, progress);
+  }
+
+  /**
+   * Writes an archive that also contains records of the application, each of at most 60 KB.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public StoreExport.Report write(
+      Content content,
+      Map<DatabaseId, String> names,
+      Set<ScopeId> incompleteScopes,
+      List<byte[]> records,
+      OutputStream out,
+      TransferProgress progress)
+      throws IOException {
     try (ArchiveSnapshot snapshot = newSnapshot.get()) {
       snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean includesAllChunks = content.includesAllChunks();
       List<DocumentName> incomplete =
           snapshot.referrersOf(set -> chunks.find(set.top().name()).isEmpty());
       List<ChunkSet> sets = snapshot.sets();
-      ArchiveFormat.Manifest written =
+      boolean hasChunks = includesAllChunks || content.chunks().isPresent();
+      ArchiveWriter writer =
           new ArchiveWriter(snapshot, progress)
               .withNotes(names, incompleteScopes)
-              .write(
-                  content.databases(),
-                  content.invites(),
-                  includesAllChunks
-                      ? this::visitAllChunks
-                      : to -> sets.forEach(set -> visitChunkTree(set.top(), to)),
-                  snapshot.blocks(),
-                  includesAllChunks
-                      ? chunks.lastNumber()
-                      : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
-                  out);
+              .withRecords(records)
+              .withHosted(
+                  hosted, log -> hasChunks && engineCalls.call(() -> content.scopes().test(log)));
+      ArchiveFormat.Manifest written =
+          writer.write(
+              content.databases(),
+              content.invites(),
+              includesAllChunks
+                  ? this::visitAllChunks
+                  : to -> sets.forEach(set -> visitChunkTree(set.top(), to)),
+              snapshot.blocks(),
+              includesAllChunks
+                  ? chunks.lastNumber()
+                  : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
+              out);
       boolean lacksNotes =
           written.names().size() < names.size()
               || written.incompleteScopes().size() < incompleteScopes.size();
-      return new StoreExport.Report(written.blocks(), written.documents(), incomplete, lacksNotes);
+      return new StoreExport.Report(
+          written.blocks(), written.documents(), incomplete, lacksNotes, writer.corruptChunks());
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -209,9 +235,7 @@ public final class Archives {
       while (reader.hasList()) {
         reader.nextList().forEach(run -> names.add(run.name()));
       }
-      for (List<byte[]> group = reader.nextChunks(); !group.isEmpty(); ) {
-        group = reader.nextChunks();
-      }
+      reader.readRest(new ArchiveReader.Receiver() {}, (done, total) -> {});
       return new Decoded.Ok<>(names);
     } catch (MalformedException | IOException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
@@ -237,8 +261,19 @@ public final class Archives {
    */
   public Decoded<StoreImport.Report> take(InputStream in, TransferProgress progress)
       throws IOException {
+    return take(in, progress, record -> {});
+  }
+
+  /**
+   * Imports an archive, and passes its untrusted records of the application to a consumer.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Decoded<StoreImport.Report> take(
+      InputStream in, TransferProgress progress, Consumer<byte[]> records) throws IOException {
     try {
-      return new Decoded.Ok<>(take(open(in), progress));
+      return new Decoded.Ok<>(take(open(in), progress, records));
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     } catch (UncheckedIOException e) {
@@ -266,7 +301,8 @@ public final class Archives {
     }
   }
 
-  private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
+  private StoreImport.Report take(
+      ArchiveReader reader, TransferProgress progress, Consumer<byte[]> records)
       throws IOException {
     ArchiveFormat.Manifest manifest = reader.manifest();
     try (ArchiveImporter importer = newImporter.apply(manifest.databases())) {
@@ -275,8 +311,12 @@ public final class Archives {
         progress.at(reader.blocksRead(), manifest.blocks());
       }
       importer.finish();
-      importChunks(reader);
-      progress.at(manifest.blocks(), manifest.blocks());
+      ChunkImporter rest = new ChunkImporter(records);
+      try {
+        reader.readRest(rest, progress);
+      } finally {
+        rest.finish();
+      }
       return new StoreImport.Report(
           manifest.blocks(),
           importer.added(),
@@ -289,16 +329,36 @@ public final class Archives {
     }
   }
 
-  private void importChunks(ArchiveReader reader) throws IOException {
-    boolean hasNewChunks = false;
-    for (List<byte[]> group = reader.nextChunks(); !group.isEmpty(); group = reader.nextChunks()) {
+  private final class ChunkImporter implements ArchiveReader.Receiver {
+    private final Consumer<byte[]> records;
+    private boolean hasNewChunks;
+
+    ChunkImporter(Consumer<byte[]> records) {
+      this.records = records;
+    }
+
+    @Override
+    public void onChunks(List<byte[]> group) {
       List<byte[]> newChunks =
           group.stream().filter(one -> chunks.find(Digest.sha256(one)).isEmpty()).toList();
       engineCalls.run(() -> chunks.putAndRescanReferences(newChunks));
       hasNewChunks |= !newChunks.isEmpty();
     }
-    if (hasNewChunks) {
-      engineCalls.run(() -> events.notifyListeners(ReplicaEvents.Listener::chunksRestored));
+
+    @Override
+    public void onHostedChunks(HostedChunks.Upload upload, List<byte[]> group) {
+      engineCalls.run(() -> hosted.add(upload, group));
+    }
+
+    @Override
+    public void onRecord(byte[] record) {
+      records.accept(record);
+    }
+
+    void finish() {
+      if (hasNewChunks) {
+        engineCalls.run(() -> events.notifyListeners(ReplicaEvents.Listener::chunksRestored));
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.attachment.ChunkLease;
 import dev.pleach.replica.internal.chunk.ChunkTable;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Manages the garbage collection of the chunks that documents refer to. Chunks stored with {@link
@@ -81,6 +83,30 @@ public final class ChunkSets {
         collector.release(lease);
       }
     };
+  }
+
+  /**
+   * Reports the missing sets of all stored and future documents to the only listener.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void watchMissing(MissingChunkListener listener) {
+    executor.run(() -> collector.watchMissing(listener));
+  }
+
+  /**
+   * Sets the function with which this device downloads a set that a host needs or is about to
+   * delete. The function must not block.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void downloadWith(Function<ChunkSet, CompletionStage<Void>> downloader) {
+    collector
+        .inventory()
+        .setDownloader(
+            set -> downloader.apply(set).whenCompleteAsync((done, failure) -> {}, executor::run));
   }
 
   /** Returns the disk usage, without reading any chunk. */

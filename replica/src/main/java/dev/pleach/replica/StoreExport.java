@@ -10,6 +10,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -59,12 +60,23 @@ public final class StoreExport {
    *     {@link ChunkSet.Finder} can find these documents.
    * @param lacksNotes true if the database names and the list of incomplete scopes were omitted,
    *     because they are too long for an archive
+   * @param corruptChunks the number of hosted chunks that were omitted because they are corrupt
    */
   public record Report(
-      long blocks, long documents, List<DocumentName> withMissingChunks, boolean lacksNotes) {
+      long blocks,
+      long documents,
+      List<DocumentName> withMissingChunks,
+      boolean lacksNotes,
+      long corruptChunks) {
     /** Copies the list. */
     public Report {
       withMissingChunks = List.copyOf(withMissingChunks);
+    }
+
+    /** Creates the report of an export without corrupt chunks. */
+    public Report(
+        long blocks, long documents, List<DocumentName> withMissingChunks, boolean lacksNotes) {
+      this(blocks, documents, withMissingChunks, lacksNotes, 0);
     }
 
     /** Creates the report of an export that has omitted no notes. */
@@ -132,16 +144,19 @@ public final class StoreExport {
       throws IOException {
     ExcludedBlockMigration.migrate(store);
     StoreExport export = new StoreExport(store, scopes);
-    ArchiveFormat.Manifest written =
+    ArchiveWriter writer =
         new ArchiveWriter(export::forEachBlock, progress)
-            .write(
-                databases,
-                invites,
-                includesChunks ? export::forEachChunk : none -> {},
-                export.countBlocks(),
-                includesChunks ? export.chunks.count() : 0,
-                out);
-    return new Report(written.blocks(), written.documents());
+            .withHosted(new HostedChunks(store), log -> includesChunks && scopes.test(log));
+    ArchiveFormat.Manifest written =
+        writer.write(
+            databases,
+            invites,
+            includesChunks ? export::forEachChunk : none -> {},
+            export.countBlocks(),
+            includesChunks ? export.chunks.count() : 0,
+            out);
+    return new Report(
+        written.blocks(), written.documents(), List.of(), false, writer.corruptChunks());
   }
 
   private void forEachChunk(Consumer<byte[]> visitor) {

@@ -22,6 +22,7 @@ import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.WriteBatch;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.ingest.BlockAuthenticator;
 import dev.pleach.replica.internal.ingest.BlockValidator;
 import dev.pleach.replica.internal.ingest.BufferedSignatures;
@@ -237,12 +238,20 @@ public final class StoreImport {
     }
     unreadable.forEach(this::repair);
     ChunkTable table = new ChunkTable(store);
-    for (List<byte[]> chunks = archive.nextChunks();
-        !chunks.isEmpty();
-        chunks = archive.nextChunks()) {
-      table.putAndRescanReferences(chunks);
-    }
-    progress.at(read, read);
+    HostedChunks hosted = new HostedChunks(store);
+    archive.readRest(
+        new ArchiveReader.Receiver() {
+          @Override
+          public void onChunks(List<byte[]> chunks) {
+            table.putAndRescanReferences(chunks);
+          }
+
+          @Override
+          public void onHostedChunks(HostedChunks.Upload upload, List<byte[]> chunks) {
+            hosted.add(upload, chunks);
+          }
+        },
+        progress);
   }
 
   /**

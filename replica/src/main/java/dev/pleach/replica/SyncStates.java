@@ -16,6 +16,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.ScopeCompleteness.State;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.state.Redirects;
 import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -170,7 +171,12 @@ public final class SyncStates {
    * Makes the syncs of this device and of its peers wait for an attempt to download attachments.
    */
   public void trackDownload(ScopeId scope, CompletionStage<?> work) {
-    syncState.work().addDownload(scope, work);
+    trackDownloads(scope::equals, work);
+  }
+
+  /** Does what {@link #trackDownload} does, for work that concerns all matching scopes. */
+  public void trackDownloads(Predicate<ScopeId> scopes, CompletionStage<?> work) {
+    syncState.work().addDownload(scopes, work);
     work.whenComplete(
         (done, failure) ->
             run(() -> events.notifyListeners(ReplicaEvents.Listener::syncStateChanged)));
@@ -308,11 +314,51 @@ public final class SyncStates {
   }
 
   /**
+   * Calls a listener on the engine thread when a host frees no attachment of a database, because
+   * this device lacks documents.
+   */
+  public Subscription watchRefusedReleases(Consumer<DatabaseId> listener) {
+    return listen(
+        new ReplicaEvents.Listener() {
+          @Override
+          public void releaseRefused(DatabaseId database) {
+            listener.accept(database);
+          }
+        });
+  }
+
+  /**
    * Uploads the attachments of a private database to a connected host. Does nothing for a public
    * database.
    */
   public CompletionStage<UploadOutcome> uploadAttachments(PeerId host, ScopeId commonScope) {
-    return executor.composeWait(() -> syncState.attachments().uploader().upload(host, commonScope));
+    return executor.composeWait(
+        () -> syncState.attachments().uploader().uploadWithMove(host, commonScope));
+  }
+
+  /**
+   * Downloads the attachments of a database that only one host has. Completes with false if the
+   * host may still have the last copy of an attachment.
+   */
+  public CompletionStage<Boolean> keepLastCopies(
+      PeerId host, ScopeId commonScope, Set<ScopeId> scopes) {
+    return executor.composeWait(
+        () -> syncState.attachments().uploader().keepLastCopies(host, commonScope, scopes));
+  }
+
+  /** Withdraws the confirmations of a peer that has deleted its copy of a database. */
+  public CompletionStage<Void> withdrawConfirmations(PeerId peer, ScopeId commonScope) {
+    return run(() -> syncState.withdraw(peer, commonScope));
+  }
+
+  /** Returns the record with which this device names the hosts of a database after leaving it. */
+  public StateRecord redirectRecord(ScopeId commonScope, List<PeerAddress> hosts) {
+    return Redirects.record(commonScope, hosts);
+  }
+
+  /** Returns the membership of a joined scope. Must be called on the engine thread. */
+  public Optional<ScopeMembership> membershipOf(ScopeId scope) {
+    return joinedScopes.find(scope);
   }
 
   /**

@@ -119,7 +119,9 @@ record AdminRecords(
   }
 
   AdminRecords withExtension(EntryNode node, Extension extension, CausalContext context) {
-    if (!listing(node, RevocationCutoff.NONE, context).isByAdmin()) {
+    boolean isByRelay = node.authorization().orElseThrow().role() == Role.RELAY;
+    if (!listing(node, RevocationCutoff.NONE, context).isByAdmin()
+        && !(isByRelay && extension.type() == Extension.Type.HOST)) {
       return this;
     }
     return switch (extension.type()) {

@@ -36,7 +36,10 @@ public record Extension(Cid entry, Type type, Value.ByteString payload) {
     RULES,
 
     /** Asks for a change in the author's own account. Any member may write this type. */
-    REQUEST
+    REQUEST,
+
+    /** Sets the address of a host. A relay may write this type about its own member's devices. */
+    HOST
   }
 
   static RevocationCutoff encode(Type type, byte[] payload) {

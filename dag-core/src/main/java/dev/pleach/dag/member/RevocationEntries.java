@@ -154,7 +154,8 @@ public final class RevocationEntries {
   /** Creates the first entry of an extension: an expired invite whose secret nobody knows. */
   public byte[] beginExtension(Extension.Type type) {
     Optional<Role> role = state.role(author);
-    if (type != Extension.Type.REQUEST && role.filter(Role::mayInvite).isEmpty()) {
+    boolean isMove = type == Extension.Type.HOST && role.equals(Optional.of(Role.RELAY));
+    if (type != Extension.Type.REQUEST && !isMove && role.filter(Role::mayInvite).isEmpty()) {
       throw new IllegalStateException(
           "a member with the role '"
               + role.map(Role::word).orElse("none")

@@ -29,6 +29,11 @@ public record AttachmentReference(Digest chunk, byte[] key, long length) {
         ByteBuffer.allocate(ID_PREFIX.length + key.length).put(ID_PREFIX).put(key).array());
   }
 
+  /** Returns the reference of a set that {@link #chunkSet} has created. */
+  public static AttachmentReference of(ChunkSet set) {
+    return ((Part) set.top()).reference();
+  }
+
   /** Returns the chunk set of the attachment. */
   public ChunkSet chunkSet() {
     return new ChunkSet(

@@ -63,6 +63,7 @@ public final class CollectionSelector {
   private final int collectionsMax;
   private final DatabaseSecrets secrets;
   final CatalogueScopes knownScopes;
+  private final DroppedCollections dropped;
 
   private volatile boolean hasLeft;
 
@@ -96,6 +97,7 @@ public final class CollectionSelector {
     this.collectionsMax = collectionsMax;
     secrets = catalogue.secrets();
     knownScopes = new CatalogueScopes(replica, executor, catalogue);
+    dropped = new DroppedCollections(replica, catalogue, knownScopes, joined);
   }
 
   // ---- Startup
@@ -166,6 +168,14 @@ public final class CollectionSelector {
     if (!hasLeft) {
       resources.retryOnStoreFailure(
           catalogue.commonScope(), catalogue.rules().compareWriteRule(), this::compareWriteRule);
+    }
+  }
+
+  /** Starts to sync the {@link DroppedCollections}. */
+  void syncDropped(MembersHandle members) {
+    if (!hasLeft && catalogue.isOpen()) {
+      JoinedCollections.logFailure(
+          "sync", resources.keepLoadedDuring(members.state().thenCompose(dropped::sync)));
     }
   }
 

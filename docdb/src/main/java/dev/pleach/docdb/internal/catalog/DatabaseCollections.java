@@ -1,11 +1,9 @@
 package dev.pleach.docdb.internal.catalog;
 
-import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.replica.Replica;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The components that manage the collections of a database that this device can read. */
@@ -23,14 +21,12 @@ public record DatabaseCollections(
       EngineInvoker executor,
       OpenResources resources,
       CollectionFactory factory,
-      Optional<AttachmentPrefetcher> prefetcher,
       DatabaseSecrets baseSecrets,
       SyncSelection selection,
       int collectionsMax) {
     Catalogue catalogue = new Catalogue(replica, resources, factory, baseSecrets);
     JoinedCollections joined =
-        new JoinedCollections(
-            replica, resources, factory, prefetcher, catalogue.secrets(), selection);
+        new JoinedCollections(replica, resources, factory, catalogue.secrets(), selection);
     CollectionStates states = new CollectionStates(catalogue, selection, joined);
     CollectionWaits waits = new CollectionWaits(executor, selection, joined, states);
     CollectionSelector selector =

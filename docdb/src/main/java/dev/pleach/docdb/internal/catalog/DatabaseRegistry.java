@@ -115,6 +115,7 @@ public final class DatabaseRegistry {
     List<DatabaseId> stored = MetadataRecords.databases(options.store().states());
     joinedIds.addAll(stored);
     replica.partialSync().evaluateWith(this::openEvaluator);
+    var unused = replica.syncStates().watchRefusedReleases(this::syncDroppedCollections);
     replica
         .syncStates()
         .setCommonScopes(scope -> databaseOf(scope).map(JoinedDatabase::commonScopeOf));
@@ -133,6 +134,22 @@ public final class DatabaseRegistry {
       }
     }
     return stored;
+  }
+
+  private void syncDroppedCollections(DatabaseId id) {
+    Optional.ofNullable(loaded.get(DatabaseId.closed(id.bytes())))
+        .ifPresent(
+            entry -> {
+              var unused =
+                  entry.joined.thenAccept(
+                      database ->
+                          database
+                              .collectionsIfReadable()
+                              .ifPresent(
+                                  all ->
+                                      all.selector()
+                                          .syncDropped(database.members().orElseThrow())));
+            });
   }
 
   private Set<DatabaseId> findUnchanged(List<DatabaseId> stored) {
@@ -360,7 +377,6 @@ public final class DatabaseRegistry {
         executor,
         database.resources,
         factory,
-        prefetcher,
         secrets,
         selection,
         options.collectionsMax());

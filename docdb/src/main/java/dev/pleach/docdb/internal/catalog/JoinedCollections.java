@@ -3,7 +3,6 @@ package dev.pleach.docdb.internal.catalog;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.UnsentChanges;
-import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
@@ -45,7 +44,7 @@ final class JoinedCollections {
   private final Replica replica;
   private final OpenResources resources;
   private final CollectionFactory factory;
-  private final Optional<AttachmentPrefetcher> prefetcher;
+
   private final DatabaseSecrets secrets;
   private final SyncSelection selection;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -70,13 +69,11 @@ final class JoinedCollections {
       Replica replica,
       OpenResources resources,
       CollectionFactory factory,
-      Optional<AttachmentPrefetcher> prefetcher,
       DatabaseSecrets secrets,
       SyncSelection selection) {
     this.replica = replica;
     this.resources = resources;
     this.factory = factory;
-    this.prefetcher = prefetcher;
     this.secrets = secrets;
     this.selection = selection;
   }
@@ -172,7 +169,6 @@ final class JoinedCollections {
         .join()
         .thenAccept(
             joined -> {
-              prefetcher.ifPresent(present -> present.track(scope, resources));
               if (selection.isAwaitingInitialSync(scope.name())) {
                 initialSyncs.put(scope.name(), awaitInSync(scope.name(), scope.id()));
               }

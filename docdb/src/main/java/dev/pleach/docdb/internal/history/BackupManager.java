@@ -4,14 +4,17 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Member;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.network.HostingRecord;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
@@ -33,6 +36,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
@@ -60,7 +64,7 @@ public final class BackupManager {
     executor.writes().awaitEarlierWrites();
 
     List<String> warnings = new ArrayList<>(BackupWarnings.leavingDatabases(removals));
-    BackupResult result = write(databases, any -> true, options.hasAttachments(), out, options);
+    BackupResult result = write(databases, any -> true, true, out, options);
     warnings.addAll(result.warnings());
     return new BackupResult(result.documents(), result.blocks(), warnings);
   }
@@ -95,7 +99,7 @@ public final class BackupManager {
   private BackupResult write(
       List<Database> databases,
       Predicate<ScopeId> scopes,
-      boolean includesAllChunks,
+      boolean isWholeNode,
       OutputStream out,
       BackupOptions options)
       throws IOException {
@@ -103,27 +107,14 @@ public final class BackupManager {
     Map<DatabaseId, InviteSecret> invites = invites(databases, warnings);
     // A collection that finishes arriving during the backup may still be incomplete in the archive.
     Set<ScopeId> incomplete = new HashSet<>();
-    for (Database database : databases) {
-      List<String> missing = ApiBridge.incompleteCollections(database);
-      missing.forEach(name -> incomplete.add(database.scope(name).scopeId()));
-      BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
-      List<ScopeId> incompleteLists =
-          ApiBridge.metadataScopes(database).stream()
-              .filter(scope -> !replica.syncStates().isComplete(scope))
-              .toList();
-      if (!incompleteLists.isEmpty()) {
-        incomplete.addAll(incompleteLists);
-        warnings.add(
-            "this device has not received the whole list of collections yet; sync, and repeat the backup");
-      }
-    }
+    databases.forEach(database -> incomplete.addAll(findIncomplete(database, warnings)));
     var content =
         new Archives.Content(
             databases.stream().map(Database::id).toList(),
             invites,
             scopes,
             options.hasAttachments() ? Optional.of(new AttachmentFinder()) : Optional.empty(),
-            includesAllChunks);
+            isWholeNode && options.hasAttachments());
     Map<DatabaseId, String> names = new HashMap<>();
     databases.forEach(
         database -> database.name().ifPresent(name -> names.put(database.id(), name)));
@@ -133,17 +124,86 @@ public final class BackupManager {
                 content,
                 names,
                 incomplete,
+                isWholeNode ? hostingRecords(databases) : List.of(),
                 new BufferedOutputStream(out, BUFFER_BYTES),
                 options.progress());
     if (report.lacksNotes()) {
       warnings.add(
           "the archive lacks the names of the databases and the list of incomplete collections, because they exceed 1 MiB; back up each database separately");
     }
+    if (report.corruptChunks() > 0) {
+      warnings.add(
+          "the archive lacks "
+              + report.corruptChunks()
+              + " corrupt chunks of hosted attachments; keep the earlier backups, and restore one to repair the chunks");
+    }
+    if (report.documents() <= databases.stream().filter(Database::isPrivate).count()) {
+      warnings.add(
+          "the archive contains no collection; check that this is the intended database and data directory");
+    }
     BackupWarnings checks = new BackupWarnings(replica, executor);
     databases.forEach(
         database ->
             warnings.addAll(checks.missingAttachments(database, report.withMissingChunks())));
     return new BackupResult(report.documents(), report.blocks(), warnings);
+  }
+
+  private List<ScopeId> findIncomplete(Database database, List<String> warnings) {
+    List<String> missing = ApiBridge.incompleteCollections(database);
+    BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
+    List<ScopeId> unnamed =
+        unnamedScopes(database).stream()
+            .filter(scope -> !replica.syncStates().isComplete(scope))
+            .toList();
+    if (unnamed.stream().anyMatch(ApiBridge.metadataScopes(database)::contains)) {
+      warnings.add(
+          "this device has not received the whole list of collections yet; sync, and repeat the backup");
+    } else if (!unnamed.isEmpty()) {
+      warnings.add(
+          "the archive may lack documents of "
+              + unnamed.size()
+              + " collection(s) of the private database "
+              + database.address()
+              + ", which no device has uploaded completely");
+    }
+    return Stream.concat(
+            unnamed.stream(), missing.stream().map(name -> database.scope(name).scopeId()))
+        .toList();
+  }
+
+  /** Returns the scopes of the metadata, and on a relay all joined scopes. */
+  private List<ScopeId> unnamedScopes(Database database) {
+    boolean isRelay =
+        database.isPrivate()
+            && database.members().self().flatMap(Member::role).equals(Optional.of(Role.RELAY));
+    return isRelay
+        ? database.scopes().stream().filter(replica::hasJoined).toList()
+        : List.copyOf(ApiBridge.metadataScopes(database));
+  }
+
+  private List<byte[]> hostingRecords(List<Database> databases) {
+    return databases.stream()
+        .flatMap(
+            one -> executor.await(() -> replica.state(HostingRecord.nameOf(one.id()))).stream())
+        .toList();
+  }
+
+  /**
+   * A database that is already hosted keeps its user, and a user may not delete data that was here
+   * before.
+   */
+  private void restoreHosting(HostingRecord record, boolean wasJoined) {
+    if (executor.await(() -> replica.state(HostingRecord.nameOf(record.database()))).isEmpty()) {
+      executor.await(
+          () ->
+              replica.putState(
+                  new HostingRecord(
+                          record.database(),
+                          record.user(),
+                          record.bytes(),
+                          record.isDeletable() && !wasJoined)
+                      .toState()));
+    }
   }
 
   /**
@@ -157,8 +217,14 @@ public final class BackupManager {
       Predicate<DatabaseId> isJoined,
       BiFunction<DatabaseId, Optional<InviteSecret>, Database> join)
       throws IOException {
+    Map<DatabaseId, HostingRecord> hosted = new HashMap<>();
     Decoded<StoreImport.Report> imported =
-        new Archives(replica).take(new BufferedInputStream(in, BUFFER_BYTES), progress);
+        new Archives(replica)
+            .take(
+                new BufferedInputStream(in, BUFFER_BYTES),
+                progress,
+                bytes ->
+                    HostingRecord.decode(bytes).ifPresent(one -> hosted.put(one.database(), one)));
     if (imported.refusal().isPresent()) {
       throw ApiBridge.newInvalidArchiveException(
           "the archive was rejected: "
@@ -171,6 +237,7 @@ public final class BackupManager {
         report.databases().stream().filter(isJoined).collect(Collectors.toSet());
     List<Database> databases = new ArrayList<>();
     for (DatabaseId id : report.databases()) {
+      Optional.ofNullable(hosted.get(id)).ifPresent(one -> restoreHosting(one, known.contains(id)));
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
     }
     executor.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
@@ -218,7 +285,7 @@ public final class BackupManager {
 
   /** An archive is a complete source of the collections that were complete on its device. */
   private void restoreCompleteness(Database database, StoreImport.Report report) {
-    List<ScopeId> scopes = new ArrayList<>(ApiBridge.metadataScopes(database));
+    List<ScopeId> scopes = new ArrayList<>(unnamedScopes(database));
     ApiBridge.listedCollections(database)
         .forEach(name -> scopes.add(database.scope(name).scopeId()));
     scopes.forEach(

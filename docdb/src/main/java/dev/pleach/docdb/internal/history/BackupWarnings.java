@@ -4,7 +4,6 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
@@ -81,10 +80,11 @@ final class BackupWarnings {
     return executor
         .await(() -> replica.read(name.documentId()))
         .filter(DocumentSnapshot::exists)
-        .map(DocumentSnapshot::toValue)
         .filter(
-            value ->
-                new AttachmentFinder().in(DagCbor.encode(value)).stream().anyMatch(this::isMissing))
+            state ->
+                new AttachmentFinder()
+                    .in(state.canonicalBytes()).stream().anyMatch(this::isMissing))
+        .map(DocumentSnapshot::toValue)
         .map(
             value ->
                 value instanceof Value.MapValue map

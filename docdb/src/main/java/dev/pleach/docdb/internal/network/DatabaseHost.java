@@ -5,7 +5,6 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
@@ -16,9 +15,9 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
-import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
@@ -49,10 +48,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Hosts databases at the request of users, and tracks the storage that each user consumes.
  *
- * <p>The name of the state record is {@code docdb/hosted/} followed by the SHA-256 of the database
- * id in hex. The value is a DAG-CBOR list of the database address, the user, the size in bytes, and
- * whether the user may delete the database. A crash loses the size changes of the last few seconds.
- * Must be used only on the engine thread.
+ * <p>Each database has a {@link HostingRecord}. A crash loses the size changes of the last few
+ * seconds. Must be used only on the engine thread.
  */
 public final class DatabaseHost {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
@@ -115,8 +112,13 @@ public final class DatabaseHost {
     this.authenticator = Tasks.newWorker(replica.scheduler(), "pleach-host-users");
   }
 
-  public CompletionStage<Void> start() {
+  /** Reads the hosted databases from the store, at the start and after a restore. */
+  public void load() {
     store.states().forEach(RECORD_PREFIX, this::resume);
+  }
+
+  public CompletionStage<Void> start() {
+    load();
     return replica
         .limit(
             scope ->
@@ -129,14 +131,14 @@ public final class DatabaseHost {
    * user, and is skipped.
    */
   private void resume(String record, byte[] value) {
-    List<Value> items = MetadataRecords.decodeList(record, value);
-    DatabaseId id = DatabaseId.parse(((Value.Text) items.get(0)).value());
-    if (databases.contains(id)) {
-      add(
-              id,
-              ((Value.Text) items.get(1)).value(),
-              items.size() > 3 && items.get(3).equals(Value.of(true)))
-          .addBytes(((Value.Int) items.get(2)).big().longValue());
+    HostingRecord stored =
+        HostingRecord.decode(value)
+            .orElseThrow(() -> new CorruptDataException("state record " + record + " is corrupt"));
+    DatabaseId id = stored.database();
+    if (databases.contains(id) && !hosted.containsKey(id)) {
+      add(id, stored.user(), stored.isDeletable()).addBytes(stored.bytes());
+    } else if (id.isPrivate() && hosted.containsKey(id)) {
+      hosted.get(id).updateAttachmentBytes(replica.syncStates().hostedAttachmentBytes(id));
     }
   }
 
@@ -170,7 +172,7 @@ public final class DatabaseHost {
   }
 
   public static StateRecord removal(DatabaseId id) {
-    return StateRecord.delete(RECORD_PREFIX + MetadataRecords.hash(id));
+    return StateRecord.delete(HostingRecord.nameOf(id));
   }
 
   public List<HostedUser> users() {
@@ -255,7 +257,7 @@ public final class DatabaseHost {
             id)) { // The database may already be joined, for example after an import.
       boolean isDeletable = !hasData && !databases.contains(id);
       // The record is written first, so that a crash cannot leave the database without a quota.
-      write(List.of(toRecord(id, requester.name, 0, isDeletable)));
+      write(List.of(new HostingRecord(id, requester.name, 0, isDeletable).toState()));
       requester = add(id, requester.name, isDeletable).user;
       LOG.info("hosting another database for '{}'", requester.name);
     }
@@ -302,9 +304,13 @@ public final class DatabaseHost {
       return refusal("the database is hosted for another user; use the token of that user");
     }
     CompletionStage<Boolean> mayDelete =
-        request.digest().equals(Value.NULL)
-            ? CompletableFuture.completedFuture(true)
-            : digestOf(id).thenApply(request.digest()::equals);
+        new DatabaseHosts(replica, id)
+            .recordRedirect(request.successor().stream().toList())
+            .thenCompose(
+                recorded ->
+                    request.digest().equals(Value.NULL)
+                        ? CompletableFuture.completedFuture(true)
+                        : digestOf(id).thenApply(request.digest()::equals));
     return mayDelete
         .thenCompose(
             isAllowed ->
@@ -483,14 +489,6 @@ public final class DatabaseHost {
     }
   }
 
-  private static StateRecord toRecord(DatabaseId id, String user, long bytes, boolean isDeletable) {
-    Value value =
-        Value.of(
-            List.of(
-                Value.of(id.address()), Value.of(user), Value.of(bytes), Value.of(isDeletable)));
-    return StateRecord.put(RECORD_PREFIX + MetadataRecords.hash(id), DagCbor.encode(value));
-  }
-
   /**
    * Writes the changed sizes to the store. If the write fails, the size of a database is written
    * after its next change.
@@ -498,7 +496,10 @@ public final class DatabaseHost {
   public void flush() {
     List<StateRecord> records =
         dirty.stream()
-            .map(entry -> toRecord(entry.id, entry.user.name, entry.bytes, entry.isDeletable))
+            .map(
+                entry ->
+                    new HostingRecord(entry.id, entry.user.name, entry.bytes, entry.isDeletable)
+                        .toState())
             .toList();
     dirty.clear();
     try {

@@ -1,6 +1,6 @@
 package dev.pleach.docdb.internal.network;
 
-import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.Role;
@@ -9,21 +9,20 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Members;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Waiter;
-import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Requests;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -57,6 +56,7 @@ public record HostRequest(String token, Invite invite) {
           "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
     }
 
+    DatabaseHosts hosts = new DatabaseHosts(replica, database.id());
     return waiter
         .waitFor(replica.connect(node))
         .thenCompose(
@@ -73,11 +73,21 @@ public record HostRequest(String token, Invite invite) {
               return ask.get()
                   .thenCompose(
                       accepted -> {
-                        addHost(replica, executor, database, node);
+                        ScopeId common = JoinedDatabase.commonScopeOf(database.id());
+                        executor.await(
+                            () -> replica.syncStates().addReplicator(node, common, false));
+                        executor.await(() -> hosts.add(peer, node));
                         return new HostUpload(
                                 replica, executor, waiter, peer, database.id(), ask, timeout)
                             .start(database.scopes(), accepted.user());
                       });
+            })
+        .thenApply(
+            usage -> {
+              if (!usage.isFull()) {
+                executor.await(hosts::removeSelf);
+              }
+              return usage;
             });
   }
 
@@ -87,28 +97,6 @@ public record HostRequest(String token, Invite invite) {
             + " did not respond within "
             + timeout.toSeconds()
             + " s: the node does not host databases (--host-for), or the connection was closed");
-  }
-
-  private static void addHost(
-      Replica replica, EngineInvoker executor, Database database, PeerAddress node) {
-    executor.await(
-        () ->
-            replica
-                .syncStates()
-                .addReplicator(node, JoinedDatabase.commonScopeOf(database.id()), false));
-    Set<PeerAddress> hosts = new HashSet<>(hosts(replica, executor, database.id()));
-    if (hosts.add(node)) {
-      executor.await(
-          () ->
-              replica.putState(MetadataRecords.hosts(MetadataRecords.hosts(database.id()), hosts)));
-    }
-  }
-
-  /** Returns the nodes that have accepted this device's request to host a database. */
-  public static Set<PeerAddress> hosts(
-      Replica replica, EngineInvoker executor, DatabaseId database) {
-    String record = MetadataRecords.hosts(database);
-    return MetadataRecords.hosts(record, executor.await(() -> replica.state(record)));
   }
 
   /**
@@ -123,14 +111,14 @@ public record HostRequest(String token, Invite invite) {
                 .filter(member -> member.role().isPresent())
                 .flatMap(member -> member.devices().stream())
                 .anyMatch(device -> device.peer().equals(node) && !device.isOut());
-    return needsNoSecret
-        ? withoutSecret
-        : withoutSecret.withSecret(
-            database
-                .members()
-                .invite(InviteTerms.of(Role.RELAY).withName("host"))
-                .secret()
-                .orElseThrow());
+    if (needsNoSecret) {
+      return withoutSecret;
+    }
+    Members members = database.members();
+    InviteTerms terms = InviteTerms.of(Role.RELAY).withName("host");
+    boolean isRelay = members.self().flatMap(Member::role).equals(Optional.of(Role.RELAY));
+    Invite invite = isRelay ? members.inviteOwnDevice(terms.expires()) : members.invite(terms);
+    return withoutSecret.withSecret(invite.secret().orElseThrow());
   }
 
   byte[] encode() {

@@ -10,7 +10,6 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.UploadOutcome;
 import java.time.Duration;
@@ -135,7 +134,7 @@ final class HostUpload {
   }
 
   private void pollLater(HostedUser usage, boolean hasProgressed) {
-    long bytes = polls % POLLS_PER_REQUEST == 0 ? bytesSent() : bytesAtProgress;
+    long bytes = polls % POLLS_PER_REQUEST == 0 ? bytesTransferred() : bytesAtProgress;
     idle = idle.plus(POLL_INTERVAL);
     if (hasProgressed || Math.abs(bytes - bytesAtProgress) > PROGRESS_BYTES_MIN) {
       idle = Duration.ZERO;
@@ -164,11 +163,12 @@ final class HostUpload {
             });
   }
 
-  /** Returns the bytes that were sent to the node on the current connection. */
-  private long bytesSent() {
+  /**
+   * Returns the bytes that were sent to the node, or received from a former host or another peer.
+   */
+  private long bytesTransferred() {
     return executor.await(replica::status).peers().stream()
-        .filter(peer -> peer.peer().equals(node))
-        .mapToLong(PeerStatus::bytesOut)
+        .mapToLong(peer -> peer.peer().equals(node) ? peer.bytesOut() : peer.bytesIn())
         .sum();
   }
 

@@ -6,7 +6,6 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.RelayAddress;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
-import dev.pleach.replica.Replicator;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +25,6 @@ public final class InviteAddresses {
       Pattern.compile("/(ip4/127\\.|ip6/::1/|dns[46]?/localhost/).*");
 
   private static final String RELAYED = "/p2p-circuit";
-  private static final String PEER_ID_PREFIX = "/p2p/";
 
   private InviteAddresses() {}
 
@@ -71,19 +69,9 @@ public final class InviteAddresses {
         .toList();
   }
 
-  /**
-   * Prepends the addresses of the nodes that host a database, if this node still has a replicator
-   * for them.
-   */
-  public static List<PeerAddress> withHosts(
-      List<PeerAddress> others, Set<PeerAddress> hosts, ReplicaStatus status) {
-    Stream<PeerAddress> first =
-        status.replicators().stream()
-            .filter(replicator -> hosts.contains(replicator.address()))
-            .map(
-                replicator ->
-                    replicator.peer().isPresent() ? withPeerId(replicator) : replicator.address());
-    return Stream.concat(first, others.stream()).distinct().limit(ADDRESSES_MAX).toList();
+  /** Prepends the addresses of the nodes that host a database. */
+  static List<PeerAddress> withHosts(List<PeerAddress> others, List<PeerAddress> hosts) {
+    return Stream.concat(hosts.stream(), others.stream()).distinct().limit(ADDRESSES_MAX).toList();
   }
 
   /**
@@ -115,17 +103,7 @@ public final class InviteAddresses {
             .collect(Collectors.toSet());
     return status.replicators().stream()
         .filter(replicator -> replicator.peer().filter(sharing::contains).isPresent())
-        .map(InviteAddresses::withPeerId)
+        .map(one -> DatabaseHosts.withPeerId(one.address(), one.peer().orElseThrow()))
         .toList();
-  }
-
-  /**
-   * Returns the address of a replicator with the peer id appended. The peer at that address is
-   * known, and a client must not accept any other peer there.
-   */
-  private static PeerAddress withPeerId(Replicator replicator) {
-    String text = replicator.address().text();
-    String id = PEER_ID_PREFIX + replicator.peer().map(PeerId::toString).orElse("");
-    return text.endsWith(id) ? replicator.address() : new PeerAddress(text + id);
   }
 }

@@ -41,7 +41,7 @@ public final class InviteFactory {
             ? InviteAddresses.selectWithFallbacks(database.commonScope(), own, status)
             : InviteAddresses.select(database.commonScope(), own, status);
     List<PeerAddress> entries =
-        new ArrayList<>(InviteAddresses.withHosts(peers, possibleHosts(database.id()), status));
+        new ArrayList<>(InviteAddresses.withHosts(peers, hostsOf(database.id(), status)));
     shared.stream()
         .filter(relay -> relay.token().isPresent())
         .forEach(relay -> entries.add(new PeerAddress(relay.text())));
@@ -65,10 +65,11 @@ public final class InviteFactory {
   }
 
   /** Includes the relays of received invites, because one server often relays and hosts. */
-  private Set<PeerAddress> possibleHosts(DatabaseId database) {
-    Set<PeerAddress> hosts = new HashSet<>(HostRequest.hosts(replica, executor, database));
-    read(() -> relays.receivedFor(database)).forEach(relay -> hosts.add(relay.address()));
-    return hosts;
+  private List<PeerAddress> hostsOf(DatabaseId database, ReplicaStatus status) {
+    List<PeerAddress> received =
+        read(() -> relays.receivedFor(database)).stream().map(RelayAddress::address).toList();
+    return executor.await(
+        () -> new DatabaseHosts(replica, database).list(received, status.replicators()));
   }
 
   private List<RelayAddress> read(Supplier<List<RelayAddress>> query) {

@@ -95,7 +95,7 @@ public final class RelaySettings {
   }
 
   /** Returns the relays whose tokens an invite to a database may contain. */
-  List<RelayAddress> sharedWith(DatabaseId database) {
+  public List<RelayAddress> sharedWith(DatabaseId database) {
     return select(Stream.concat(stored(DEVICE).stream(), receivedFor(database).stream()));
   }
 

@@ -9,13 +9,14 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.Requests;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +24,13 @@ import java.util.Set;
 /**
  * A request that asks a hosting node to delete a database. The request is a DAG-CBOR list of {@code
  * "unhost"}, the token, the address of the database, and the sum of the digests of the requester's
- * scopes, or null to delete regardless. The state of the connection cannot replace the digest,
- * because a peer does not report that it has left a scope. The response is a list of one item: true
- * if the database is deleted, false if the requester is not in sync, or the reason for a refusal.
+ * scopes, or null to delete regardless. The address of another host may follow. The state of the
+ * connection cannot replace the digest, because a peer does not report that it has left a scope.
+ * The response is a list of one item: true if the database is deleted, false if the requester is
+ * not in sync, or the reason for a refusal.
  */
-public record UnhostRequest(String token, DatabaseId database, Value digest) {
+public record UnhostRequest(
+    String token, DatabaseId database, Value digest, Optional<PeerAddress> successor) {
   private static final Value KIND = Value.of("unhost");
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -41,16 +44,26 @@ public record UnhostRequest(String token, DatabaseId database, Value digest) {
       UnsentChanges unsent) {
     DatabaseId database = local.id();
     PeerId peer = executor.await(() -> replica.connect(node));
+    ScopeId common = JoinedDatabase.commonScopeOf(database);
+    DatabaseHosts hosts = new DatabaseHosts(replica, database);
     Value digest = Value.NULL;
     if (unsent == UnsentChanges.KEEP) {
       requireNoPartialCollection(local);
       executor.await(() -> replica.syncOnce(TIMEOUT));
       Set<ScopeId> scopes = local.scopes();
       digest = executor.await(() -> executor.call(() -> digestOf(replica, scopes)));
+      // The digest comes first, so that the host refuses if a later document adds an attachment.
+      if (!executor.await(() -> replica.syncStates().keepLastCopies(peer, common, scopes))) {
+        throw ApiBridge.newNotHostedException(
+            node
+                + " may have the last copy of an attachment that this device could not download:"
+                + " free disk space and repeat the call, call hostAt for another host,"
+                + " or use UnsentChanges.DISCARD (--discard-unsent)");
+      }
     }
-    byte[] request =
-        DagCbor.encode(
-            Value.of(List.of(KIND, Value.of(token), Value.of(database.address()), digest)));
+    Optional<PeerAddress> successor =
+        executor.await(() -> hosts.listWithout(peer)).stream().findFirst();
+    byte[] request = new UnhostRequest(token, database, digest, successor).encode();
     Value response =
         executor
             .await(() -> replica.requests().ask(peer, request, TIMEOUT))
@@ -61,11 +74,18 @@ public record UnhostRequest(String token, DatabaseId database, Value digest) {
     }
     // The connection would still report the deleted scopes as in sync. A replicator reconnects.
     executor.await(() -> replica.disconnect(peer));
-    Set<PeerAddress> hosts = new HashSet<>(HostRequest.hosts(replica, executor, database));
-    if (hosts.remove(node)) {
-      executor.await(
-          () -> replica.putState(MetadataRecords.hosts(MetadataRecords.hosts(database), hosts)));
-    }
+    executor.await(() -> replica.syncStates().withdrawConfirmations(peer, common));
+    executor.await(() -> hosts.remove(peer, node));
+  }
+
+  /** Omits the successor if the request would be too long. */
+  private byte[] encode() {
+    List<Value> items =
+        new ArrayList<>(List.of(KIND, Value.of(token), Value.of(database.address()), digest));
+    byte[] plain = DagCbor.encode(Value.of(items));
+    successor.ifPresent(address -> items.add(Value.of(address.text())));
+    byte[] full = DagCbor.encode(Value.of(items));
+    return full.length <= Requests.BYTES_MAX ? full : plain;
   }
 
   /** Even a partial device that has all documents may evict them, relying on the host. */
@@ -117,7 +137,13 @@ public record UnhostRequest(String token, DatabaseId database, Value digest) {
               && items.get(1) instanceof Value.Text token
               && items.get(2) instanceof Value.Text address
           ? Optional.of(
-              new UnhostRequest(token.value(), DatabaseId.parse(address.value()), items.get(3)))
+              new UnhostRequest(
+                  token.value(),
+                  DatabaseId.parse(address.value()),
+                  items.get(3),
+                  items.size() > 4 && items.get(4) instanceof Value.Text next
+                      ? DatabaseHosts.parse(next.value())
+                      : Optional.empty()))
           : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty();

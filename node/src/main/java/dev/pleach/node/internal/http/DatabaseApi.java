@@ -194,14 +194,31 @@ final class DatabaseApi {
     String address = hostAddress(in);
     boolean hasTokenInAddress = !in.hasNonNull("hostToken") && address.contains("/host-token/");
     try {
-      out.send(
+      Database database = database(in);
+      ObjectNode result =
           userJson(
               hasTokenInAddress
-                  ? database(in).hostAt(address)
-                  : database(in).hostAt(address, AdminApi.requiredString(in, "hostToken"))));
+                  ? database.hostAt(address)
+                  : database.hostAt(address, AdminApi.requiredString(in, "hostToken")));
+      localSettings(database).forEach(setting -> result.withArray("localSettings").add(setting));
+      out.send(result);
     } catch (NotHostedException e) {
       throw new Failures.FailedException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Lists the settings that do not sync, so that an operator can repeat them after a move. */
+  private static List<String> localSettings(Database database) {
+    List<String> found = new ArrayList<>();
+    for (String name : database.localCollections()) {
+      Collection collection = database.collection(name);
+      collection.indexes().forEach(one -> found.add(name + ": index on " + one.index()));
+      if (!collection.schema().equals(Document.EMPTY)) {
+        found.add(name + ": schema");
+      }
+      collection.retention().ifPresent(one -> found.add(name + ": retention"));
+    }
+    return found;
   }
 
   private static ObjectNode userJson(HostedUser user) {

@@ -10,11 +10,14 @@ import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads an archive sequentially, and checks its hashes, format and order. The caller must check
@@ -26,6 +29,15 @@ import java.util.Optional;
 public final class ArchiveReader {
   private static final int CHUNK_SECTION_BYTES_MAX = ChunkTable.BYTES_MAX + 8;
   private static final String MANIFEST_MISMATCH = "its contents do not match its manifest";
+
+  /** Receives what follows the blocks. The default methods discard their data. */
+  public interface Receiver {
+    default void onChunks(List<byte[]> chunks) {}
+
+    default void onHostedChunks(HostedChunks.Upload upload, List<byte[]> chunks) {}
+
+    default void onRecord(byte[] record) {}
+  }
 
   private final CarReader car;
   private final ArchiveFormat.Manifest manifest;
@@ -120,25 +132,60 @@ public final class ArchiveReader {
     return new BlockRun(part.name(), blocks);
   }
 
-  /**
-   * Reads the next group of the chunks that follow the last list. Returns an empty list at the end
-   * of the archive.
-   */
-  public List<byte[]> nextChunks() throws IOException {
-    List<byte[]> chunks = new ArrayList<>();
-    while (chunks.size() < ChunkTable.CHUNKS_PER_BATCH) {
-      Optional<CarBlock> next = nextSection();
-      if (next.isEmpty()) {
-        break;
+  /** Reads all sections after the last list. The progress counts each chunk as a further block. */
+  public void readRest(Receiver receiver, TransferProgress progress) throws IOException {
+    Consumer<List<byte[]>> target = receiver::onChunks;
+    List<byte[]> group = new ArrayList<>();
+    long done = blocksRead;
+    long total = blocksRead;
+    long sections = 0;
+    boolean isComplete = true;
+    for (Optional<byte[]> next = nextBytes(); next.isPresent(); next = nextBytes(), sections++) {
+      boolean isMarker = ArchiveMarker.isMarker(car.roots().get(0), next.get());
+      if (isMarker || group.size() == ChunkTable.CHUNKS_PER_BATCH) {
+        done += flush(group, target);
+        progress.at(Math.min(done, total), total);
       }
-      Decoded<Value> section = DagCbor.decode(next.get().bytes(), CHUNK_SECTION_BYTES_MAX);
-      if (!(section.value().orElse(Value.NULL) instanceof Value.ByteString chunk)
-          || chunk.length() > ChunkTable.BYTES_MAX) {
-        throw new MalformedException(MANIFEST_MISMATCH);
+      if (!isMarker) {
+        group.add(next.get());
+        continue;
       }
-      chunks.add(chunk.bytes());
+      ArchiveMarker marker = ArchiveMarker.decode(next.get());
+      isComplete = false;
+      switch (marker.kind()) {
+        case BEGIN -> total = blocksRead + marker.number();
+        case RECORD -> receiver.onRecord(marker.body());
+        case UPLOAD -> target = chunks -> receiver.onHostedChunks(marker.toUpload(), chunks);
+        case END -> isComplete = marker.number() == sections;
+      }
     }
-    return chunks;
+    flush(group, target);
+    if (!isComplete) {
+      throw new MalformedException("it ends early: attachments are missing");
+    }
+    progress.at(total, total);
+  }
+
+  private static int flush(List<byte[]> group, Consumer<List<byte[]>> target) {
+    List<byte[]> chunks = List.copyOf(group);
+    group.clear();
+    if (!chunks.isEmpty()) {
+      target.accept(chunks);
+    }
+    return chunks.size();
+  }
+
+  private Optional<byte[]> nextBytes() throws IOException {
+    return nextSection()
+        .map(
+            next -> {
+              Decoded<Value> section = DagCbor.decode(next.bytes(), CHUNK_SECTION_BYTES_MAX);
+              if (!(section.value().orElse(Value.NULL) instanceof Value.ByteString chunk)
+                  || chunk.length() > ChunkTable.BYTES_MAX) {
+                throw new MalformedException(MANIFEST_MISMATCH);
+              }
+              return chunk.bytes();
+            });
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.pleach.dag.car.CarWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.replica.TransferProgress;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -40,6 +42,10 @@ public final class ArchiveWriter {
   private final TransferProgress progress;
   private Map<DatabaseId, String> names = Map.of();
   private Set<Long> incompleteScopes = Set.of();
+  private List<byte[]> records = List.of();
+  private Optional<HostedChunks> hosted = Optional.empty();
+  private Predicate<ScopeId> hostedLogs = any -> false;
+  private long corruptChunks;
 
   public ArchiveWriter(BlockSource source, TransferProgress progress) {
     this.source = source;
@@ -61,8 +67,11 @@ public final class ArchiveWriter {
       long chunksExpected,
       OutputStream out)
       throws IOException {
+    AtomicLong allChunks = new AtomicLong(chunksExpected);
+    hosted.ifPresent(
+        one -> one.forEachUpload(hostedLogs, (upload, count) -> allChunks.addAndGet(count)));
     try {
-      Pass dryRun = new Pass(Optional.empty(), 0, blocksExpected + chunksExpected);
+      Pass dryRun = new Pass(Optional.empty(), 0, blocksExpected + allChunks.get());
       dryRun.run();
       ArchiveFormat.Manifest manifest =
           new ArchiveFormat.Manifest(
@@ -77,17 +86,16 @@ public final class ArchiveWriter {
                   Set.of())
               .withNotes(names, incompleteScopes);
       byte[] root = manifest.encode();
+      if (ArchiveFormat.Manifest.decode(root).refusal().isPresent()) {
+        throw new IOException(
+            databases.size()
+                + " databases do not fit into one archive; back up each database separately, or copy the store");
+      }
       CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
       car.add(Cid.ofDagCbor(root), root);
-      long total = dryRun.blocks + chunksExpected;
+      long total = dryRun.blocks + allChunks.get();
       new Pass(Optional.of(car), dryRun.blocks, total).run();
-      AtomicLong written = new AtomicLong(dryRun.blocks);
-      chunks.accept(
-          bytes -> { // Each chunk is a separate section after all blocks, encoded as a byte string.
-            byte[] section = DagCbor.encode(Value.of(bytes));
-            write(car, Cid.ofDagCbor(section), section);
-            progress.at(Math.min(total, written.incrementAndGet()), total);
-          });
+      new ChunkWriter(car, Cid.ofDagCbor(root), dryRun.blocks, total).writeAll(chunks);
       out.flush();
       progress.at(total, total);
       return manifest;
@@ -102,6 +110,76 @@ public final class ArchiveWriter {
         incomplete.stream().map(ArchiveFormat::scopePrefix).collect(Collectors.toSet());
     names = Map.copyOf(databaseNames);
     return this;
+  }
+
+  /**
+   * Adds the attachments that the node hosts for the selected member logs, and returns this writer.
+   */
+  public ArchiveWriter withHosted(HostedChunks chunks, Predicate<ScopeId> logs) {
+    hosted = Optional.of(chunks);
+    hostedLogs = logs;
+    return this;
+  }
+
+  /** Adds records of the application, and returns this writer. */
+  public ArchiveWriter withRecords(List<byte[]> all) {
+    records = List.copyOf(all);
+    return this;
+  }
+
+  /** Returns the number of hosted chunks that were omitted because they are corrupt. */
+  public long corruptChunks() {
+    return corruptChunks;
+  }
+
+  /** Writes the sections after the blocks. An archive without such sections gets no markers. */
+  private final class ChunkWriter {
+    private final CarWriter car;
+    private final Cid manifest;
+    private final long total;
+    private long done;
+    private long sections;
+
+    ChunkWriter(CarWriter car, Cid manifest, long blocks, long total) {
+      this.car = car;
+      this.manifest = manifest;
+      this.done = blocks;
+      this.total = total;
+    }
+
+    void writeAll(Consumer<Consumer<byte[]>> chunks) {
+      records.forEach(
+          one -> add(new ArchiveMarker(ArchiveMarker.Kind.RECORD, 0, one).encode(manifest)));
+      chunks.accept(this::addChunk);
+      hosted.ifPresent(
+          all ->
+              all.forEachUpload(
+                  hostedLogs,
+                  (upload, count) -> {
+                    add(ArchiveMarker.of(upload).encode(manifest));
+                    corruptChunks +=
+                        all.forEachGroup(upload, group -> group.forEach(this::addChunk));
+                  }));
+      if (sections > 0) {
+        add(new ArchiveMarker(ArchiveMarker.Kind.END, sections).encode(manifest));
+      }
+    }
+
+    /** Omits a marker that an earlier release has imported as a chunk. */
+    private void addChunk(byte[] chunk) {
+      if (!ArchiveMarker.isMarker(manifest, chunk)) {
+        add(chunk);
+        progress.at(Math.min(total, ++done), total);
+      }
+    }
+
+    private void add(byte[] bytes) {
+      if (sections++ == 0) {
+        add(new ArchiveMarker(ArchiveMarker.Kind.BEGIN, total - done).encode(manifest));
+      }
+      byte[] section = DagCbor.encode(Value.of(bytes));
+      write(car, Cid.ofDagCbor(section), section);
+    }
   }
 
   private static void write(CarWriter car, Cid cid, byte[] section) {

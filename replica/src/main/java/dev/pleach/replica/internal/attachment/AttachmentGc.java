@@ -4,6 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
@@ -11,6 +12,7 @@ import dev.pleach.port.Ticker;
 import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.MissingChunkListener;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
@@ -60,6 +62,8 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
 
   private final Scheduler scheduler;
   private final Ticker ticker;
+  private final LocalStore local;
+  private final ChunkSet.Finder finder;
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
   private final ChunkReferrers referrers;
@@ -79,6 +83,9 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   private boolean isUpdateScheduled;
   private boolean isEvictionPending;
   private boolean isClosed;
+  private Optional<MissingChunkListener> listener = Optional.empty();
+  private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
+  private boolean isFullSearchDue;
 
   /**
    * Creates and starts the collector. The caller must register it for all subsequent events.
@@ -91,6 +98,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
       JobRunner jobRunner,
       LocalStore local,
       Scopes scopes,
+      ReplicaEvents events,
       HistoryReader histories,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder,
@@ -99,7 +107,9 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
     ticker = ports.ticker();
     refCounts = new ChunkRefCounts(ports.store(), ticker);
     chunkSets = new ChunkSetIndex(refCounts, new ChunkTable(ports.store()));
-    attachments = new LocalAttachments(local, refCounts);
+    attachments = new LocalAttachments(local, refCounts, scopes, events);
+    this.local = local;
+    this.finder = finder;
     referrers =
         new ChunkReferrers(
             refCounts, chunkSets, attachments, local, scopes, histories, states, finder);
@@ -127,7 +137,11 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   @Override
   public void changed(CommitEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> referrers.onCommitted(change.scope(), change.document(), change.added());
+      case COMMITTED -> {
+        if (referrers.onCommitted(change)) {
+          startIfNeeded(); // A scan after a crash would not know who has copied the reference.
+        }
+      }
       case ERASED, DISCARDED -> change.documents().forEach(referrers::onChanged);
       case REPAIRED, REEVALUATED -> referrers.rescan(change.document());
       case RELEASED,
@@ -151,6 +165,53 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   public void chunksRestored() {
     referrers.rescanAll();
     scheduleUpdate();
+  }
+
+  /** A scope that was left may still have documents. */
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    if (listener.isPresent() && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
+      searchAll();
+    }
+  }
+
+  /** Reports the missing sets of all documents now, and those of each changed document later. */
+  public void watchMissing(MissingChunkListener newListener) {
+    listener = Optional.of(newListener);
+    referrers.setListener(newListener);
+    searchAll();
+  }
+
+  private void searchAll() {
+    if (!isFullSearchDue) {
+      isFullSearchDue = true;
+      BackgroundJob begin =
+          () -> {
+            isFullSearchDue = false;
+            return false;
+          };
+      // The last part runs after the documents of the last page have been scanned.
+      listener
+          .orElseThrow()
+          .onSearch(
+              submit(
+                      BackgroundJob.inOrder(
+                          List.of(
+                              begin, BackgroundJob.scanning(referrers::findMissing), () -> false)))
+                  .exceptionally(
+                      failure -> {
+                        isFullSearchDue = false;
+                        if (!isClosed) {
+                          var unused = scheduler.runAfter(FIRST_SWEEP_DELAY, this::searchAll);
+                        }
+                        return null;
+                      }));
+    }
+  }
+
+  /** Returns the total length of the attachments that a payload references. */
+  public long referencedBytes(byte[] payload) {
+    return finder.in(payload).stream().mapToLong(ChunkSet::length).sum();
   }
 
   public ChunkLease acquireLease(Digest id, ChunkHold.Purpose purpose) {
@@ -186,7 +247,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
     lease.renew();
     chunkSets.put(lease, hashes, chunks, isLast);
     lease.isFinished |= isLast;
-    referrers.onChunksStored();
+    referrers.requireAllReferences();
     scheduleUpdate();
   }
 
@@ -207,7 +268,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   public boolean hasLocalAttachments() {
-    return refCounts.totals().bytes() != refCounts.totals().fetchedBytes();
+    return attachments.mayHaveAny();
   }
 
   /** Returns the local attachments, after updating the references as far as the store allows. */
@@ -287,6 +348,10 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
 
   private void scheduleUpdate() {
     scheduleSweep();
+    if (listener.isPresent() && search.isDone() && referrers.isBehind()) {
+      search = submit(() -> false);
+      listener.get().onSearch(search);
+    }
     if (!isUpdateScheduled && !isClosed && (hasLimit || referrers.isBehind())) {
       isUpdateScheduled = true;
       var unused = scheduler.runAfter(UPDATE_DELAY, this::update);

@@ -10,12 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Lists the references and the chunks that an upload to a host needs. Must be used only on the
- * engine thread.
+ * Lists the references and the chunks of attachments for transfers to and from hosts. Must be used
+ * only on the engine thread.
  */
 public final class AttachmentInventory {
   private static final int ID_BYTES = 32;
@@ -35,6 +37,8 @@ public final class AttachmentInventory {
   private final ChunkReferrers referrers;
   private final LocalAttachments attachments;
   private final Function<DocumentId, List<ChunkSet>> currentSets;
+  private volatile Function<ChunkSet, CompletionStage<Void>> downloader =
+      any -> CompletableFuture.completedFuture(null);
 
   AttachmentInventory(
       LocalStore local,
@@ -150,19 +154,32 @@ public final class AttachmentInventory {
         .orElse(0L);
   }
 
-  /** Returns true if no other device is known to have had an attachment. */
-  public boolean isUnsent(Digest id) {
-    return refCounts
-        .find(id)
-        .filter(
-            set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY) && !set.hasAnyFlag(ChunkSetRow.DELIVERED))
-        .isPresent();
+  public LocalAttachments attachments() {
+    return attachments;
   }
 
-  public void markDelivered(Digest id) {
-    if (isUnsent(id)) {
-      attachments.markDelivered(List.of(new LocalAttachment(id, storedBytes(id))));
-    }
+  /** Makes {@link #visitJob} complete on a device that has never stored a chunk. */
+  public void requireAllReferences() {
+    referrers.requireAllReferences();
+  }
+
+  /** Sets the function for {@link #download}. May be called from any thread. */
+  public void setDownloader(Function<ChunkSet, CompletionStage<Void>> function) {
+    downloader = function;
+  }
+
+  /** Returns the set of a current reference, or empty if the document cannot be read. */
+  public Optional<ChunkSet> setOf(Reference reference) {
+    return currentSets.apply(reference.document).stream()
+        .filter(set -> set.id().equals(reference.id))
+        .findFirst();
+  }
+
+  /** Tries to download an attachment. Never fails. */
+  public CompletableFuture<Void> download(Reference reference) {
+    return setOf(reference)
+        .map(set -> downloader.apply(set).toCompletableFuture().exceptionally(failure -> null))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   /** Returns true if this device has all chunks of an attachment whose document is not erased. */
@@ -175,11 +192,9 @@ public final class AttachmentInventory {
             .find(reference.id)
             .filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY))
             .isPresent()
-        || currentSets.apply(reference.document).stream()
-            .anyMatch(
-                set ->
-                    set.id().equals(reference.id)
-                        && chunkSets.contains(set.id(), set.top().name()));
+        || setOf(reference)
+            .filter(set -> chunkSets.contains(set.id(), set.top().name()))
+            .isPresent();
   }
 
   /** Returns a page of the chunks of an attachment, in the order of their hashes. */

@@ -5,17 +5,18 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.MissingChunkListener;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -45,7 +46,7 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
- *       (1)
+ *       (1), and for a current reference usually the hash of the root chunk (32)
  *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
  *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link CommitSequence} up to
  *       which all references are known (8)
@@ -64,6 +65,9 @@ final class ChunkReferrers {
   private static final class PendingScan {
     final Map<Digest, ChunkSet> mentioned = new HashMap<>();
     boolean needsFullHistory;
+
+    /** The attachments of other devices that local writes have mentioned. */
+    final Set<Digest> copied = new HashSet<>();
 
     /**
      * The results of the last read of the whole history. A purge may have removed references from
@@ -95,7 +99,8 @@ final class ChunkReferrers {
   private long scannedUpTo;
   private long version;
   private boolean hasRows;
-  private boolean hasChunks;
+  private boolean needsAllReferences;
+  private Optional<MissingChunkListener> listener = Optional.empty();
 
   ChunkReferrers(
       ChunkRefCounts refCounts,
@@ -121,7 +126,7 @@ final class ChunkReferrers {
     scanCursor =
         scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
     hasRows = refCounts.hasAny(REFERENCES_TABLE);
-    hasChunks = refCounts.hasAny(ChunkTable.CHUNK);
+    needsAllReferences = refCounts.hasAny(ChunkTable.CHUNK);
   }
 
   /** Returns the number of references that were written since the start. */
@@ -134,16 +139,16 @@ final class ChunkReferrers {
   }
 
   /**
-   * Records that the store has chunks. A store without chunks has nothing to delete, so it skips
-   * the scan.
+   * Enables the scan of unknown documents, which a store skips while it neither has nor needs
+   * chunks.
    */
-  void onChunksStored() {
-    hasChunks = true;
+  void requireAllReferences() {
+    needsAllReferences = true;
   }
 
   /** Schedules a scan of all documents, because chunks with unknown references have been stored. */
   void rescanAll() {
-    hasChunks = true;
+    needsAllReferences = true;
     scannedUpTo = -1;
     scanCursor = Optional.of(ChunkRefCounts.EMPTY_KEY);
   }
@@ -153,18 +158,54 @@ final class ChunkReferrers {
    * based on them in that case.
    */
   boolean isBehind() {
-    return !pending.isEmpty() || hasChunks && scanCursor.isPresent();
+    return !pending.isEmpty() || needsAllReferences && scanCursor.isPresent();
   }
 
-  void onCommitted(ScopeId scope, DocumentId document, List<SignedBlock> added) {
-    BlockOpener opener = histories.opener(scope);
-    for (SignedBlock block : added) {
+  /** Returns true if a local write may have copied another device's attachment. */
+  boolean onCommitted(CommitEvent change) {
+    BlockOpener opener = histories.opener(change.scope());
+    boolean hasCopy = false;
+    for (SignedBlock block : change.added()) {
       for (ChunkSet set : finder.in(opener.open(block.block()).payload())) {
-        pendingScanOf(document).mentioned.put(set.id(), set);
+        PendingScan scan = pendingScanOf(change.document());
+        scan.mentioned.put(set.id(), set);
         hasRows = true;
+        if (change.from().isEmpty() && attachments.expectCopy(change.scope(), set.id())) {
+          scan.copied.add(set.id());
+          hasCopy = true;
+        }
       }
     }
-    onChanged(document);
+    onChanged(change.document());
+    return hasCopy;
+  }
+
+  void setListener(MissingChunkListener newListener) {
+    listener = Optional.of(newListener);
+    requireAllReferences();
+  }
+
+  /**
+   * Schedules a scan of the documents in one page of references that may lack chunks. Returns the
+   * key at which to continue.
+   */
+  Optional<byte[]> findMissing(byte[] from) {
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
+    for (ChunkRefCounts.Row row : rows) {
+      byte[] value = row.value();
+      if (value[0] == 1
+          && (value.length == 1
+              || !chunkSets.contains(
+                  ChunkRefCounts.secondId(row.key()),
+                  Digest.of(Arrays.copyOfRange(value, 1, value.length))))) {
+        DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+        local.name(document).filter(this::isJoined).ifPresent(name -> onChanged(document));
+      }
+    }
+    return rows.size() < ENTRIES_PER_STEP
+        ? Optional.empty()
+        : Optional.of(rows.get(rows.size() - 1).nextKey());
   }
 
   /**
@@ -183,7 +224,7 @@ final class ChunkReferrers {
    */
   void beforeRemoval(DocumentName name) {
     PendingScan known = pending.get(name.documentId());
-    if (hasChunks && (scanCursor.isPresent() || known != null && known.needsFullHistory)) {
+    if (needsAllReferences && (scanCursor.isPresent() || known != null && known.needsFullHistory)) {
       boolean unused = readHistory(name, pendingScanOf(name.documentId()));
     }
   }
@@ -229,7 +270,7 @@ final class ChunkReferrers {
     }
     filter.loadNextPage();
     if (pending.size() < DOCUMENTS_PER_STEP) {
-      scanCursor.filter(any -> hasChunks).ifPresent(this::enqueueChangedPage);
+      scanCursor.filter(any -> needsAllReferences).ifPresent(this::enqueueChangedPage);
     }
     ChunkRefCounts.Edit edit = refCounts.edit();
     List<DocumentId> scanned = new ArrayList<>();
@@ -292,7 +333,10 @@ final class ChunkReferrers {
    * are known and the stored record is out of date.
    */
   Optional<StateRecord> progressRecord() {
-    if (!hasChunks || isBehind() || chunkSets.isAdopting() || scannedUpTo == commitSequence()) {
+    if (!needsAllReferences
+        || isBehind()
+        || chunkSets.isAdopting()
+        || scannedUpTo == commitSequence()) {
       return Optional.empty();
     }
     scannedUpTo = commitSequence();
@@ -311,10 +355,10 @@ final class ChunkReferrers {
         edit.add(new IndexRow(UNREADABLE_TABLE, document.bytes(), value));
       }
     }
-    Map<Digest, Boolean> before = new HashMap<>();
+    Map<Digest, byte[]> before = new HashMap<>();
     refCounts
         .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
-        .forEach(row -> before.put(ChunkRefCounts.secondId(row.key()), row.value()[0] == 1));
+        .forEach(row -> before.put(ChunkRefCounts.secondId(row.key()), row.value()));
     Set<Digest> everReferenced = new HashSet<>(before.keySet());
     everReferenced.addAll(scan.mentioned.keySet());
     if (everReferenced.isEmpty()) {
@@ -323,17 +367,47 @@ final class ChunkReferrers {
     hasRows = true;
     filter.add(document);
     scan.mentioned.values().forEach(chunkSets::adoptIfStored);
+    Optional<Map<Digest, ChunkSet>> known = name.flatMap(this::currentReferences);
     Optional<Set<Digest>> current =
-        name.map(one -> currentReferences(one).orElse(everReferenced))
+        name.map(one -> known.map(Map::keySet).orElse(everReferenced))
             .filter(named -> named.isEmpty() || !local.hidden().contains(document));
     for (Digest id : everReferenced) {
-      Optional<Boolean> oldReference = Optional.ofNullable(before.get(id));
+      Optional<Boolean> oldReference =
+          Optional.ofNullable(before.get(id)).map(value -> value[0] == 1);
       boolean isPurged = isHistoryKnown && !scan.mentionedInHistory.contains(id);
       Optional<Boolean> newReference =
           current.map(named -> named.contains(id)).filter(isCurrent -> isCurrent || !isPurged);
-      if (!oldReference.equals(newReference) || scan.mentioned.containsKey(id)) {
+      byte[] root =
+          known.map(sets -> sets.get(id)).map(set -> set.top().name().bytes()).orElse(new byte[0]);
+      if (!oldReference.equals(newReference)
+          || scan.mentioned.containsKey(id)
+          || before.getOrDefault(id, root).length < root.length) {
         updateReference(document, id, oldReference, newReference, edit);
+        edit.add(
+            new IndexRow(
+                REFERENCES_TABLE,
+                RowKeys.concat(document.bytes(), id.bytes()),
+                newReference.map(
+                    isCurrent -> RowKeys.concat(new byte[] {(byte) count(isCurrent)}, root))));
       }
+      if (scan.copied.contains(id) && oldReference.isEmpty() && newReference.isPresent()) {
+        attachments.onCopied(name.orElseThrow(), id, edit);
+      }
+    }
+    listener.ifPresent(
+        one -> reportMissing(one, document, current.flatMap(any -> known).orElse(Map.of())));
+  }
+
+  private void reportMissing(
+      MissingChunkListener target, DocumentId document, Map<Digest, ChunkSet> current) {
+    List<ChunkSet> missing =
+        current.values().stream()
+            .filter(set -> !chunkSets.contains(set.id(), set.top().name()))
+            .toList();
+    if (missing.isEmpty()) {
+      target.onNothingMissing(document);
+    } else {
+      target.onMissing(local.name(document).orElseThrow().scope(), document, missing);
     }
   }
 
@@ -352,10 +426,9 @@ final class ChunkReferrers {
     set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
     set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));
     set.idleSinceMillis = refCounts.currentUptimeMillis();
-    byte[] key = RowKeys.concat(document.bytes(), id.bytes());
-    edit.add(
-        new IndexRow(
-            REFERENCES_TABLE, key, newReference.map(names -> new byte[] {(byte) count(names)})));
+    if (set.everReferencing == 0) {
+      attachments.onUnreferenced(id, edit);
+    }
   }
 
   private static int count(boolean isOne) {
@@ -391,7 +464,7 @@ final class ChunkReferrers {
    * Returns the sets that a document currently references, or empty if they cannot be determined.
    * The canonical state also includes the values that lost a conflict.
    */
-  private Optional<Set<Digest>> currentReferences(DocumentName name) {
+  private Optional<Map<Digest, ChunkSet>> currentReferences(DocumentName name) {
     DocumentId document = name.documentId();
     if (name.rootType() != ContainerType.MAP.number()
         || !isJoined(name)
@@ -402,7 +475,15 @@ final class ChunkReferrers {
       return states
           .apply(document)
           .map(state -> finder.in(state.canonicalBytes()))
-          .map(sets -> sets.stream().map(ChunkSet::id).collect(Collectors.toSet()));
+          .map(
+              sets ->
+                  sets.stream()
+                      .collect(
+                          Collectors.toMap(
+                              ChunkSet::id,
+                              set -> set,
+                              (first, second) -> first,
+                              LinkedHashMap::new)));
     } catch (CorruptDataException e) {
       return Optional.empty();
     }

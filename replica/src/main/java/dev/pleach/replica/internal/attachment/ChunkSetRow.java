@@ -33,7 +33,8 @@ final class ChunkSetRow {
   static final int RETAINED = 64;
 
   /**
-   * Flag: a peer or a remote storage has had the whole set, but has not promised to keep the set.
+   * Flag: the set needs no {@linkplain Confirmations confirmation}, because a remote storage has
+   * the set, a peer has handed the set over, or an earlier release has recorded a delivery.
    */
   static final int DELIVERED = 128;
 

@@ -2,24 +2,36 @@ package dev.pleach.replica.internal.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Hosts;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
- * Tracks the attachments that this device must keep, by the scopes of their documents.
+ * Tracks the attachments that this device must keep or deliver, by the scopes of their documents.
+ * Besides its own attachments, a device delivers those whose references it has copied into a hosted
+ * database.
  *
  * <p>An attachment is <i>retained</i> for an evicted document until a peer accepts the attachment
  * or the document returns. The state record {@code retained/<set>/<document>} contains the scope
@@ -33,14 +45,31 @@ public final class LocalAttachments {
   private final LocalStore local;
   private final ChunkRefCounts refCounts;
 
-  /** A superset of the local attachments, which is read from the store at the first use. */
-  private final Map<ScopeId, Set<Digest>> byScope = new TreeMap<>();
+  private final Scopes scopes;
+  private final ReplicaEvents events;
+  private final Confirmations confirmations;
+
+  /**
+   * A superset of the local attachments, which is read from the store at the first use. Each has
+   * the documents that may reference it, or none if the documents are unknown.
+   */
+  private final Map<ScopeId, Map<Digest, Set<DocumentId>>> byScope = new TreeMap<>();
 
   private boolean isLoaded;
+  private boolean mayHaveCopies;
 
-  LocalAttachments(LocalStore local, ChunkRefCounts refCounts) {
+  LocalAttachments(
+      LocalStore local, ChunkRefCounts refCounts, Scopes scopes, ReplicaEvents events) {
     this.local = local;
     this.refCounts = refCounts;
+    this.scopes = scopes;
+    this.events = events;
+    confirmations = new Confirmations(refCounts);
+    mayHaveCopies = refCounts.hasAny(Confirmations.TABLE);
+  }
+
+  boolean mayHaveAny() {
+    return mayHaveCopies || refCounts.totals().bytes() != refCounts.totals().fetchedBytes();
   }
 
   private void load() {
@@ -48,48 +77,79 @@ public final class LocalAttachments {
       return;
     }
     byte[] from = ChunkRefCounts.EMPTY_KEY;
-    for (boolean hasMore = refCounts.totals().bytes() != refCounts.totals().fetchedBytes();
-        hasMore; ) {
+    for (boolean hasMore = mayHaveAny(); hasMore; ) {
       List<ChunkRefCounts.Row> rows =
           refCounts.page(
               ChunkReferrers.REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, PAGE_SIZE);
       for (ChunkRefCounts.Row row : rows) {
         Digest id = ChunkRefCounts.secondId(row.key());
-        if (row.value()[0] == 1 && findNeeded(id).isPresent()) {
-          add(DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES)), id);
+        if (row.value()[0] == 1) {
+          DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+          local
+              .name(document)
+              .filter(name -> findNeeded(name.scope(), id).isPresent())
+              .ifPresent(name -> add(name.scope(), id).add(document));
         }
         from = row.nextKey();
       }
       hasMore = rows.size() == PAGE_SIZE;
     }
-    local
-        .store()
-        .states()
-        .forEach(
-            RETAINED,
-            (name, value) ->
-                add(
-                    ScopeId.of(value),
-                    Digest.of(
-                        Hex.parse(name.substring(RETAINED.length(), name.lastIndexOf('/'))))));
+    retainedReferences().forEach(one -> add(one.scope(), one.id()).add(one.document()));
     isLoaded = true;
   }
 
   private void add(DocumentId document, Digest id) {
-    local.name(document).ifPresent(name -> add(name.scope(), id));
+    local.name(document).ifPresent(name -> add(name.scope(), id).add(document));
   }
 
-  private void add(ScopeId scope, Digest id) {
-    byScope.computeIfAbsent(scope, any -> new LinkedHashSet<>()).add(id);
+  private Set<DocumentId> add(ScopeId scope, Digest id) {
+    return byScope
+        .computeIfAbsent(scope, any -> new LinkedHashMap<>())
+        .computeIfAbsent(id, any -> new HashSet<>(2));
   }
 
-  private Optional<ChunkSetRow> findNeeded(Digest id) {
+  private Optional<ChunkSetRow> findNeeded(ScopeId scope, Digest id) {
     return refCounts
         .find(id)
+        .filter(set -> set.referencing > 0 || set.hasAnyFlag(ChunkSetRow.RETAINED))
         .filter(
             set ->
                 set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)
-                    && (set.referencing > 0 || set.hasAnyFlag(ChunkSetRow.RETAINED)));
+                    || (!set.hasAnyFlag(ChunkSetRow.ERASED)
+                        && confirmations.hasRow(id, scope)
+                        && isHosted(scope)));
+  }
+
+  private boolean isHosted(ScopeId scope) {
+    return scopes
+        .find(scope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(scopes.logs()::log)
+        .filter(log -> log.role().filter(Role::mayWrite).isPresent())
+        .filter(log -> !new Hosts(log.state()).current().isEmpty())
+        .isPresent();
+  }
+
+  /** Returns true if a local write that references an attachment must be recorded as a copy. */
+  boolean expectCopy(ScopeId scope, Digest id) {
+    boolean isCopy =
+        refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isEmpty()
+            && isHosted(scope);
+    mayHaveCopies |= isCopy;
+    return isCopy;
+  }
+
+  /** Records that this device has written another device's attachment into a further document. */
+  void onCopied(DocumentName document, Digest id, ChunkRefCounts.Edit edit) {
+    confirmations.write(id, document.scope(), confirmations.read(id, document.scope()), edit);
+    add(document.documentId(), id);
+  }
+
+  /** Records that no stored history references an attachment any more. */
+  void onUnreferenced(Digest id, ChunkRefCounts.Edit edit) {
+    if (!edit.rowFor(id).hasAnyFlag(ChunkSetRow.RETAINED)) {
+      confirmations.deleteAll(id, edit);
+    }
   }
 
   /**
@@ -100,6 +160,13 @@ public final class LocalAttachments {
     ChunkSetRow set = edit.rowFor(id);
     if (set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)) {
       add(document, id);
+      if (isNew && set.everReferencing > 0) {
+        local
+            .name(document)
+            .ifPresent(
+                name ->
+                    events.notifyListeners(listener -> listener.attachmentCopied(name.scope())));
+      }
     }
     if (isNew && set.hasAnyFlag(ChunkSetRow.RETAINED)) {
       String own = prefix(id) + document.hex();
@@ -138,40 +205,140 @@ public final class LocalAttachments {
     return List.copyOf(byScope.keySet());
   }
 
+  /** Returns the attachments of a scope whose content this device must keep. */
   public List<LocalAttachment> all(ScopeId scope) {
-    return list(scope, set -> true);
+    return list(scope, (id, set) -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY));
   }
 
-  /** Returns the attachments that no peer or remote storage is known to have. */
+  /**
+   * Returns the attachments that no current peer of the scope or remote storage is known to have.
+   */
   public List<LocalAttachment> unsent(ScopeId scope) {
-    return list(scope, set -> !set.hasAnyFlag(ChunkSetRow.DELIVERED));
+    return list(scope, (id, set) -> !isConfirmed(scope, id, set));
+  }
+
+  /** Returns true if this device must keep or deliver an attachment of a scope. */
+  public boolean isNeeded(ScopeId scope, Digest id) {
+    return findNeeded(scope, id).isPresent();
+  }
+
+  public boolean isUnsent(ScopeId scope, Digest id) {
+    return findNeeded(scope, id).filter(set -> !isConfirmed(scope, id, set)).isPresent();
   }
 
   public List<LocalAttachment> unsentOrRetained(ScopeId scope) {
     return list(
-        scope,
-        set -> !set.hasAnyFlag(ChunkSetRow.DELIVERED) || set.hasAnyFlag(ChunkSetRow.RETAINED));
+        scope, (id, set) -> set.hasAnyFlag(ChunkSetRow.RETAINED) || !isConfirmed(scope, id, set));
   }
 
-  private List<LocalAttachment> list(ScopeId scope, Predicate<ChunkSetRow> filter) {
+  private boolean isConfirmed(ScopeId scope, Digest id, ChunkSetRow set) {
+    return set.hasAnyFlag(ChunkSetRow.DELIVERED)
+        || confirmations.read(id, scope).keySet().stream()
+            .anyMatch(peer -> scopes.access(scope).isVisibleTo(peer.key()));
+  }
+
+  /** Returns the attachments that a peer has confirmed, in the order of the confirmations. */
+  public List<LocalAttachment> confirmedBy(PeerId peer, ScopeId scope) {
+    Map<Digest, Long> times = new HashMap<>();
+    List<LocalAttachment> found =
+        list(
+            scope,
+            (id, set) -> {
+              Optional.ofNullable(confirmations.read(id, scope).get(peer))
+                  .ifPresent(time -> times.put(id, time));
+              return times.containsKey(id);
+            });
+    found.sort(Comparator.comparingLong(one -> times.getOrDefault(one.id(), 0L)));
+    return found;
+  }
+
+  private List<LocalAttachment> list(ScopeId scope, BiPredicate<Digest, ChunkSetRow> filter) {
     load();
     List<LocalAttachment> found = new ArrayList<>();
-    for (Iterator<Digest> ids = byScope.getOrDefault(scope, Set.of()).iterator(); ids.hasNext(); ) {
-      Digest id = ids.next();
-      Optional<ChunkSetRow> set = findNeeded(id);
-      set.filter(filter).ifPresent(one -> found.add(new LocalAttachment(id, one.bytes)));
+    for (var all = byScope.getOrDefault(scope, Map.of()).entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Digest, Set<DocumentId>> next = all.next();
+      Digest id = next.getKey();
+      Optional<ChunkSetRow> set = findNeeded(scope, id);
       if (set.isEmpty()) {
-        ids.remove();
+        all.remove();
+      } else if (filter.test(id, set.get())
+          && (next.getValue().isEmpty()
+              || next.getValue().stream().anyMatch(one -> isReferencedBy(scope, one, id)))) {
+        found.add(new LocalAttachment(id, set.get().bytes));
       }
     }
     return found;
   }
 
+  private boolean isReferencedBy(ScopeId scope, DocumentId document, Digest id) {
+    return refCounts
+        .get(ChunkReferrers.REFERENCES_TABLE, RowKeys.concat(document.bytes(), id.bytes()))
+        .map(value -> value[0] == 1)
+        .orElseGet(
+            () ->
+                local.store().states().get(prefix(id) + document.hex()).isPresent()
+                    && !local.tombstones().isErased(scope, document));
+  }
+
+  /** Records that a peer has attachments of a scope. Ignores the attachments of other devices. */
+  public void confirm(PeerId peer, ScopeId scope, List<Digest> ids) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    for (Digest id : ids) {
+      Map<PeerId, Long> peers = confirmations.read(id, scope);
+      if (!peers.containsKey(peer) && findNeeded(scope, id).isPresent()) {
+        peers.put(peer, refCounts.currentUptimeMillis());
+        confirmations.write(id, scope, peers, edit);
+        edit.rowFor(id).clearFlags(ChunkSetRow.DELIVERED);
+      }
+    }
+    edit.write();
+  }
+
+  /**
+   * Records that a peer lacks attachments, and returns true if the peer had confirmed any of them.
+   */
+  public boolean withdraw(PeerId peer, ScopeId scope, List<Digest> ids) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    boolean hasChanged = false;
+    for (Digest id : ids) {
+      Map<PeerId, Long> peers = confirmations.read(id, scope);
+      if (peers.remove(peer) != null) {
+        confirmations.write(id, scope, peers, edit);
+        hasChanged = true;
+      }
+    }
+    edit.write();
+    return hasChanged;
+  }
+
+  /** Withdraws all confirmations of a peer in a scope. */
+  public void withdrawAll(PeerId peer, ScopeId scope) {
+    load();
+    withdraw(peer, scope, List.copyOf(byScope.getOrDefault(scope, Map.of()).keySet()));
+  }
+
   /** Moves an attachment to the end of the lists of its scope. */
   public void postpone(ScopeId scope, Digest id) {
     Optional.ofNullable(byScope.get(scope))
-        .filter(ids -> ids.remove(id))
-        .ifPresent(ids -> ids.add(id));
+        .map(ids -> ids.remove(id))
+        .ifPresent(documents -> add(scope, id).addAll(documents));
+  }
+
+  /** Returns true if stored documents have referenced an attachment, and none does now. */
+  public boolean isUnreferenced(Digest id) {
+    return refCounts
+        .find(id)
+        .filter(set -> set.everReferencing > 0 && set.referencing == 0)
+        .isPresent();
+  }
+
+  /** Protects a stored attachment from eviction, because its other copy is about to be deleted. */
+  public void keep(AttachmentInventory.Reference reference) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    edit.rowFor(reference.id()).setFlags(ChunkSetRow.LOCAL_ONLY);
+    edit.rowFor(reference.id()).clearFlags(ChunkSetRow.DELIVERED);
+    edit.write();
+    add(reference.scope(), reference.id()).add(reference.document());
   }
 
   public boolean isRetained(Digest id) {
@@ -197,6 +364,7 @@ public final class LocalAttachments {
     add(scope, id);
   }
 
+  /** Records that a remote storage has attachments. */
   public void markDelivered(List<LocalAttachment> attachments) {
     ChunkRefCounts.Edit edit = refCounts.edit();
     attachments.forEach(one -> edit.rowFor(one.id()).setFlags(ChunkSetRow.DELIVERED));
@@ -212,6 +380,7 @@ public final class LocalAttachments {
     edit.rowFor(id)
         .clearFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.RETAINED | ChunkSetRow.DELIVERED);
     retentions(id).forEach(name -> edit.add(StateRecord.delete(name)));
+    confirmations.deleteAll(id, edit);
     edit.write();
   }
 

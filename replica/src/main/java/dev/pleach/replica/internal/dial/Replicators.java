@@ -15,6 +15,7 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -118,6 +119,18 @@ public final class Replicators {
   }
 
   /**
+   * Returns an address from another device, unless the address is invalid or no transport dials it.
+   */
+  public Optional<PeerAddress> parseDialable(String text) {
+    try {
+      return Optional.of(new PeerAddress(text))
+          .filter(address -> transportFor(address).isPresent());
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
    * Adds a replicator that lasts only while this replica is open, unless the address already has a
    * replicator.
    */
@@ -202,12 +215,57 @@ public final class Replicators {
     }
   }
 
+  /** Adds a hint for a peer of a database, and reuses an address that lacks the peer id. */
+  public void addHint(PeerAddress address, ScopeId owner) {
+    if (address.text().endsWith("/p2p/" + new PeerId(ports.keys().peerKey().publicKey()))) {
+      return;
+    }
+    addForDatabase(
+        tasks.values().stream()
+            .filter(
+                task ->
+                    task.settings
+                        .peer()
+                        .filter(peer -> address.text().equals(task.address.text() + "/p2p/" + peer))
+                        .isPresent())
+            .map(task -> task.address)
+            .findFirst()
+            .orElse(address),
+        owner,
+        true);
+  }
+
+  /** Stops dialling a peer for one database. Other databases keep their replicators. */
+  public void removeOwner(PeerId peer, ScopeId owner) {
+    removeScopes(
+        Set.of(owner), task -> task.appliesTo(peer) && task.settings.owners().contains(owner));
+  }
+
+  /** Returns the common scopes of the databases that have added a replicator for a peer. */
+  public List<ScopeId> ownersOf(PeerId peer) {
+    return tasks.values().stream()
+        .filter(task -> task.appliesTo(peer))
+        .flatMap(task -> task.settings.owners().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /**
    * Removes the scopes of a deleted database from all replicators, and removes the replicators that
    * have no other purpose.
    */
   public void removeScopes(Set<ScopeId> deleted) {
-    for (ReplicatorTask task : List.copyOf(tasks.values())) {
+    removeScopes(deleted, any -> true);
+    write(
+        deleted.stream()
+            .sorted()
+            .map(scope -> StateRecord.delete(StoreSchema.Records.APPLIED_HOSTS + scope.hex()))
+            .toList());
+  }
+
+  private void removeScopes(Set<ScopeId> deleted, Predicate<ReplicatorTask> isSelected) {
+    for (ReplicatorTask task : tasks.values().stream().filter(isSelected).toList()) {
       Selection selection = task.settings.selection();
       Set<ScopeId> remaining =
           new HashSet<>(selection.isAll() ? task.settings.owners() : selection.scopes());
@@ -403,6 +461,12 @@ public final class Replicators {
   public void onHandshake(PeerId peer, boolean sharesNothing) {
     handshakes.put(peer, sharesNothing);
     tasksFor(peer).forEach(task -> task.onHandshake(sharesNothing));
+    if (!ownersOf(peer).isEmpty()) {
+      // A listener must not send in the middle of the session's step.
+      ports
+          .scheduler()
+          .run(() -> events.notifyListeners(listener -> listener.replicatorAnswered(peer)));
+    }
   }
 
   public void close() {

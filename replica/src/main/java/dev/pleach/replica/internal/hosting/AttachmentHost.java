@@ -138,7 +138,7 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
 
   /** Returns empty unless this replica hosts the database and the peer may write. */
   private Optional<AttachmentQuota> quotaFor(PeerId peer, ScopeId log) {
-    return chunks.roleOf(peer, log).filter(Role::mayWrite).flatMap(role -> quotas.apply(log));
+    return chunks.allows(peer, log, Role::mayWrite) ? quotas.apply(log) : Optional.empty();
   }
 
   private static CompletableFuture<HostingMessage> respond(MessageType type) {
@@ -197,7 +197,7 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
       if (!admits(quota, (long) chunk.length + HostedChunks.CHUNK_OVERHEAD_BYTES)) {
         return MessageType.NO_SPACE;
       }
-      chunks.add(log, request.subject(), request.amount(), hash, chunk);
+      chunks.add(new HostedChunks.Upload(log, request.subject(), request.amount()), List.of(chunk));
       quota.setAttachmentBytes(chunks.chargedBytes(log));
     }
     return MessageType.DONE;

@@ -81,7 +81,12 @@ public final class AttachmentReleaser {
                 isEqual
                     ? rescan(database, inventory)
                         .thenCompose(done -> send.apply(MessageType.RELEASE))
-                    : CompletableFuture.completedFuture(false));
+                    : onRefused(database));
+  }
+
+  private CompletableFuture<Boolean> onRefused(DatabaseId database) {
+    stored.events().notifyListeners(listener -> listener.releaseRefused(database));
+    return CompletableFuture.completedFuture(false);
   }
 
   private CompletableFuture<Void> rescan(DatabaseId database, AttachmentInventory inventory) {

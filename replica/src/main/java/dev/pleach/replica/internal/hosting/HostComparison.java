@@ -1,61 +1,59 @@
 package dev.pleach.replica.internal.hosting;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.replica.internal.attachment.AttachmentInventory;
-import dev.pleach.replica.internal.attachment.AttachmentInventory.Reference;
 import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Finds the attachments that a host lacks, and the attachments that the host no longer needs. Must
  * be used only on the engine thread.
  */
 public final class HostComparison {
-  private final AttachmentInventory inventory;
+
   private final Function<HostingMessage, CompletableFuture<HostingMessage>> host;
-  private final boolean mayRelease;
+  private final Optional<Predicate<Digest>> isReleasable;
 
   /** All referenced ids, in the form in which a host with all attachments lists them. */
   private final NavigableMap<String, Boolean> referenced = new TreeMap<>();
 
-  /** The current references to attachments of which this device has chunks. */
-  private final NavigableMap<String, Reference> available = new TreeMap<>();
+  /** The ids for which the caller needs a result. */
+  private final NavigableMap<String, Digest> wanted = new TreeMap<>();
 
-  private final NavigableMap<String, Reference> missing = new TreeMap<>();
+  private final Set<Digest> missing = new HashSet<>();
   private final List<Digest> unreferenced = new ArrayList<>();
 
+  /**
+   * Creates a comparison.
+   *
+   * @param isReleasable tests an id that only the host has; empty if the caller releases nothing
+   */
   public HostComparison(
-      AttachmentInventory inventory,
       Function<HostingMessage, CompletableFuture<HostingMessage>> host,
-      boolean mayRelease) {
-    this.inventory = inventory;
+      Optional<Predicate<Digest>> isReleasable) {
     this.host = host;
-    this.mayRelease = mayRelease;
+    this.isReleasable = isReleasable;
   }
 
-  /**
-   * Adds a reference of the database. An unsent attachment always counts as missing, because the
-   * host cannot verify what another writer has stored under its id.
-   */
-  public void add(Reference reference, boolean maySend) {
-    String id = reference.id().hex();
-    referenced.put(id, true);
-    if (maySend && reference.isCurrent() && inventory.storedBytes(reference.id()) > 0) {
-      (inventory.isUnsent(reference.id()) ? missing : available).put(id, reference);
+  /** Adds an attachment of the database. Only a wanted attachment gets a result. */
+  public void add(Digest id, boolean isWanted) {
+    referenced.put(id.hex(), true);
+    if (isWanted) {
+      wanted.put(id.hex(), id);
     }
   }
 
-  public boolean hasLocalContent() {
-    return !available.isEmpty() || !missing.isEmpty();
-  }
-
-  public List<Reference> missing() {
-    return List.copyOf(missing.values());
+  /** Returns true if the host has not listed a wanted attachment as complete. */
+  public boolean isMissing(Digest id) {
+    return missing.contains(id);
   }
 
   /** Returns at most as many ids as one request can release. */
@@ -69,11 +67,11 @@ public final class HostComparison {
   }
 
   private boolean wantsUnreferenced() {
-    return mayRelease && unreferenced.size() < HostingMessage.ITEMS_MAX;
+    return isReleasable.isPresent() && unreferenced.size() < HostingMessage.ITEMS_MAX;
   }
 
   private CompletableFuture<MessageType> compare(String prefix) {
-    if (!wantsUnreferenced() && IdRanges.withPrefix(available, prefix).isEmpty()) {
+    if (!wantsUnreferenced() && IdRanges.withPrefix(wanted, prefix).isEmpty()) {
       return CompletableFuture.completedFuture(MessageType.DONE);
     }
     return host.apply(HostingMessage.list(prefix))
@@ -112,15 +110,13 @@ public final class HostComparison {
   private void compareIds(String prefix, HostingMessage response) {
     List<Digest> complete =
         response.hashes().stream().limit(Math.max(0, response.amount())).toList();
-    IdRanges.withPrefix(available, prefix)
-        .forEach(
-            (id, reference) -> {
-              if (!complete.contains(reference.id())) {
-                missing.put(id, reference);
-              }
-            });
+    IdRanges.withPrefix(wanted, prefix).values().stream()
+        .filter(id -> !complete.contains(id))
+        .forEach(missing::add);
     for (Digest id : response.hashes()) {
-      if (wantsUnreferenced() && !referenced.containsKey(id.hex()) && !inventory.isReferenced(id)) {
+      if (wantsUnreferenced()
+          && !referenced.containsKey(id.hex())
+          && isReleasable.orElseThrow().test(id)) {
         unreferenced.add(id);
       }
     }

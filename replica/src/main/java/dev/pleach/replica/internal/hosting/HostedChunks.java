@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.hosting;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
@@ -10,6 +11,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -22,12 +25,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 
 /**
  * Stores the attachments that this replica hosts without their keys. A database is identified by
  * the scope of its member log. No chunk is shared between attachments, so that nobody can claim or
- * delete the chunks of another database. Must be used only on the engine thread.
+ * delete the chunks of another database. Must be used only on the engine thread, except for the
+ * methods that read for an archive.
  */
 public final class HostedChunks {
   private static final String SETS = StoreSchema.Tables.HOSTED_ATTACHMENTS;
@@ -67,24 +76,49 @@ public final class HostedChunks {
     }
   }
 
+  /**
+   * Identifies a hosted attachment.
+   *
+   * @param bytes the total length of its chunks, as a member has declared it
+   */
+  public record Upload(ScopeId log, Digest id, long bytes) {}
+
   private final Store store;
-  private final Scopes scopes;
+  private final Function<ScopeId, Optional<LocalMemberLog>> logs;
 
   /** Caches the charged size of each database that has changed since the start. */
   private final Map<ScopeId, Long> totals = new HashMap<>();
 
   public HostedChunks(Store store, Scopes scopes) {
     this.store = store;
-    this.scopes = scopes;
+    this.logs =
+        log ->
+            scopes
+                .find(log)
+                .filter(ScopeMembership::isMemberLog)
+                .flatMap(ScopeMembership::closedDatabase)
+                .map(scopes.logs()::log);
+  }
+
+  /** Creates the tables of a store without a replica, which serve no peer. */
+  public HostedChunks(Store store) {
+    this.store = store;
+    this.logs = any -> Optional.empty();
   }
 
   /** Returns a peer's current role, or empty unless the scope is a joined member log. */
   Optional<Role> roleOf(PeerId peer, ScopeId log) {
-    return scopes
-        .find(log)
-        .filter(ScopeMembership::isMemberLog)
-        .flatMap(ScopeMembership::closedDatabase)
-        .flatMap(database -> scopes.logs().log(database).state().role(peer.key()));
+    return logs.apply(log).flatMap(found -> found.state().role(peer.key()));
+  }
+
+  /** Returns true if a peer has a right, or is another host of this node's member. */
+  boolean allows(PeerId peer, ScopeId log, Predicate<Role> right) {
+    return roleOf(peer, log).filter(right).isPresent()
+        || logs.apply(log)
+            .filter(
+                found ->
+                    new Accounts(found.state()).areRelaysOfOneAccount(found.self(), peer.key()))
+            .isPresent();
   }
 
   /** Returns a chunk, if the peer may read a database that has the chunk. */
@@ -93,7 +127,7 @@ public final class HostedChunks {
       for (Optional<byte[]> key = firstKey(CHUNKS, hash.bytes(), START);
           key.isPresent();
           key = firstKey(CHUNKS, hash.bytes(), RowKeys.concat(key.get(), new byte[1]))) {
-        if (roleOf(peer, ScopeId.of(idAt(key.get(), 1))).filter(Role::mayRead).isPresent()) {
+        if (allows(peer, ScopeId.of(idAt(key.get(), 1)), Role::mayRead)) {
           return store.indexes().get(CHUNKS, key.get());
         }
       }
@@ -148,6 +182,27 @@ public final class HostedChunks {
     return IdRanges.withPrefix(found, prefix);
   }
 
+  List<Digest> completeIds(ScopeId log) {
+    return list(log, "").entrySet().stream()
+        .filter(Map.Entry::getValue)
+        .map(one -> Digest.parse(one.getKey()))
+        .toList();
+  }
+
+  /** Returns a page of the chunks of an attachment, in the order of their hashes. */
+  List<Digest> chunksOf(ScopeId log, Digest id, Optional<Digest> after, int max) {
+    byte[] prefix = RowKeys.concat(log.bytes(), id.bytes());
+    List<Digest> page = new ArrayList<>();
+    store
+        .indexes()
+        .scan(
+            INDEX,
+            prefix,
+            after.map(hash -> RowKeys.concat(prefix, hash.bytes(), new byte[1])).orElse(START),
+            (key, value) -> page.add(Digest.of(idAt(key, 2))) && page.size() < max);
+    return page;
+  }
+
   boolean contains(ScopeId log, Digest id, Digest hash) {
     return store
         .indexes()
@@ -155,19 +210,85 @@ public final class HostedChunks {
         .isPresent();
   }
 
-  /** Durably adds a chunk that the attachment does not contain yet. */
-  void add(ScopeId log, Digest id, long declaredBytes, Digest hash, byte[] chunk) {
-    Entry before = entry(log, id);
-    write(
-        log,
-        id,
-        new Entry(before.bytes + chunk.length, before.chunks + 1, declaredBytes),
-        List.of(
-            IndexRow.put(CHUNKS, RowKeys.concat(hash.bytes(), log.bytes(), id.bytes()), chunk),
+  /**
+   * Durably adds chunks to an attachment. A chunk that is already stored is replaced, which repairs
+   * it.
+   */
+  public void add(Upload upload, List<byte[]> chunks) {
+    ScopeId log = upload.log;
+    Digest id = upload.id;
+    Entry entry = entry(log, id);
+    Map<Digest, byte[]> byHash = new LinkedHashMap<>();
+    chunks.forEach(chunk -> byHash.put(Digest.sha256(chunk), chunk));
+    List<IndexRow> rows = new ArrayList<>();
+    for (Map.Entry<Digest, byte[]> chunk : byHash.entrySet()) {
+      Digest hash = chunk.getKey();
+      int length = chunk.getValue().length;
+      rows.add(
+          IndexRow.put(
+              CHUNKS, RowKeys.concat(hash.bytes(), log.bytes(), id.bytes()), chunk.getValue()));
+      if (!contains(log, id, hash)) {
+        entry = new Entry(entry.bytes + length, entry.chunks + 1, upload.bytes);
+        rows.add(
             IndexRow.put(
                 INDEX,
                 RowKeys.concat(log.bytes(), id.bytes(), hash.bytes()),
-                ByteBuffer.allocate(Integer.BYTES).putInt(chunk.length).array())));
+                ByteBuffer.allocate(Integer.BYTES).putInt(length).array()));
+      }
+    }
+    write(log, id, entry, rows);
+  }
+
+  /**
+   * Visits the attachments of the selected databases for an archive, each with its number of
+   * chunks.
+   */
+  public void forEachUpload(Predicate<ScopeId> isSelected, ObjLongConsumer<Upload> visitor) {
+    for (Optional<ScopeId> next = firstDatabase(START);
+        next.isPresent();
+        next = firstDatabase(keyAfter(next.get()))) {
+      ScopeId log = next.get();
+      for (String hex : isSelected.test(log) ? list(log, "").keySet() : Set.<String>of()) {
+        Entry entry = entry(log, Digest.parse(hex));
+        visitor.accept(new Upload(log, Digest.parse(hex), entry.declaredBytes), entry.chunks);
+      }
+    }
+  }
+
+  /**
+   * Visits the chunks of an attachment in groups for an archive, and returns how many are corrupt.
+   */
+  public long forEachGroup(Upload upload, Consumer<List<byte[]>> visitor) {
+    long corrupt = 0;
+    List<Digest> page =
+        chunksOf(upload.log, upload.id, Optional.empty(), ChunkTable.CHUNKS_PER_BATCH);
+    while (!page.isEmpty()) {
+      List<byte[]> group = new ArrayList<>();
+      for (Digest hash : page) {
+        Optional<byte[]> chunk = readIntact(upload, hash);
+        chunk.ifPresent(group::add);
+        corrupt += chunk.isEmpty() && contains(upload.log, upload.id, hash) ? 1 : 0;
+      }
+      visitor.accept(group);
+      page =
+          chunksOf(
+              upload.log,
+              upload.id,
+              Optional.of(page.get(page.size() - 1)),
+              ChunkTable.CHUNKS_PER_BATCH);
+    }
+    return corrupt;
+  }
+
+  private Optional<byte[]> readIntact(Upload upload, Digest hash) {
+    try {
+      return store
+          .indexes()
+          .get(CHUNKS, RowKeys.concat(hash.bytes(), upload.log.bytes(), upload.id.bytes()))
+          .filter(chunk -> Digest.sha256(chunk).equals(hash));
+    } catch (CorruptDataException e) {
+      return Optional.empty();
+    }
   }
 
   /** Deletes an attachment. A crash may leave an incomplete attachment. */

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -57,6 +58,7 @@ final class PurgePlan {
   private final DocumentName name;
   private final Frontier heads;
   private final DeadContent dead;
+  private final ToLongFunction<byte[]> attachedBytes;
   private final boolean isAttestation;
   private final Set<DocumentId> replacedRecords = new HashSet<>();
 
@@ -85,6 +87,7 @@ final class PurgePlan {
   /**
    * Plans the purge of a container document.
    *
+   * @param attachedBytes returns the total length of the attachments that a payload references
    * @throws PurgePostponedException if the purge could change how the document merges
    */
   PurgePlan(
@@ -92,8 +95,10 @@ final class PurgePlan {
       HistoryReader histories,
       DocumentName name,
       CachedDocument document,
-      PurgeGoal goal) {
+      PurgeGoal goal,
+      ToLongFunction<byte[]> attachedBytes) {
     this.local = local;
+    this.attachedBytes = attachedBytes;
     this.histories = histories;
     this.name = name;
     this.heads = local.heads(name.documentId());
@@ -218,9 +223,12 @@ final class PurgePlan {
     }
     // An encrypted block may be compressed, and then takes less space than its payload.
     int length = payload.bytes().length;
-    int saved =
-        (stored.isStub() ? length : Math.min(length, stored.payload().length))
-            - payload.blank(name.documentId(), mask).bytes().length
+    byte[] blank = payload.blank(name.documentId(), mask).bytes();
+    long saved =
+        attachedBytes.applyAsLong(payload.bytes())
+            - attachedBytes.applyAsLong(blank)
+            + (stored.isStub() ? length : Math.min(length, stored.payload().length))
+            - blank.length
             - mask.toBytes().length
             - (stored.isStub() ? 0 : STUB_BYTES);
     savedBytes += Math.max(0, saved);

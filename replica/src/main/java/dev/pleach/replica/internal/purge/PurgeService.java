@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +91,8 @@ public final class PurgeService implements ReplicaEvents.Listener {
       LocalCommitQueue commits,
       PeerLinks links,
       LinkUpdater updater,
-      ReplicaEvents events) {
+      ReplicaEvents events,
+      ToLongFunction<byte[]> attachedBytes) {
     this.executor = executor;
     this.jobs = jobs;
     this.entropy = ports.entropy();
@@ -100,7 +102,17 @@ public final class PurgeService implements ReplicaEvents.Listener {
     this.links = links;
     HistoryReader histories = new HistoryReader(local, scopes);
     writer =
-        new PurgeWriter(ports, executor, jobs, local, histories, documents, gate, author, commits);
+        new PurgeWriter(
+            ports,
+            executor,
+            jobs,
+            local,
+            histories,
+            documents,
+            gate,
+            author,
+            commits,
+            attachedBytes);
     applier =
         new PurgeApplier(
             executor,

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,7 @@ final class PurgeWriter {
   private final TransactionGate gate;
   private final LocalAuthor author;
   private final LocalCommitQueue commits;
+  private final ToLongFunction<byte[]> attachedBytes;
   private final Deque<Request> requests = new ArrayDeque<>();
   private final JobRunner.Handle job;
 
@@ -114,7 +116,9 @@ final class PurgeWriter {
       DocumentCache documents,
       TransactionGate gate,
       LocalAuthor author,
-      LocalCommitQueue commits) {
+      LocalCommitQueue commits,
+      ToLongFunction<byte[]> attachedBytes) {
+    this.attachedBytes = attachedBytes;
     this.ports = ports;
     this.executor = executor;
     this.local = local;
@@ -279,7 +283,7 @@ final class PurgeWriter {
         name.rootType() == ContainerType.MAP.number() && !document.snapshot().exists();
     return blanksValues && isDeleted
         ? Optional.empty()
-        : Optional.of(new PurgePlan(local, histories, name, document, goal));
+        : Optional.of(new PurgePlan(local, histories, name, document, goal, attachedBytes));
   }
 
   private Optional<Draft> nextDraft(Request request, PurgePlan plan) {

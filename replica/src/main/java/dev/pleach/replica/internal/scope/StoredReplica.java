@@ -224,11 +224,17 @@ public final class StoredReplica implements ReplicaView {
     }
   }
 
-  /** Durably withdraws the confirmations of a peer that is about to delete its copy of a scope. */
-  public void withdrawAgreement(PeerId peer, ScopeId scope) {
-    released.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
+  /**
+   * Durably withdraws the confirmations of a peer that deletes or has deleted its copy of a scope.
+   *
+   * @param isShared true if the session with the peer still lists the scope
+   */
+  public void withdrawAgreement(PeerId peer, ScopeId scope, boolean isShared) {
+    if (isShared) {
+      released.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
+    }
     agreements.withdraw(peer.key(), scope);
-    events.notifyListeners(any -> any.agreementWithdrawn(scope));
+    events.notifyListeners(any -> any.agreementWithdrawn(peer, scope));
     events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
     store.commit(Batch.ofStates(drainUnwritten()));
   }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,12 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
    * demand.
    */
   private static final int ABSENT_MAX = 128;
+
+  /**
+   * The number of the oldest and of the newest confirmations that a round verifies. A peer that
+   * evicts loses the oldest attachments, and a restored peer the newest.
+   */
+  private static final int SAMPLE_SIZE = 2;
 
   private final Scheduler scheduler;
   private final ReplicaEvents events;
@@ -105,7 +112,10 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
   public Runnable prepareUpload() {
     List<LocalAttachment> unsent =
         hasAny()
-            ? local().scopes().stream().flatMap(scope -> unsent(scope).stream()).toList()
+            ? local().scopes().stream()
+                .flatMap(scope -> unsent(scope).stream())
+                .filter(local()::isStored)
+                .toList()
             : List.of();
     return () -> {
       if (!unsent.isEmpty()) {
@@ -129,6 +139,25 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
       local().accept(scope, attachment.id());
     }
     return true;
+  }
+
+  boolean isUnreferenced(LocalAttachment attachment) {
+    return collector.get().isPresent() && local().isUnreferenced(attachment.id());
+  }
+
+  @Override
+  public void agreementWithdrawn(PeerId peer, ScopeId scope) {
+    if (hasAny()) {
+      local().withdrawAll(peer, scope);
+    }
+    links.peersSharing(scope).stream()
+        .filter(other -> !other.equals(peer))
+        .forEach(this::scheduleRound);
+  }
+
+  @Override
+  public void attachmentCopied(ScopeId scope) {
+    links.peersSharing(scope).forEach(this::scheduleRound);
   }
 
   @Override
@@ -180,14 +209,23 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
           for (ScopeId scope :
               links.isLinked(peer) && hasAny() ? local().scopes() : List.<ScopeId>of()) {
             if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()
-                && !uploader.uploadsTo(peer, scope)) {
+                && !uploader.isRelay(peer, scope)) {
               all =
-                  all.thenCompose(
-                      previous -> ask(peer, scope, local().unsentOrRetained(scope), false, 0));
+                  all.thenCompose(previous -> ask(peer, scope, sample(peer, scope), false, 0))
+                      .thenCompose(
+                          previous -> ask(peer, scope, local().unsentOrRetained(scope), false, 0));
             }
           }
           return all;
         });
+  }
+
+  private List<LocalAttachment> sample(PeerId peer, ScopeId scope) {
+    List<LocalAttachment> all = local().confirmedBy(peer, scope);
+    return IntStream.range(0, all.size())
+        .filter(i -> i < SAMPLE_SIZE || i >= all.size() - SAMPLE_SIZE)
+        .mapToObj(all::get)
+        .toList();
   }
 
   /**
@@ -199,7 +237,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
           if (!hasAny()) {
             return done();
           }
-          return uploader.uploadsTo(peer, scope)
+          return uploader.isRelay(peer, scope)
               ? uploader.uploadOnce(peer, scope).thenAccept(outcome -> {})
               : ask(peer, scope, local().all(scope), true, 0);
         });
@@ -244,18 +282,30 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
               if (mustKeep) {
                 offered.remove(attachment.id());
               }
-              if (!answer.has(Flag.HAS_ATTACHMENT)) {
-                local().postpone(scope, attachment.id());
+              boolean isConfirmed =
+                  answer.has(Flag.HAS_ATTACHMENT)
+                      || (answer.has(Flag.UNREFERENCED) && local().isRetained(attachment.id()));
+              if (!isConfirmed) {
+                onAbsent(answer, scope, attachment.id());
                 return false;
               }
-              if (mustKeep && answer.has(Flag.KEEP)) {
+              if (mustKeep && answer.has(Flag.KEEP) && answer.has(Flag.HAS_ATTACHMENT)) {
                 local().release(attachment.id());
               } else {
-                local().markDelivered(List.of(attachment));
+                local().confirm(peer, scope, List.of(attachment.id()));
               }
               events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
               return true;
             });
+  }
+
+  /** A peer that has lost one attachment must confirm all attachments again. */
+  private void onAbsent(Answer answer, ScopeId scope, Digest id) {
+    local().postpone(scope, id);
+    if (answer.has(Flag.SHARES) && local().withdraw(answer.peer(), scope, List.of(id))) {
+      local().withdrawAll(answer.peer(), scope);
+      events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    }
   }
 
   private static CompletableFuture<Void> guarded(Supplier<CompletableFuture<Void>> work) {

@@ -1,7 +1,10 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -12,6 +15,8 @@ import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.LocalAttachments;
 import dev.pleach.replica.internal.hosting.AttachmentReleaser;
+import dev.pleach.replica.internal.hosting.HostClient;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -35,7 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Schedules the {@link UploadRound}s for the connected relays of the private databases in which
- * this device may write. Must be used only on the engine thread.
+ * this device may write. A host that is being replaced uploads to its successor. Must be used only
+ * on the engine thread.
  */
 public final class AttachmentUploader implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentUploader.class);
@@ -60,6 +66,9 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     boolean isRunning;
     boolean isDue;
 
+    /** True until a round has copied the attachments that only other hosts have. */
+    boolean isMove;
+
     Target(Key key) {
       this.key = key;
     }
@@ -72,6 +81,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
   private final PeerLinks links;
   private final Questions questions;
   private final HostingRequests requests;
+  private final HostedChunks hosted;
   private final AttachmentReleaser releaser;
   private final Supplier<Optional<AttachmentGc>> collector;
   private final JobRunner.Handle referenceCheck;
@@ -86,6 +96,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
       PeerLinks links,
       Questions questions,
       HostingRequests requests,
+      HostedChunks hosted,
       Supplier<Optional<AttachmentGc>> collector) {
     this.scheduler = scheduler;
     this.jobs = jobs;
@@ -94,6 +105,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     this.links = links;
     this.questions = questions;
     this.requests = requests;
+    this.hosted = hosted;
     this.collector = collector;
     releaser = new AttachmentReleaser(jobs, scopes, stored, requests);
     referenceCheck = jobs.register(JobRunner.Policy.RETRYING, this::checkReferences);
@@ -109,9 +121,49 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
   private boolean mayUpload(Key key) {
     LocalMemberLog log = scopes.logs().log(key.database);
     return collector.get().isPresent()
-        && log.role().filter(Role::mayWrite).isPresent()
+        && (log.role().filter(Role::mayWrite).isPresent() || isSuccessor(key.host, log))
         && log.state().role(key.host.key()).equals(Optional.of(Role.RELAY))
         && links.offers(key.host, log.name().scope());
+  }
+
+  private static boolean isSuccessor(PeerId peer, LocalMemberLog log) {
+    if (!new Accounts(log.state()).areRelaysOfOneAccount(log.self(), peer.key())) {
+      return false;
+    }
+    List<PublicKey> hosts = List.copyOf(new Hosts(log.state()).current().keySet());
+    return hosts.indexOf(peer.key()) > hosts.indexOf(log.self());
+  }
+
+  /** Returns true if a peer cannot read a scope, and so stores only uploaded attachments. */
+  boolean isRelay(PeerId peer, ScopeId scope) {
+    return keyOf(peer, scope)
+        .flatMap(key -> scopes.logs().log(key.database).state().role(peer.key()))
+        .equals(Optional.of(Role.RELAY));
+  }
+
+  /** Completes with true if a host may delete a database without losing a referenced attachment. */
+  public CompletableFuture<Boolean> keepLastCopies(
+      PeerId host, ScopeId commonScope, Set<ScopeId> all) {
+    return new LastCopyKeeper(
+            jobs,
+            scopes,
+            links,
+            questions,
+            requests,
+            this,
+            collector.get().orElseThrow().inventory())
+        .run(host, commonScope, all);
+  }
+
+  /** Like {@link #upload}, but also copies the attachments that only another connected host has. */
+  public CompletableFuture<UploadOutcome> uploadWithMove(PeerId peer, ScopeId log) {
+    if (links.peersSharing(log).stream()
+        .anyMatch(other -> !other.equals(peer) && isRelay(other, log))) {
+      keyOf(peer, log)
+          .filter(this::mayUpload)
+          .ifPresent(key -> targets.computeIfAbsent(key, Target::new).isMove = true);
+    }
+    return upload(peer, log);
   }
 
   /** Returns true if a peer can get the attachments of a scope only through an upload. */
@@ -217,10 +269,19 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
       remove(target);
       return target.current;
     }
+    LocalMemberLog log = scopes.logs().log(key.database);
+    if (isSuccessor(key.host, log)) {
+      // The successor must have the documents first, as for the upload of a member.
+      return scopes.scopesOf(key.database).stream()
+              .allMatch(scope -> links.peersInSync(scope).contains(key.host))
+          ? new HostClient(requests, key.host, log.name().scope()).storeAll(hosted)
+          : CompletableFuture.completedFuture(UploadOutcome.INTERRUPTED);
+    }
+    boolean isMove = target.isMove;
     UploadRound round =
         new UploadRound(
             key.host,
-            scopes.logs().log(key.database),
+            log,
             jobs,
             links,
             questions,
@@ -229,12 +290,15 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
             collector.get().orElseThrow().inventory());
     target.round = Optional.of(round);
     return round
-        .run(Set.copyOf(scopes.scopesOf(key.database)))
+        .run(Set.copyOf(scopes.scopesOf(key.database)), isMove)
         .thenCompose(
-            outcome ->
-                round.mayReleaseMore()
-                    ? runRound(target)
-                    : CompletableFuture.completedFuture(outcome));
+            outcome -> {
+              if (round.mayReleaseMore()) {
+                return runRound(target);
+              }
+              target.isMove &= !(isMove && outcome == UploadOutcome.STORED);
+              return CompletableFuture.completedFuture(outcome);
+            });
   }
 
   private static UploadOutcome onFailure(Throwable failure) {

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -190,7 +191,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
       if (!work.isIdle() && !isAwaitingWork) {
         isAwaitingWork = true;
         var unused =
-            work.afterDownloads(any -> true)
+            work.afterDownloads(Optional.empty())
                 .thenRun(
                     () -> {
                       isAwaitingWork = false;

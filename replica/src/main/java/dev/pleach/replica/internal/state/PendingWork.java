@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Scheduler;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +27,7 @@ public final class PendingWork {
 
   private final Scheduler scheduler;
   private final Set<CompletableFuture<?>> joins = ConcurrentHashMap.newKeySet();
-  private final Map<CompletableFuture<?>, ScopeId> downloads = new ConcurrentHashMap<>();
+  private final Map<CompletableFuture<?>, Predicate<ScopeId>> downloads = new ConcurrentHashMap<>();
   private final Map<ScopeId, Integer> reevaluations = new ConcurrentHashMap<>();
 
   PendingWork(Scheduler scheduler) {
@@ -39,9 +40,9 @@ public final class PendingWork {
     var unused = ended.thenRun(() -> joins.remove(ended));
   }
 
-  public void addDownload(ScopeId scope, CompletionStage<?> work) {
+  public void addDownload(Predicate<ScopeId> scopes, CompletionStage<?> work) {
     CompletableFuture<?> ended = work.handle((result, failure) -> true).toCompletableFuture();
-    downloads.put(ended, scope);
+    downloads.put(ended, scopes);
     var unused = ended.thenRun(() -> downloads.remove(ended));
   }
 
@@ -84,13 +85,15 @@ public final class PendingWork {
   /**
    * Completes on the engine thread. Waits twice, because the first work may be a search for missing
    * attachments.
+   *
+   * @param scope the scope of the downloads, or empty for all scopes
    */
-  CompletableFuture<Void> afterDownloads(Predicate<ScopeId> scopes) {
+  CompletableFuture<Void> afterDownloads(Optional<ScopeId> scope) {
     Function<Void, CompletableFuture<Void>> wait =
         done ->
             after(
                 downloads.entrySet().stream()
-                    .filter(one -> scopes.test(one.getValue()))
+                    .filter(one -> scope.stream().allMatch(one.getValue()))
                     .map(Map.Entry::getKey));
     return afterJoins().thenCompose(wait).thenCompose(wait);
   }

@@ -126,17 +126,17 @@ final class Questions implements ReplicaEvents.Listener {
   CompletableFuture<Boolean> askWhetherDeclined(PeerId peer, ScopeId scope, ScopeId shared) {
     Set<Flag> flags = Set.of(Flag.WAIT);
     return links.sendsReports(peer)
-        ? enqueue(
-                peer,
-                new Question(
-                    scope,
-                    flags,
-                    Optional.empty(),
-                    DocumentEntries.NONE,
-                    new CompletableFuture<>()))
-            .thenApply(answer -> answer.has(Flag.DECLINES))
+        ? askAboutUnshared(peer, scope, flags).thenApply(answer -> answer.has(Flag.DECLINES))
         : ask(peer, shared, flags)
             .thenApply(answer -> answer.has(Flag.SHARES) && !links.shares(peer, scope));
+  }
+
+  /** Asks a connected peer that sends reports, whether or not the peer shares the scope. */
+  CompletableFuture<Answer> askAboutUnshared(PeerId peer, ScopeId scope, Set<Flag> flags) {
+    return enqueue(
+        peer,
+        new Question(
+            scope, flags, Optional.empty(), DocumentEntries.NONE, new CompletableFuture<>()));
   }
 
   /** Sends {@link DocumentEntries} to a connected peer that supports them. */

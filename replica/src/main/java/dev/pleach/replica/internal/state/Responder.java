@@ -69,7 +69,7 @@ final class Responder implements ReplicaEvents.Listener {
     if (numbers.size() < Questions.SENT_MAX && numbers.add(question.number())) {
       CompletableFuture<Void> idle =
           question.attachment().isPresent() && links.shares(peer, question.scope())
-              ? work.afterDownloads(question.scope()::equals)
+              ? work.afterDownloads(Optional.of(question.scope()))
               : work.afterJoins();
       if (needsKey) {
         idle = idle.thenCompose(done -> writeKeys(question.scope()));
@@ -115,7 +115,11 @@ final class Responder implements ReplicaEvents.Listener {
       }
       if (question.attachment().filter(one -> attachments.confirm(scope, one, keeps)).isPresent()) {
         flags.add(Flag.HAS_ATTACHMENT);
+      } else if (question.attachment().filter(attachments::isUnreferenced).isPresent()) {
+        flags.add(Flag.UNREFERENCED);
       }
+    } else if (question.has(Flag.REDIRECT) && stored.scope(scope).isEmpty()) {
+      documents = Redirects.read(local.store(), scope);
     }
     notices.send(
         peer,

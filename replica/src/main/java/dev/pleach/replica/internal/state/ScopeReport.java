@@ -61,7 +61,13 @@ record ScopeReport(
      * The scope is a member log, and the sender of the question lacks a content key or waits to
      * join again. The receiver writes the entries that it owes before it answers.
      */
-    NEEDS_KEY
+    NEEDS_KEY,
+    /**
+     * The sender of the question wants the {@link Redirects} of a scope that the receiver has left.
+     */
+    REDIRECT,
+    /** The sender has seen the attachment in a document, and no document references it any more. */
+    UNREFERENCED
   }
 
   ScopeReport(

@@ -104,6 +104,9 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   Answer receive(PeerId peer, ScopeReport theirs, ScopeReport ours, long sequence) {
     ScopeId scope = theirs.scope();
     SharedScopeState state = links.stateOf(peer, scope).orElse(null);
+    if (state != null && theirs.has(Flag.DECLINES)) {
+      stored.events().notifyListeners(listener -> listener.peerDeclined(peer, scope));
+    }
     if (state == null || !theirs.has(Flag.SHARES)) {
       return new Answer(
           peer,
@@ -141,7 +144,7 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   void onReleased(PeerId peer, ScopeId scope) {
     if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
       recordRefusal(peer, scope, SyncReason.NOT_ACCEPTED);
-      stored.withdrawAgreement(peer, scope);
+      stored.withdrawAgreement(peer, scope, true);
     }
   }
 

@@ -352,9 +352,13 @@ public final class SyncDiagnosis {
     return selections.stream().anyMatch(one -> one.covers(scope) && one.direction() != opposite);
   }
 
+  ScopeId commonScopeOf(ScopeId scope) {
+    return scopes.find(scope).flatMap(commonScopes).orElse(scope);
+  }
+
   /** A database that only this device has ever had is no gap either. */
   private boolean wasEverShared(ScopeId scope) {
-    ScopeId commonScope = scopes.find(scope).flatMap(commonScopes).orElse(scope);
+    ScopeId commonScope = commonScopeOf(scope);
     return !stored.completeness().isComplete(commonScope)
         || stored.sentUpTo(commonScope).isPresent();
   }

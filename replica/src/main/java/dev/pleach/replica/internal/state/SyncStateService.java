@@ -8,6 +8,7 @@ import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.partial.PartialSyncService;
@@ -61,6 +62,7 @@ public final class SyncStateService {
   private final MemberLogStatus logs;
   private final CompletenessChecker completeness;
   private final SyncDiagnosis diagnosis;
+  private final DepartureDetector departures;
 
   /**
    * Creates the components, and registers their listeners.
@@ -79,6 +81,7 @@ public final class SyncStateService {
       Replicators replicators,
       PartialSyncService partial,
       QuotaEnforcer quotas,
+      HostedChunks hosted,
       Supplier<Optional<AttachmentGc>> collector,
       Supplier<Set<ScopeId>> waitingScopes) {
     this.executor = executor;
@@ -100,7 +103,8 @@ public final class SyncStateService {
     var requests = new HostingRequests(executor, links, notices);
     var uploader =
         new AttachmentUploader(
-            executor, jobs, scopes, stored, links, questions, requests, collector);
+            executor, jobs, scopes, stored, links, questions, requests, hosted, collector);
+
     attachments =
         new AttachmentDelivery(
             executor, stored.events(), links, questions, policy, uploader, collector);
@@ -108,21 +112,10 @@ public final class SyncStateService {
     logs = new MemberLogStatus(jobs, local, scopes, author);
     unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
     completeness = new CompletenessChecker(executor, stored, scopes, links, questions, inquiries);
-    diagnosis =
-        new SyncDiagnosis(
-            scopes,
-            stored,
-            links,
-            pools,
-            replicators,
-            partial,
-            reporter,
-            policy,
-            unsent,
-            attachments,
-            logs,
-            completeness,
-            work);
+    diagnosis = newDiagnosis(scopes, reporter);
+    departures =
+        new DepartureDetector(
+            scopes, stored, links, replicators, questions, work, diagnosis::commonScopeOf);
     var responder =
         new Responder(local, stored, partial, links, notices, reporter, work, policy, attachments);
     ReplicaEvents events = stored.events();
@@ -130,10 +123,29 @@ public final class SyncStateService {
     events.addListener(ListenerOrder.SCOPE_REPORTER, reporter);
     events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
     events.addListener(ListenerOrder.RESPONDER, responder);
-    addListeners(events);
+    addListeners(events, new HostReplicators(local.store(), scopes, replicators));
   }
 
-  private void addListeners(ReplicaEvents events) {
+  private SyncDiagnosis newDiagnosis(Scopes scopes, ScopeReporter reporter) {
+    return new SyncDiagnosis(
+        scopes,
+        stored,
+        links,
+        pools,
+        replicators,
+        partial,
+        reporter,
+        policy,
+        unsent,
+        attachments,
+        logs,
+        completeness,
+        work);
+  }
+
+  private void addListeners(ReplicaEvents events, HostReplicators hosts) {
+    events.addObserver(hosts);
+    events.addObserver(departures);
     events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, attachments.uploader());
     events.addListener(ListenerOrder.QUESTIONS, questions);
     events.addListener(ListenerOrder.INQUIRIES, inquiries);
@@ -181,6 +193,11 @@ public final class SyncStateService {
    */
   public void completeWhenReadable(ScopeId scope, CompletableFuture<Boolean> result) {
     logs.completeWhenReadable(scope, result);
+  }
+
+  /** Records that a peer has deleted its copy of a database. */
+  public void withdraw(PeerId peer, ScopeId commonScope) {
+    departures.withdraw(peer, commonScope);
   }
 
   public void setStoragePeers(Set<PeerId> peers) {

@@ -262,7 +262,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void agreementWithdrawn(ScopeId scope) {
+  public void agreementWithdrawn(PeerId peer, ScopeId scope) {
     confirmed.remove(scope);
     Optional.ofNullable(scopes.get(scope)).ifPresent(tracked -> tracked.isOutdated = true);
   }

@@ -8,7 +8,9 @@ import dev.pleach.replica.UploadOutcome;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.AttachmentInventory.Reference;
+import dev.pleach.replica.internal.attachment.LocalAttachments;
 import dev.pleach.replica.internal.hosting.AttachmentReleaser;
+import dev.pleach.replica.internal.hosting.HostClient;
 import dev.pleach.replica.internal.hosting.HostComparison;
 import dev.pleach.replica.internal.hosting.HostingMessage;
 import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
@@ -16,6 +18,7 @@ import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -37,11 +42,16 @@ final class UploadRound {
   private final JobRunner jobs;
   private final PeerLinks links;
   private final Questions questions;
-  private final HostingRequests requests;
+  private final HostClient client;
   private final AttachmentReleaser releaser;
   private final AttachmentInventory inventory;
   private final boolean isAdmin;
   private final HostComparison comparison;
+  private final LocalAttachments attachments;
+
+  /** One current reference for each scope and attachment that this round must deliver. */
+  private final Map<ScopeId, Map<Digest, Reference>> due = new TreeMap<>();
+
   private final Map<ScopeId, CompletableFuture<Answer>> answers = new HashMap<>();
   private final Set<ScopeId> unsyncedScopes = new HashSet<>();
   private UploadOutcome outcome = UploadOutcome.STORED;
@@ -49,6 +59,7 @@ final class UploadRound {
   private boolean isReleasePending;
   private boolean mayReleaseMore;
   private boolean isCancelled;
+  private boolean downloadsAll;
 
   UploadRound(
       PeerId host,
@@ -64,29 +75,54 @@ final class UploadRound {
     this.jobs = jobs;
     this.links = links;
     this.questions = questions;
-    this.requests = requests;
+    this.client = new HostClient(requests, host, log.name().scope());
     this.releaser = releaser;
     this.inventory = inventory;
     isAdmin = log.role().filter(Role::mayInvite).isPresent();
-    comparison = new HostComparison(inventory, this::send, isAdmin);
+    attachments = inventory.attachments();
+    comparison =
+        client.newComparison(
+            isAdmin ? Optional.of(id -> !inventory.isReferenced(id)) : Optional.empty());
   }
 
-  CompletableFuture<UploadOutcome> run(Set<ScopeId> scopes) {
+  /**
+   * Runs the round.
+   *
+   * @param isMove true to download every attachment that the host and this device lack
+   */
+  CompletableFuture<UploadOutcome> run(Set<ScopeId> scopes, boolean isMove) {
+    downloadsAll = isMove;
+    if (isMove) {
+      inventory.requireAllReferences();
+    }
     Set<ScopeId> sent = scopes.stream().filter(this::maySend).collect(Collectors.toSet());
     return jobs.run(
             JobRunner.Policy.CONTINUOUS,
             inventory.visitJob(
                 reference -> {
                   if (scopes.contains(reference.scope())) {
-                    comparison.add(reference, sent.contains(reference.scope()));
+                    add(reference, sent.contains(reference.scope()));
                   }
                 }))
         .thenCompose(
             listed ->
-                isAdmin || comparison.hasLocalContent()
+                isAdmin || !due.isEmpty()
                     ? ask(log.name().scope()).thenCompose(this::compare)
                     : done())
         .thenApply(ended -> outcome);
+  }
+
+  private void add(Reference reference, boolean maySend) {
+    boolean isDue =
+        maySend
+            && reference.isCurrent()
+            && (downloadsAll
+                || inventory.storedBytes(reference.id()) > 0
+                || attachments.isNeeded(reference.scope(), reference.id()));
+    comparison.add(reference.id(), isDue);
+    if (isDue) {
+      due.computeIfAbsent(reference.scope(), any -> new TreeMap<>()).put(reference.id(), reference);
+    }
   }
 
   /** The attachments of documents that a replicator or a limit withholds are withheld too. */
@@ -100,7 +136,10 @@ final class UploadRound {
 
   private CompletableFuture<Void> compare(Answer answer) {
     if (!answer.has(Flag.HOSTS_ATTACHMENTS)) {
-      if (comparison.hasLocalContent()) {
+      if (answer.has(Flag.SHARES)) {
+        due.keySet().forEach(scope -> attachments.withdrawAll(host, scope));
+      }
+      if (!due.isEmpty()) {
         report(
             answer.flags().isEmpty() && links.sendsReports(host)
                 ? UploadOutcome.INTERRUPTED
@@ -113,11 +152,38 @@ final class UploadRound {
         .thenCompose(
             result -> {
               if (result != MessageType.DONE) {
-                report(toOutcome(result));
+                report(HostClient.toOutcome(result));
                 return done();
               }
-              return release().thenCompose(released -> mayReleaseMore ? done() : uploadMissing());
+              List<Reference> missing = applyComparison();
+              return release()
+                  .thenCompose(released -> mayReleaseMore ? done() : uploadMissing(missing));
             });
+  }
+
+  /**
+   * Updates the confirmations of the host, and returns the references to upload. Unsent content is
+   * always uploaded, because the host cannot verify what another writer has stored under its id.
+   */
+  private List<Reference> applyComparison() {
+    List<Reference> missing = new ArrayList<>();
+    due.forEach(
+        (scope, references) -> {
+          attachments.withdraw(
+              host, scope, references.keySet().stream().filter(comparison::isMissing).toList());
+          List<Digest> stored = new ArrayList<>();
+          references.forEach(
+              (id, reference) -> {
+                if (comparison.isMissing(id)
+                    || (attachments.isUnsent(scope, id) && inventory.canUpload(reference))) {
+                  missing.add(reference);
+                } else {
+                  stored.add(id);
+                }
+              });
+          attachments.confirm(host, scope, stored);
+        });
+    return missing;
   }
 
   private CompletableFuture<Void> release() {
@@ -133,9 +199,9 @@ final class UploadRound {
                 });
   }
 
-  private CompletableFuture<Void> uploadMissing() {
+  private CompletableFuture<Void> uploadMissing(List<Reference> missing) {
     CompletableFuture<Void> result = new CompletableFuture<>();
-    uploadNext(comparison.missing().iterator(), result);
+    uploadNext(missing.iterator(), result);
     return result;
   }
 
@@ -149,7 +215,7 @@ final class UploadRound {
     }
     var unused =
         jobs.run(JobRunner.Policy.CONTINUOUS, () -> false)
-            .thenCompose(started -> upload(missing.next()))
+            .thenCompose(started -> downloadAndUpload(missing.next()))
             .whenComplete(
                 (ended, failure) -> {
                   if (failure == null) {
@@ -158,6 +224,24 @@ final class UploadRound {
                     result.completeExceptionally(failure);
                   }
                 });
+  }
+
+  private CompletableFuture<Void> downloadAndUpload(Reference reference) {
+    if (inventory.canUpload(reference)
+        || outcome == UploadOutcome.NO_SPACE
+        || !(downloadsAll || attachments.isNeeded(reference.scope(), reference.id()))) {
+      return upload(reference);
+    }
+    return inventory
+        .download(reference)
+        .thenCompose(
+            ended -> {
+              if (!inventory.canUpload(reference)
+                  && attachments.isUnsent(reference.scope(), reference.id())) {
+                report(UploadOutcome.UNAVAILABLE);
+              }
+              return upload(reference);
+            });
   }
 
   /**
@@ -173,7 +257,7 @@ final class UploadRound {
         .thenCompose(
             answer -> {
               if (answer.hasAllLocalData()) {
-                return sendChunks(reference, bytes, Optional.empty(), 0);
+                return sendChunks(reference, bytes);
               }
               unsyncedScopes.add(reference.scope());
               if (answer.has(Flag.OVER_QUOTA)) {
@@ -188,42 +272,28 @@ final class UploadRound {
             });
   }
 
-  private CompletableFuture<Void> sendChunks(
-      Reference reference, long bytes, Optional<Digest> after, long bytesOnHost) {
+  private CompletableFuture<Void> sendChunks(Reference reference, long bytes) {
     Digest id = reference.id();
-    List<Digest> page = inventory.chunksOf(id, after, HostingMessage.ITEMS_MAX);
-    if (isCancelled || !inventory.canUpload(reference)) {
-      return done();
-    }
-    if (page.isEmpty()) {
-      if (bytesOnHost >= bytes) {
-        inventory.markDelivered(id);
-      } else {
-        report(UploadOutcome.FAILED);
-      }
-      return done();
-    }
-    return send(HostingMessage.request(MessageType.STORE, bytes, id, page))
-        .thenCompose(
-            response -> {
-              if (response.type() == MessageType.DONE) {
-                return sendChunks(
-                    reference, bytes, Optional.of(page.get(page.size() - 1)), response.amount());
+    BooleanSupplier isDue = () -> !isCancelled && inventory.canUpload(reference);
+    return client
+        .store(
+            id,
+            bytes,
+            after ->
+                isDue.getAsBoolean()
+                    ? inventory.chunksOf(id, after, HostingMessage.ITEMS_MAX)
+                    : List.of())
+        .thenAccept(
+            result -> {
+              if (result == UploadOutcome.STORED) {
+                attachments.confirm(host, reference.scope(), List.of(id));
+              } else if (isDue.getAsBoolean()) {
+                report(result);
               }
-              if (response.type() == MessageType.NO_SPACE) {
+              if (result == UploadOutcome.NO_SPACE) {
                 smallestRefusedBytes = bytes;
               }
-              report(toOutcome(response.type()));
-              return done();
             });
-  }
-
-  private static UploadOutcome toOutcome(MessageType refusal) {
-    return switch (refusal) {
-      case RETRY -> UploadOutcome.INTERRUPTED;
-      case NO_SPACE -> UploadOutcome.NO_SPACE;
-      default -> UploadOutcome.FAILED;
-    };
   }
 
   private void report(UploadOutcome problem) {
@@ -232,10 +302,6 @@ final class UploadRound {
 
   private CompletableFuture<Answer> ask(ScopeId scope) {
     return answers.computeIfAbsent(scope, any -> questions.ask(host, scope, Set.of(Flag.WAIT)));
-  }
-
-  private CompletableFuture<HostingMessage> send(HostingMessage request) {
-    return requests.send(host, log.name().scope(), request);
   }
 
   private static CompletableFuture<Void> done() {

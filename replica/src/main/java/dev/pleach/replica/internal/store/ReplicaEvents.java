@@ -88,7 +88,27 @@ public final class ReplicaEvents {
     default void keyRequested(ScopeId log, Consumer<CompletionStage<?>> work) {}
 
     /** Called when a peer's confirmations in a scope no longer count. */
-    default void agreementWithdrawn(ScopeId scope) {}
+    default void agreementWithdrawn(PeerId peer, ScopeId scope) {}
+
+    /** Called when a peer reports that it no longer offers a scope of the session. */
+    default void peerDeclined(PeerId peer, ScopeId scope) {}
+
+    /**
+     * Called when the peer of a database's replicator has reported its scopes, even if none is
+     * shared.
+     */
+    default void replicatorAnswered(PeerId peer) {}
+
+    /**
+     * Called when a document references an attachment of this device that another scope has used.
+     */
+    default void attachmentCopied(ScopeId scope) {}
+
+    /**
+     * Called when a host keeps unreferenced attachments, because this admin device has other
+     * documents.
+     */
+    default void releaseRefused(DatabaseId database) {}
 
     /** Called when this replica has left a scope. */
     default void scopeLeft(ScopeId scope) {}

@@ -122,6 +122,9 @@ public final class StoreSchema {
     /** Documents whose references to attachments could not be read. */
     public static final String UNKNOWN_REFERENCES = "chunk-unread";
 
+    /** The peers that have confirmed each attachment of this device in a scope. */
+    public static final String ATTACHMENT_CONFIRMATIONS = "chunk-confirmed";
+
     /** The size of each attachment that this node hosts for a private database. */
     public static final String HOSTED_ATTACHMENTS = "hosted-set";
 
@@ -165,6 +168,12 @@ public final class StoreSchema {
 
     /** The databases that have added each replicator. */
     public static final String REPLICATOR_OWNERS = "added-by/";
+
+    /** The hosts of each member log for which the replicators were last updated. */
+    public static final String APPLIED_HOSTS = "hosts/";
+
+    /** The addresses of the hosts of each database that this device has left. */
+    public static final String REDIRECTS = "redirect/";
 
     /** Present after all documents were checked once for packing. */
     public static final String ALL_PACKED = "packed";

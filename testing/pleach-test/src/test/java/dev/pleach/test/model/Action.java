@@ -86,7 +86,10 @@ enum Action {
   RECOVER(1, AccountActions::recover, Feature.RECOVERY),
   SYNC_WITH_HOST(7, HostActions::sync, Feature.PRIVATE_HOST),
   MEET_HOST_CUT_OFF(3, HostActions::meetInterrupted, Feature.PRIVATE_HOST),
-  WRITE_BETWEEN_SIGN_INS(6, EditActions::write, Feature.SIGN_OUTS);
+  WRITE_BETWEEN_SIGN_INS(6, EditActions::write, Feature.SIGN_OUTS),
+  RESTORE_HOST(3, HostLossActions::restore, Feature.HOST_LOSS),
+  EMPTY_HOST(1, HostLossActions::empty, Feature.HOST_LOSS),
+  REPLACE_HOST(1, HostLossActions::replace, Feature.HOST_LOSS);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

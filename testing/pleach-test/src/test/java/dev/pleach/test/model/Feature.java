@@ -96,7 +96,9 @@ enum Feature {
   /** Joins with the recovery link. */
   RECOVERY,
   /** Adds a host that cannot read and has enough quota, with which devices sync briefly. */
-  PRIVATE_HOST;
+  PRIVATE_HOST,
+  /** Restores, empties and replaces the private host. */
+  HOST_LOSS;
 
   /** The features of docs/how-to/accounts.md, which use a private database. */
   static final Set<Feature> ACCOUNTS = EnumSet.range(ADDED_DEVICES, PRIVATE_HOST);
@@ -117,7 +119,8 @@ enum Feature {
           DEVICE_REMOVALS,
           LEAVING,
           RECOVERY,
-          PRIVATE_HOST);
+          PRIVATE_HOST,
+          HOST_LOSS);
 
   boolean isCompatibleWith(Feature other) {
     return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))

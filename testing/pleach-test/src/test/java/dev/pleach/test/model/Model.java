@@ -5,6 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
+import dev.pleach.test.DeviceSnapshot;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,6 +83,13 @@ final class Model {
 
   /** The devices whose clock has been years behind, so that their invites have expired at once. */
   final Set<Peer> behindByYears = new HashSet<>();
+
+  String hostName = "host";
+
+  /** The current host with its keys, before it has stored anything. */
+  Optional<DeviceSnapshot> emptyHost = Optional.empty();
+
+  Optional<byte[]> hostArchive = Optional.empty();
 
   /**
    * Describes an acknowledged purge of one document.

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_ACCOUNTS + 6_000;
+  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_HOST_LOSS + 3_000;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   /** Selects few seeds whose scenarios together contain every compatible pair of features. */
@@ -35,7 +35,10 @@ class ModelTest {
     LongStream.Builder seeds = LongStream.builder();
     for (int end :
         List.of(
-            Scenario.FIRST_SEED_WITH_RULES, Scenario.FIRST_SEED_WITH_ACCOUNTS, CANDIDATE_SEEDS)) {
+            Scenario.FIRST_SEED_WITH_RULES,
+            Scenario.FIRST_SEED_WITH_ACCOUNTS,
+            Scenario.FIRST_SEED_WITH_HOST_LOSS,
+            CANDIDATE_SEEDS)) {
       List<Set<Set<Feature>>> candidates = uncovered.subList(0, end);
       while (!candidates.stream().allMatch(Set::isEmpty)) {
         Set<Set<Feature>> best =

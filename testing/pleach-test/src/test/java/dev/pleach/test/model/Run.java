@@ -260,7 +260,7 @@ final class Run {
   }
 
   TestDevice host() {
-    return network.device("host");
+    return network.device(model.hostName);
   }
 
   /** Chooses a random device. The choice among the first three does not depend on later devices. */

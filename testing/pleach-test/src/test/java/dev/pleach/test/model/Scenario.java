@@ -21,6 +21,9 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw {@link Feature#ACCOUNTS}, for the same reason. */
   static final int FIRST_SEED_WITH_ACCOUNTS = 6_000;
 
+  /** Lower seeds never draw {@link Feature#HOST_LOSS}. */
+  static final int FIRST_SEED_WITH_HOST_LOSS = 12_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
 
   /** The features that make a scenario several times slower, mostly because much time passes. */
@@ -55,7 +58,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
     SeededRandom random = SeededRandom.of(seed).split("features");
     List<Feature> drawn =
         candidates.stream()
-            .filter(one -> one != Feature.STORED_RULES && !Feature.ACCOUNTS.contains(one))
+            .filter(
+                one ->
+                    one != Feature.STORED_RULES
+                        && one != Feature.HOST_LOSS
+                        && !Feature.ACCOUNTS.contains(one))
             .toList();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     if (random.chance(SEQUENTIAL_SHARE)) {
@@ -74,6 +81,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
         && !features.contains(Feature.SEQUENTIAL)
         && random.chance(ACCOUNTS_SHARE)) {
       features.addAll(accountFeaturesOf(seed));
+    }
+    if (seed >= FIRST_SEED_WITH_HOST_LOSS
+        && features.contains(Feature.PRIVATE_HOST)
+        && random.chance(0.5)) {
+      features.addAll(List.of(Feature.HOST_LOSS, Feature.ATTACHMENTS));
     }
     return features;
   }

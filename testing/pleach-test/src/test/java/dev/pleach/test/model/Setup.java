@@ -50,16 +50,24 @@ final class Setup {
               ? ATTACHMENT_QUOTA_BYTES
               : HOST_QUOTA_BYTES;
       long quota = run.staysConnected() || !run.has(Feature.HOSTING) ? Integer.MAX_VALUE : limited;
-      HostTerms terms =
-          new HostTerms(
-              (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), quota, 1);
-      database.hostAt(
-          run.host().onStart(pleach -> pleach.hostFor(terms)).address().text(), Run.OWNER);
+      run.model.emptyHost =
+          Optional.of(run.host())
+              .filter(any -> run.has(Feature.HOST_LOSS))
+              .map(TestDevice::snapshot);
+      database.hostAt(startHosting(run.host(), quota), Run.OWNER);
     }
     run.network.settle();
     run.resetLinks();
     run.ledger.initial.addAll(run.ledger.edits());
     run.model.revertible.clear();
+  }
+
+  /** Returns the address of the host. */
+  static String startHosting(TestDevice host, long quota) {
+    HostTerms terms =
+        new HostTerms(
+            (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), quota, 1);
+    return host.onStart(pleach -> pleach.hostFor(terms)).address().text();
   }
 
   private static Database create(Run run, Pleach pleach) {

@@ -83,7 +83,7 @@ final class SyncStateChecks {
                   device.pleach().attachments().isLocal(photo)
                       || (run.hasHost()
                           && run.isPrivate()
-                          && device == run.host()
+                          && device.name().startsWith("host")
                           && hosts(device, photo)))
           .forEach(
               device ->
@@ -114,7 +114,7 @@ final class SyncStateChecks {
    * Returns true if the disk of a device has all chunks of an attachment of a hosted private
    * database.
    */
-  private static boolean hosts(TestDevice device, Attachment photo) {
+  static boolean hosts(TestDevice device, Attachment photo) {
     byte[] id = idOf(photo);
     long[] bytes = {0};
     NetworkInspector.disk(device)

@@ -9,6 +9,7 @@ import dev.pleach.replica.TransferProgress;
 public final class ProgressLine implements TransferProgress {
   private final String verb;
   private long lastPrintedPercent = -1;
+  private long lastTotal;
 
   public ProgressLine(String verb) {
     this.verb = verb;
@@ -17,7 +18,9 @@ public final class ProgressLine implements TransferProgress {
   @Override
   public void at(long blocks, long total) {
     long percent = total == 0 ? 100 : Math.min(100, 100 * blocks / total);
-    if (percent > lastPrintedPercent) {
+    // An import learns the number of chunks only after the blocks.
+    if (percent > lastPrintedPercent || (total > lastTotal && percent < lastPrintedPercent)) {
+      lastTotal = total;
       lastPrintedPercent = percent;
       System.err.println(verb + " " + blocks + " of " + total + " blocks, " + percent + " %");
     }

@@ -1,0 +1,185 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Extension;
+import dev.pleach.dag.member.Hosts;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.store.MetadataRecords;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.Replicator;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Reads and changes the hosts of one joined database. The hosts of a private database are in its
+ * member log. A local record serves public databases, members who are no admins, and the data of
+ * earlier releases. Thread-safe.
+ */
+public final class DatabaseHosts {
+  private static final String PEER_ID = "/p2p/";
+
+  private final Replica replica;
+  private final DatabaseId database;
+  private final String record;
+
+  public DatabaseHosts(Replica replica, DatabaseId database) {
+    this.replica = replica;
+    this.database = database;
+    this.record = MetadataRecords.hosts(database);
+  }
+
+  private CompletionStage<Optional<MemberState>> members() {
+    return database.isPrivate()
+        ? replica.members(database).thenCompose(MembersHandle::state).thenApply(Optional::of)
+        : CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private CompletionStage<Set<PeerAddress>> readRecord() {
+    return replica
+        .state(record)
+        .thenApply(value -> new HashSet<>(MetadataRecords.hosts(record, value)));
+  }
+
+  /**
+   * Returns the addresses of the hosts, the newest first.
+   *
+   * @param candidates further addresses, which count if this device has a replicator for them
+   */
+  CompletionStage<List<PeerAddress>> list(
+      List<PeerAddress> candidates, List<Replicator> replicators) {
+    return members()
+        .thenCombine(
+            readRecord(),
+            (state, local) -> {
+              List<PeerAddress> found = new ArrayList<>();
+              state.ifPresent(
+                  one ->
+                      new Hosts(one)
+                          .current()
+                          .values()
+                          .forEach(
+                              text -> parse(text).ifPresent(address -> found.add(0, address))));
+              for (Replicator one : replicators) {
+                if ((local.contains(one.address()) || candidates.contains(one.address()))
+                    && one.peer().filter(peer -> isRemoved(state, peer)).isEmpty()) {
+                  found.add(
+                      one.peer()
+                          .map(peer -> withPeerId(one.address(), peer))
+                          .orElse(one.address()));
+                }
+              }
+              return found.stream().distinct().toList();
+            });
+  }
+
+  /** Returns the addresses of the hosts except one. */
+  CompletionStage<List<PeerAddress>> listWithout(PeerId peer) {
+    return replica
+        .status()
+        .thenCompose(status -> list(List.of(), status.replicators()))
+        .thenApply(
+            all -> all.stream().filter(one -> !one.text().endsWith(PEER_ID + peer)).toList());
+  }
+
+  private static boolean isRemoved(Optional<MemberState> state, PeerId peer) {
+    return state
+        .filter(one -> one.member(peer.key()).isPresent() && one.role(peer.key()).isEmpty())
+        .isPresent();
+  }
+
+  /** Returns an address that another device has supplied, or empty if the address is invalid. */
+  static Optional<PeerAddress> parse(String text) {
+    try {
+      return Optional.of(new PeerAddress(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Appends the peer id, so that a device accepts no other peer at the address. */
+  static PeerAddress withPeerId(PeerAddress address, PeerId peer) {
+    return address.text().endsWith(PEER_ID + peer)
+        ? address
+        : new PeerAddress(address.text() + PEER_ID + peer);
+  }
+
+  CompletionStage<Void> add(PeerId peer, PeerAddress address) {
+    PeerAddress full = withPeerId(address, peer);
+    return writeEntry(peer, (replica.canDial(full) ? full : address).text())
+        .thenCompose(isInLog -> updateRecord(address, !isInLog));
+  }
+
+  CompletionStage<Void> remove(PeerId peer, PeerAddress address) {
+    return writeEntry(peer, "").thenCompose(isInLog -> updateRecord(address, false));
+  }
+
+  /** Ends the hosting by this node, which has copied the database to another host. */
+  CompletionStage<Boolean> removeSelf() {
+    return writeEntry(replica.peerId(), "");
+  }
+
+  /** Completes with true if the member log then has the address. */
+  private CompletionStage<Boolean> writeEntry(PeerId host, String address) {
+    return members()
+        .thenCompose(
+            state -> {
+              boolean isCurrent =
+                  state
+                      .filter(
+                          one ->
+                              new Hosts(one).current().getOrDefault(host.key(), "").equals(address))
+                      .isPresent();
+              boolean mayWrite =
+                  state
+                      .flatMap(one -> one.role(replica.peerId().key()))
+                      .filter(role -> role.mayInvite() || role == Role.RELAY)
+                      .isPresent();
+              if (isCurrent || !mayWrite) {
+                return CompletableFuture.completedFuture(isCurrent);
+              }
+              return replica
+                  .members(database)
+                  .thenCompose(
+                      members ->
+                          members.writeExtensions(
+                              Extension.Type.HOST,
+                              (entries, now) -> List.of(Hosts.encode(host.key(), address))))
+                  .thenApply(written -> true);
+            });
+  }
+
+  private CompletionStage<Void> updateRecord(PeerAddress address, boolean isListed) {
+    return readRecord()
+        .thenCompose(
+            all ->
+                (isListed ? all.add(address) : all.remove(address))
+                    ? replica.putState(MetadataRecords.hosts(record, all))
+                    : CompletableFuture.completedFuture(null));
+  }
+
+  /**
+   * Stores the hosts that this node names after leaving the database, with the given hosts first.
+   */
+  public CompletionStage<Void> recordRedirect(List<PeerAddress> first) {
+    return listWithout(replica.peerId())
+        .thenCompose(
+            known ->
+                replica.putState(
+                    replica
+                        .syncStates()
+                        .redirectRecord(
+                            JoinedDatabase.commonScopeOf(database),
+                            Stream.concat(first.stream(), known.stream()).distinct().toList())));
+  }
+}

@@ -1,0 +1,111 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that a peer no longer has a database, for example a host that was reinstalled or
+ * replaced. Withdraws the confirmations of the peer, and follows its redirect. Must be used only on
+ * the engine thread.
+ */
+final class DepartureDetector implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(DepartureDetector.class);
+
+  private record Check(PeerId peer, ScopeId commonScope) {}
+
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Replicators replicators;
+  private final Questions questions;
+  private final PendingWork work;
+  private final UnaryOperator<ScopeId> commonScopes;
+  private final Set<Check> running = new HashSet<>();
+
+  DepartureDetector(
+      Scopes scopes,
+      StoredReplica stored,
+      PeerLinks links,
+      Replicators replicators,
+      Questions questions,
+      PendingWork work,
+      UnaryOperator<ScopeId> commonScopes) {
+    this.scopes = scopes;
+    this.stored = stored;
+    this.links = links;
+    this.replicators = replicators;
+    this.questions = questions;
+    this.work = work;
+    this.commonScopes = commonScopes;
+  }
+
+  @Override
+  public void replicatorAnswered(PeerId peer) {
+    replicators.ownersOf(peer).stream()
+        .filter(scope -> !links.shares(peer, scope))
+        .forEach(scope -> check(peer, scope));
+  }
+
+  @Override
+  public void peerDeclined(PeerId peer, ScopeId scope) {
+    check(peer, commonScopes.apply(scope));
+  }
+
+  private void check(PeerId peer, ScopeId commonScope) {
+    Check check = new Check(peer, commonScope);
+    if (links.offers(peer, commonScope) && links.sendsReports(peer) && running.add(check)) {
+      work.addDownload(
+          commonScope::equals,
+          questions
+              .askAboutUnshared(peer, commonScope, Set.of(Flag.WAIT, Flag.REDIRECT))
+              .thenAccept(
+                  answer -> {
+                    running.remove(check);
+                    if (answer.has(Flag.DECLINES)) {
+                      withdraw(peer, commonScope);
+                      follow(answer, commonScope);
+                    }
+                  })
+              .exceptionally(
+                  failure -> {
+                    LOG.debug("the peer is asked again on the next connection", failure);
+                    return null;
+                  }));
+    }
+  }
+
+  /** Records that a peer has no data of a database. */
+  void withdraw(PeerId peer, ScopeId commonScope) {
+    for (ScopeId scope : List.copyOf(scopes.all().keySet())) {
+      if (stored.lastAgreement(peer, scope).isPresent()
+          && commonScopes.apply(scope).equals(commonScope)) {
+        stored.withdrawAgreement(peer, scope, links.shares(peer, scope));
+      }
+    }
+  }
+
+  /** Only a peer that an invite or the database has named may name another peer. */
+  private void follow(Answer answer, ScopeId commonScope) {
+    List<PeerAddress> hosts =
+        Redirects.decode(answer.documents())
+            .flatMap(text -> replicators.parseDialable(text).stream())
+            .toList();
+    if (!hosts.isEmpty() && replicators.ownersOf(answer.peer()).contains(commonScope)) {
+      hosts.forEach(address -> replicators.addHint(address, commonScope));
+      replicators.removeOwner(answer.peer(), commonScope);
+    }
+  }
+}

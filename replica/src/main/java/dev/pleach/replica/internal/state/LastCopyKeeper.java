@@ -1,0 +1,151 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.attachment.AttachmentInventory;
+import dev.pleach.replica.internal.attachment.AttachmentInventory.Reference;
+import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.hosting.HostClient;
+import dev.pleach.replica.internal.hosting.HostComparison;
+import dev.pleach.replica.internal.hosting.HostingMessage;
+import dev.pleach.replica.internal.hosting.HostingRequests;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Downloads the attachments of which a host has the last copy, before the host deletes a database.
+ * Must be used only on the engine thread.
+ */
+final class LastCopyKeeper {
+  private final JobRunner jobs;
+  private final Scopes scopes;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final HostingRequests requests;
+  private final AttachmentUploader uploader;
+  private final AttachmentInventory inventory;
+
+  /** The current references whose content may exist only on the host. */
+  private final List<Reference> remaining = new ArrayList<>();
+
+  LastCopyKeeper(
+      JobRunner jobs,
+      Scopes scopes,
+      PeerLinks links,
+      Questions questions,
+      HostingRequests requests,
+      AttachmentUploader uploader,
+      AttachmentInventory inventory) {
+    this.jobs = jobs;
+    this.scopes = scopes;
+    this.links = links;
+    this.questions = questions;
+    this.requests = requests;
+    this.uploader = uploader;
+    this.inventory = inventory;
+  }
+
+  /**
+   * Completes with true if every referenced attachment of the host is on this device or another
+   * host.
+   */
+  CompletableFuture<Boolean> run(PeerId host, ScopeId commonScope, Set<ScopeId> all) {
+    inventory.requireAllReferences();
+    CompletableFuture<Void> work =
+        jobs.run(
+            JobRunner.Policy.CONTINUOUS,
+            inventory.visitJob(
+                reference -> {
+                  if (reference.isCurrent() && all.contains(reference.scope())) {
+                    remaining.add(reference);
+                  }
+                }));
+    for (PeerId peer : links.peersSharing(commonScope)) {
+      if (uploader.isRelay(peer, commonScope)) {
+        work = work.thenCompose(previous -> compare(peer, commonScope, peer.equals(host)));
+      }
+    }
+    return work.thenCompose(compared -> keepAll(host))
+        .thenApply(isKept -> isKept && hasAllKeys(commonScope, all))
+        .thenCompose(
+            isKept ->
+                isKept
+                    ? CompletableFuture.completedFuture(true)
+                    : questions.askWhetherDeclined(host, commonScope, commonScope));
+  }
+
+  private boolean hasAllKeys(ScopeId commonScope, Set<ScopeId> all) {
+    return scopes
+        .find(commonScope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(scopes.logs()::log)
+        .map(
+            log -> all.stream().allMatch(scope -> log.keys().missing(log.state(), scope).isEmpty()))
+        .orElse(true);
+  }
+
+  /** Drops the references that the leaving host lacks, or that another host has. */
+  private CompletableFuture<Void> compare(PeerId relay, ScopeId log, boolean isLeaving) {
+    HostComparison comparison =
+        new HostClient(requests, relay, log).newComparison(Optional.empty());
+    remaining.forEach(reference -> comparison.add(reference.id(), true));
+    return questions
+        .ask(relay, log, Set.of(Flag.WAIT))
+        .thenCompose(
+            answer -> {
+              if (!answer.has(Flag.HOSTS_ATTACHMENTS)) {
+                remaining.removeIf(any -> isLeaving && answer.has(Flag.SHARES));
+                return CompletableFuture.completedFuture(null);
+              }
+              return comparison
+                  .run()
+                  .thenAccept(
+                      result ->
+                          remaining.removeIf(
+                              one ->
+                                  result == HostingMessage.MessageType.DONE
+                                      && comparison.isMissing(one.id()) == isLeaving));
+            });
+  }
+
+  private CompletableFuture<Boolean> keepAll(PeerId host) {
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    for (Reference reference : remaining) {
+      all =
+          all.thenCompose(
+              isKept ->
+                  isKept
+                      ? inventory.download(reference).thenCompose(ended -> keep(host, reference))
+                      : CompletableFuture.completedFuture(false));
+    }
+    return all;
+  }
+
+  /** Completes with true if this device has the attachment, or the host states that it lacks it. */
+  private CompletableFuture<Boolean> keep(PeerId host, Reference reference) {
+    if (inventory.canUpload(reference)) {
+      inventory.attachments().keep(reference);
+      return CompletableFuture.completedFuture(true);
+    }
+    if (uploader.isRelay(host, reference.scope())) {
+      return CompletableFuture.completedFuture(false);
+    }
+    long bytes = inventory.setOf(reference).map(ChunkSet::length).orElse(0L);
+    return questions
+        .ask(
+            host,
+            reference.scope(),
+            Set.of(),
+            Optional.of(new LocalAttachment(reference.id(), bytes)))
+        .thenApply(answer -> answer.has(Flag.SHARES) && !answer.has(Flag.HAS_ATTACHMENT));
+  }
+}

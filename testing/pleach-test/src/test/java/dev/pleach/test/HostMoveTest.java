@@ -1,0 +1,123 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.NotHostedException;
+import dev.pleach.docdb.UnsentChanges;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that devices and attachments follow a database to another host. */
+class HostMoveTest extends HostFixture {
+  private final TestDevice next = newHost("next", 1_000_000);
+
+  private void stopHosting(Database database) {
+    database.stopHostingAt(host.address().text(), "user", UnsentChanges.KEEP);
+  }
+
+  @Test
+  void invite_ofAnotherAdmin_namesOnlyTheCurrentHost() {
+    TestDevice admin = add("admin", Role.ADMIN);
+    hostAt(database(owner), host);
+    network.settle();
+    assertThat(database(admin).invite().peers()).contains(host.address());
+
+    host.stop();
+    members(owner).revoke("host");
+    hostAt(database(owner), next);
+    network.settle();
+
+    for (TestDevice device : List.of(owner, admin)) {
+      assertThat(database(device).invite().peers())
+          .contains(next.address())
+          .doesNotContain(host.address());
+      assertThat(device.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void move_deviceIsOffThroughout_findsTheNewHost(boolean isByOperator) throws IOException {
+    Attachment photo = photoOfLostPhone();
+    TestDevice asleep = add("asleep", Role.WRITE);
+    hostAt(asleep.pleach().privateDatabase("stays"), host);
+    asleep.stop();
+    if (isByOperator) {
+      owner.stop();
+      hostAt(host.pleach().database(created.database().id()), next);
+      assertThat(host.pleach().sync(TIMEOUT).isComplete()).isTrue();
+      host.pleach().leaveDatabase(created.database().id());
+    } else {
+      hostAt(database(owner), next);
+      stopHosting(database(owner));
+      network.settle();
+      owner.stop();
+    }
+
+    network.partition(next);
+    asleep.start();
+    network.settle();
+    assertThat(dialledBy(asleep, network)).contains(host.address(), next.address());
+
+    heal();
+    assertReads(asleep, photo);
+    assertThat(database(asleep).invite().peers())
+        .contains(next.address())
+        .doesNotContain(host.address());
+  }
+
+  @Test
+  void move_publicDatabase_redirectsItsDevices() {
+    Database open = owner.pleach().createDatabase();
+    open.createCollection("notes");
+    hostAt(open, host);
+    TestDevice asleep = join(network.device("asleep"), open.invite());
+    asleep.stop();
+
+    hostAt(open, next);
+    stopHosting(open);
+    asleep.start();
+    network.settle();
+
+    assertThat(dialledBy(asleep, network)).contains(next.address()).doesNotContain(host.address());
+  }
+
+  @Test
+  void stopHostingAt_hostHasTheLastCopy_downloadsItAndReportsItAsUnsent() throws IOException {
+    Attachment photo = photoOfLostPhone();
+
+    stopHosting(database(owner));
+    stopHosting(database(owner));
+
+    assertReads(owner, photo);
+    assertThat(database(owner).syncState().unsentAttachments()).isOne();
+  }
+
+  @Test
+  void stopHostingAt_downloadFails_isRefused() throws IOException {
+    owner.pleach().attachments().erase(photoOfLostPhone());
+
+    assertThatThrownBy(() -> stopHosting(database(owner)))
+        .isInstanceOf(NotHostedException.class)
+        .hasMessageContaining("last copy");
+    assertThat(usedBytes(host)).isGreaterThan(PHOTO_BYTES);
+  }
+
+  @Test
+  void removeReplicator_ofAHost_survivesARestart() {
+    hostAt(database(owner), host);
+    network.await(owner.pleach().replica().removeReplicator(host.address()));
+
+    owner.restart();
+    add("bob", Role.WRITE);
+
+    assertThat(dialledBy(owner, network)).isEmpty();
+  }
+}

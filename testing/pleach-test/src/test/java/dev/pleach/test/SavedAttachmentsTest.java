@@ -1,0 +1,183 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.Update;
+import dev.pleach.replica.Retention;
+import dev.pleach.replica.SyncReason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which attachments a device needs, and when an attachment counts as saved. */
+class SavedAttachmentsTest extends HostFixture {
+  private static long unsent(TestDevice device) {
+    return database(device).syncState().unsentAttachments();
+  }
+
+  private TestDevice addServer() {
+    return join(
+        network.device("server", options -> options.keepsAttachments(true)),
+        invite("server", Role.ADMIN));
+  }
+
+  @Test
+  void syncState_hostIsReinstalled_isUnsavedUntilTheNextHostAt() throws IOException {
+    attach(owner, "receipt");
+    hostAt(database(owner), host);
+    host.restore(emptyHost);
+    network.settle();
+    assertThat(unsent(owner)).isOne();
+    assertThat(database(owner).syncState().unsentDocuments()).isEqualTo(2);
+
+    hostAt(database(owner), host);
+
+    assertThat(database(owner).syncState().isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"signs out", "deletes", "is restored"})
+  void syncState_onlyOtherHolderLosesItsCopy_isUnsavedAgain(String event) throws IOException {
+    TestDevice bob = add("bob", Role.WRITE);
+    DeviceSnapshot before = bob.snapshot();
+    Attachment photo = attach(owner, "receipt");
+    network.settle();
+    assertReads(bob, photo);
+    network.settle();
+    owner.restart();
+    assertThat(unsent(owner)).isZero();
+
+    switch (event) {
+      case "signs out" -> members(bob).signOut();
+      case "deletes" -> bob.pleach().deleteDatabase(database(bob).id(), UnsentChanges.KEEP);
+      default -> bob.restore(before);
+    }
+    network.settle();
+
+    assertThat(unsent(owner)).isOne();
+  }
+
+  @Test
+  void copy_unopenedPhotoIntoAnotherHostedDatabase_isUploaded() throws IOException {
+    Attachment photo = photoOfLostPhone();
+    Database other = owner.pleach().privateDatabase("other");
+    hostAt(other, host);
+    network.disconnectAll();
+    other.createCollection("copies").insertOne(Document.of("photo", photo));
+    owner.restart();
+    other = owner.pleach().privateDatabase("other");
+    assertThat(other.syncState().unsentAttachments()).isOne();
+
+    heal();
+
+    assertThat(other.syncState().isSaved()).isTrue();
+    assertThat(usedBytes(host)).isGreaterThan(2 * PHOTO_BYTES);
+  }
+
+  @Test
+  void copy_ownPhotoBeyondTheQuota_isUnsentOnlyInTheSecondDatabase() throws IOException {
+    TestDevice small = newHost("small", 150_000);
+    Attachment photo = attach(owner, "receipt");
+    Database other = owner.pleach().privateDatabase("other");
+    hostAt(database(owner), small);
+    hostAt(other, small);
+
+    other.createCollection("copies").insertOne(Document.of("_id", 1, "photo", photo));
+    network.pass(TIMEOUT);
+    assertThat(other.syncState().reason()).contains(SyncReason.QUOTA);
+    assertThat(unsent(owner)).isZero();
+
+    other.collection("copies").deleteOne(Filter.all());
+    assertThat(other.syncState().unsentAttachments()).isZero();
+  }
+
+  @Test
+  void prefetch_conflictingPhotos_fetchesBoth() throws IOException {
+    TestDevice server = addServer();
+    TestDevice bob = add("bob", Role.WRITE);
+    network.disconnectAll();
+    List<Attachment> photos = List.of(put(owner), put(bob));
+    notes(owner).updateOne(Filter.all(), Update.set("photo", photos.get(0)));
+    notes(bob).updateOne(Filter.all(), Update.set("photo", photos.get(1)));
+    network.meet(owner, bob);
+
+    heal();
+
+    assertThat(photos).allMatch(server.pleach().attachments()::isLocal);
+    assertThat(unsent(owner) + unsent(bob)).isZero();
+  }
+
+  @Test
+  void prefetch_documentIsDeletedBeforeTheDownload_missesNothing() throws IOException {
+    TestDevice server = addServer();
+    TestDevice bob = add("bob", Role.WRITE);
+    network.partition(server);
+    attach(bob, "receipt");
+    network.settle();
+    bob.stop();
+    network.heal();
+    network.pass(TIMEOUT);
+    server.restart();
+    network.pass(TIMEOUT);
+    assertThat(database(server).syncState().missingAttachments()).isOne();
+
+    notes(owner).deleteOne(Filter.eq("_id", "receipt"));
+    network.pass(Duration.ofSeconds(2));
+
+    assertThat(database(server).syncState().isComplete()).isTrue();
+  }
+
+  @Test
+  void sync_evictedDocumentIsDeleted_needsItsPhotoNoMore() throws IOException {
+    TestDevice bob = add("bob", Role.WRITE);
+    attach(bob, "receipt");
+    database(bob).subscriptions("notes").subscribe("first", Filter.eq("_id", "first"));
+    network.settle();
+    assertThat(notes(bob).countDocuments()).isOne();
+    assertThat(unsent(bob)).isOne();
+
+    notes(owner).deleteOne(Filter.eq("_id", "receipt"));
+    bob.pleach().sync(TIMEOUT);
+
+    assertThat(unsent(bob)).isZero();
+  }
+
+  @Test
+  void retention_photoIsReplaced_freesTheFormerPhoto() throws IOException {
+    notes(owner).setRetention(Retention.of(Duration.ofHours(1)));
+    attach(owner, "receipt");
+    hostAt(database(owner), host);
+    notes(owner).updateOne(Filter.eq("_id", "receipt"), Update.set("photo", put(owner)));
+    network.settle();
+    network.disconnectAll();
+    network.pass(Duration.ofHours(4));
+
+    heal();
+
+    assertThat(usedBytes(host) / PHOTO_BYTES).isOne();
+  }
+
+  @Test
+  void erase_onNewAdminAfterADrop_freesOnlyTheErasedPhoto() throws IOException {
+    attach(owner, "receipt");
+    database(owner).createCollection("old").insertOne(Document.of("photo", put(owner)));
+    hostAt(database(owner), host);
+    database(owner).dropCollectionEverywhere("old");
+    TestDevice admin = add("admin", Role.ADMIN);
+    owner.stop();
+
+    notes(admin).eraseById("receipt");
+    network.pass(TIMEOUT);
+
+    assertThat(usedBytes(host) / PHOTO_BYTES).isOne();
+  }
+}
