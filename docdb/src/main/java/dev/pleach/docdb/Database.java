@@ -162,9 +162,11 @@ public final class Database implements JsonConvertible {
   /**
    * Asks a {@linkplain Pleach#hostFor hosting node} to store this database, and keeps that node up
    * to date from now on, also after restarts. Invites that this device creates include the address
-   * of the node. The method returns when the node has stored the collections that are on this
-   * device, with their attachments, or when the quota is {@linkplain HostedUser#isFull exhausted}.
-   * It is safe to call the method again, for example to learn how much of the quota is left.
+   * of the node. After the call of an admin of a private database, all members do the same. A host
+   * that calls this method moves the database. The method returns when the node has stored the
+   * collections that are on this device, with their attachments, or when the quota is {@linkplain
+   * HostedUser#isFull exhausted}. It is safe to call the method again, for example to learn how
+   * much of the quota is left.
    *
    * <p>The hosting node can read and write a public database, and fetches its attachments only with
    * the option {@code keepsAttachments}. In a private database, the node becomes a relay, which
@@ -207,17 +209,36 @@ public final class Database implements JsonConvertible {
 
   /**
    * Asks a node that {@linkplain #hostAt hosts} this database to delete its copy, which frees the
-   * user's quota. The replicator to the node and the node's role in a private database remain. This
-   * method is idempotent. See docs/how-to/operate/hosting.md.
+   * user's quota. The node's role in a private database remains, and the node redirects devices to
+   * the other hosts. This method is idempotent. See docs/how-to/operate/hosting.md.
    *
    * @param token a token of the user who first registered the database with the node
    * @param unsent with {@link UnsentChanges#KEEP}, this device syncs for up to 30 seconds, and the
-   *     node refuses unless this device then has the same documents as the node
-   * @throws NotHostedException if the node refuses, or does not respond within 30 seconds
+   *     node refuses unless this device then has the same documents as the node. This device also
+   *     downloads the attachments that no other host has
+   * @throws NotHostedException if the node refuses, or does not respond within 30 seconds, or if
+   *     such an attachment cannot be downloaded
    * @throws dev.pleach.port.TransportException if the node cannot be reached
    */
   public void stopHostingAt(String node, String token, UnsentChanges unsent) {
-    UnhostRequest.send(replica, executor, this, ServerAddress.withoutTokens(node), token, unsent);
+    try {
+      setDroppedJoined(unsent == UnsentChanges.KEEP);
+      UnhostRequest.send(replica, executor, this, ServerAddress.withoutTokens(node), token, unsent);
+    } finally {
+      setDroppedJoined(false);
+    }
+  }
+
+  private void setDroppedJoined(boolean isJoined) {
+    database()
+        .members()
+        .ifPresent(
+            members ->
+                collectionsIfReadable()
+                    .ifPresent(
+                        all ->
+                            executor.await(
+                                () -> all.selector().setDroppedJoined(members, isJoined))));
   }
 
   /** Loads the database into memory, and returns this object. */

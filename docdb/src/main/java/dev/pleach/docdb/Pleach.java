@@ -24,7 +24,6 @@ import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.DatabaseDeleter;
 import dev.pleach.docdb.internal.network.DatabaseHost;
-import dev.pleach.docdb.internal.network.DatabaseHosts;
 import dev.pleach.docdb.internal.network.DatabaseLeaver;
 import dev.pleach.docdb.internal.network.InviteFactory;
 import dev.pleach.docdb.internal.network.InviteRelays;
@@ -819,19 +818,30 @@ public final class Pleach implements AutoCloseable {
    * Leaves a database. The database is no longer synced, and is not reopened after a restart. Its
    * documents remain in the store, and become visible again if this node joins the database again.
    * The argument {@code unsent} decides whether its collections continue to sync until a peer
-   * accepts them. A database that this node {@linkplain #hostFor hosts} stops syncing at once. From
-   * then on, this node redirects the devices of the database to its {@linkplain Database#hostAt
-   * hosts}.
+   * accepts them. A database that this node {@linkplain #hostFor hosts} stops syncing at once,
+   * unless this node has moved the database. From then on, this node redirects the devices of the
+   * database to its {@linkplain Database#hostAt hosts}.
    *
    * @return true if the database has stopped syncing, or false if the database is among the
    *     {@linkplain #pendingRemovals pending removals}
    * @throws UnknownDatabaseException if the database is unknown on this node
+   * @throws NotHostedException with {@code KEEP}, if this node has moved a hosted database to a
+   *     node that lacks an attachment
    */
   public boolean leaveDatabase(DatabaseId database, UnsentChanges unsent) {
     // A failed deletion of a database that is still joined must not continue after this call.
     if (databases.contains(database)) {
       executor.awaitWrite(() -> deleter.cancel(database));
-      executor.awaitWrite(() -> new DatabaseHosts(replica, database).recordRedirect(List.of()));
+      Database handle = newHandle(database);
+      try {
+        executor.runWrite(
+            () -> {
+              leaver.prepare(handle, unsent);
+              return true;
+            });
+      } finally {
+        handle.release();
+      }
     }
     return executor.awaitWrite(() -> leaver.leave(database, unsent, host));
   }

@@ -346,6 +346,17 @@ public final class SyncStates {
         () -> syncState.attachments().uploader().keepLastCopies(host, commonScope, scopes));
   }
 
+  /** Completes with true if a peer has every attachment of a database that this node stores. */
+  public CompletionStage<Boolean> hasAllAttachments(
+      PeerId peer, ScopeId commonScope, Set<ScopeId> scopes) {
+    return executor.composeWait(() -> syncState.attachments().hasAll(peer, commonScope, scopes));
+  }
+
+  /** Returns the hosts of the last redirect that this device has followed or recorded. */
+  public CompletionStage<List<PeerAddress>> redirectOf(ScopeId commonScope) {
+    return executor.call(() -> syncState.redirectOf(commonScope));
+  }
+
   /** Withdraws the confirmations of a peer that has deleted its copy of a database. */
   public CompletionStage<Void> withdrawConfirmations(PeerId peer, ScopeId commonScope) {
     return run(() -> syncState.withdraw(peer, commonScope));

@@ -24,7 +24,10 @@ public enum UploadOutcome {
       "the node stores the documents but not their attachments, because the node runs an earlier release or does not host the database; upgrade the node, and call hostAt"),
   /** This device has copied a reference, and cannot get the content. */
   UNAVAILABLE(
-      "the host lacks an attachment whose reference this device has copied; connect to a device or host that has the content, or remove the reference");
+      "the host lacks an attachment whose reference this device has copied; connect to a device or host that has the content, or remove the reference"),
+  /** This device is a host that may not upload to the other host. */
+  NEEDS_ADMIN(
+      "this host may not copy its attachments to a node that was already a member; let an admin of the database call hostAt and stopHostingAt");
 
   private final String explanation;
 

@@ -45,12 +45,6 @@ public final class Accounts {
     return Optional.ofNullable(state.devices().get(device)).map(row -> idOf(row.member()));
   }
 
-  /** Returns true if two devices are relays of one account, as after the move of a host. */
-  public boolean areRelaysOfOneAccount(PublicKey first, PublicKey second) {
-    return Stream.of(first, second).allMatch(key -> state.role(key).equals(Optional.of(Role.RELAY)))
-        && idOf(first).equals(idOf(second));
-  }
-
   /** Returns the account to which an invite adds a device, or empty for an unknown invite. */
   public Optional<Cid> idOfInvite(byte[] secret) {
     return invites(secret).findFirst().map(row -> idOf(row.member()));

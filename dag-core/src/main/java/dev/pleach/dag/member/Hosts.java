@@ -6,10 +6,12 @@ import dev.pleach.dag.PublicKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads the hosts of a database from a member state. Immutable.
@@ -24,8 +26,12 @@ public final class Hosts {
   /** The addresses in the order of the log. The address of a former host is empty. */
   private final Map<PublicKey, String> addresses = new LinkedHashMap<>();
 
+  private final Set<PublicKey> listedByAdmin = new HashSet<>();
+  private final MemberState state;
+
   /** Reads the extensions of a state, and ignores invalid extensions. */
   public Hosts(MemberState state) {
+    this.state = state;
     Accounts accounts = new Accounts(state);
     state
         .adminRecords()
@@ -41,6 +47,9 @@ public final class Hosts {
               byte[] payload = extension.payload().bytes();
               PublicKey host = PublicKey.of(Arrays.copyOf(payload, KEY_BYTES));
               Authorization author = node.authorization().orElseThrow();
+              if (author.role().mayInvite()) {
+                listedByAdmin.add(host);
+              }
               Optional<Cid> account = accounts.idOf(host);
               if (author.role().mayInvite()
                   || account.equals(Optional.of(accounts.idOf(author.member())))) {
@@ -74,5 +83,21 @@ public final class Hosts {
         .filter(one -> one.getValue().isEmpty())
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Returns true if the hosting by a device has ended, and the database has another host. */
+  public boolean isReplaced(PublicKey host) {
+    return former().contains(host) && !current().isEmpty();
+  }
+
+  /**
+   * Returns true if two relays may copy attachments to each other: both belong to one account, or
+   * admins have listed both.
+   */
+  public boolean mayExchange(PublicKey first, PublicKey second) {
+    Accounts accounts = new Accounts(state);
+    List<PublicKey> both = List.of(first, second);
+    return both.stream().allMatch(key -> state.role(key).equals(Optional.of(Role.RELAY)))
+        && (accounts.idOf(first).equals(accounts.idOf(second)) || listedByAdmin.containsAll(both));
   }
 }

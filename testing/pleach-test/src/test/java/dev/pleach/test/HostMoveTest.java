@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.UnsentChanges;
 import java.io.IOException;
@@ -87,6 +88,7 @@ class HostMoveTest extends HostFixture {
     network.settle();
 
     assertThat(dialledBy(asleep, network)).contains(next.address()).doesNotContain(host.address());
+    assertThat(database(asleep).invite().peers()).contains(next.address());
   }
 
   @Test
@@ -119,5 +121,60 @@ class HostMoveTest extends HostFixture {
     add("bob", Role.WRITE);
 
     assertThat(dialledBy(owner, network)).isEmpty();
+  }
+
+  @Test
+  void move_targetIsAlreadyAHost_copiesTheAttachments() throws IOException {
+    photoOfLostPhone();
+    network.partition(host);
+    network.settle();
+    hostAt(database(owner), next);
+    heal();
+    owner.stop();
+
+    hostAt(host.pleach().database(created.database().id()), next);
+
+    assertThat(usedBytes(next)).isGreaterThan(PHOTO_BYTES);
+  }
+
+  @Test
+  void leaveDatabase_newHostLacksAnAttachment_isRefused() throws IOException {
+    Database open = owner.pleach().createDatabase();
+    open.createCollection("notes");
+    hostAt(open, host);
+    hostAt(host.pleach().database(open.id()), next);
+    network.partition(next);
+    open.collection("notes").insertOne(Document.of("photo", put(owner)));
+    network.settle();
+
+    assertThatThrownBy(() -> host.pleach().leaveDatabase(open.id()))
+        .isInstanceOf(NotHostedException.class);
+    heal();
+    assertThat(host.pleach().leaveDatabase(open.id(), UnsentChanges.KEEP)).isTrue();
+  }
+
+  @Test
+  void move_collectionWasDropped_movesItsPhotos() throws IOException {
+    Attachment photo = photoOfLostPhone();
+    database(owner).dropCollectionEverywhere("notes");
+
+    hostAt(database(owner), next);
+    stopHosting(database(owner));
+    owner.stop();
+
+    assertReads(join(network.device("spare"), created.recoveryInvite()), photo);
+  }
+
+  @Test
+  void stopHostingAt_authorIsOffline_makesItsPhotoUnsent() throws IOException {
+    photoOfLostPhone();
+    database(owner).stopHostingAt(host.address().text(), "user", UnsentChanges.DISCARD);
+    host.stop();
+
+    TestDevice author = network.device("lost");
+    author.start();
+    network.settle();
+
+    assertThat(database(author).syncState().unsentAttachments()).isOne();
   }
 }

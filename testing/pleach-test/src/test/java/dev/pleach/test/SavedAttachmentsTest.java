@@ -180,4 +180,27 @@ class SavedAttachmentsTest extends HostFixture {
 
     assertThat(usedBytes(host) / PHOTO_BYTES).isOne();
   }
+
+  @Test
+  void hostAt_referenceWasCopiedEarlier_uploadsThePhoto() throws IOException {
+    Database other = owner.pleach().privateDatabase("other");
+    other.createCollection("copies").insertOne(Document.of("photo", photoOfLostPhone()));
+
+    hostAt(other, host);
+
+    assertThat(usedBytes(host)).isGreaterThan(2 * PHOTO_BYTES);
+  }
+
+  @Test
+  void deleteDatabase_photoIsAlsoInAnotherDatabase_staysUnsentThere() throws IOException {
+    addServer();
+    Database other = owner.pleach().privateDatabase("other");
+    other.createCollection("copies").insertOne(Document.of("photo", attach(owner, "receipt")));
+    network.settle();
+
+    owner.pleach().deleteDatabase(created.database().id(), UnsentChanges.KEEP);
+    network.settle();
+
+    assertThat(other.syncState().unsentAttachments()).isOne();
+  }
 }

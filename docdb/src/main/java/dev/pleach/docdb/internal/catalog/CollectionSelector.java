@@ -171,11 +171,20 @@ public final class CollectionSelector {
     }
   }
 
+  /** Joins or leaves the {@link DroppedCollections}. */
+  public CompletionStage<Void> setDroppedJoined(MembersHandle members, boolean isJoined) {
+    return catalogue.isOpen()
+        ? members
+            .state()
+            .thenCompose(state -> executor.compose(() -> dropped.setJoined(state, isJoined)))
+        : CompletableFuture.completedFuture(null);
+  }
+
   /** Starts to sync the {@link DroppedCollections}. */
   void syncDropped(MembersHandle members) {
     if (!hasLeft && catalogue.isOpen()) {
       JoinedCollections.logFailure(
-          "sync", resources.keepLoadedDuring(members.state().thenCompose(dropped::sync)));
+          "sync", resources.keepLoadedDuring(members.state().thenCompose(dropped::syncOnce)));
     }
   }
 

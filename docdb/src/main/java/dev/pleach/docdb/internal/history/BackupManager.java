@@ -124,7 +124,7 @@ public final class BackupManager {
                 content,
                 names,
                 incomplete,
-                isWholeNode ? hostingRecords(databases) : List.of(),
+                hostingRecords(databases, isWholeNode),
                 new BufferedOutputStream(out, BUFFER_BYTES),
                 options.progress());
     if (report.lacksNotes()) {
@@ -181,8 +181,10 @@ public final class BackupManager {
         : List.copyOf(ApiBridge.metadataScopes(database));
   }
 
-  private List<byte[]> hostingRecords(List<Database> databases) {
+  /** The archive of a single public database is often meant for a device that does not host. */
+  private List<byte[]> hostingRecords(List<Database> databases, boolean isWholeNode) {
     return databases.stream()
+        .filter(one -> isWholeNode || one.isPrivate())
         .flatMap(
             one -> executor.await(() -> replica.state(HostingRecord.nameOf(one.id()))).stream())
         .toList();

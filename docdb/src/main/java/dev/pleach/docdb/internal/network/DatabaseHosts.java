@@ -124,9 +124,25 @@ public final class DatabaseHosts {
     return writeEntry(peer, "").thenCompose(isInLog -> updateRecord(address, false));
   }
 
-  /** Ends the hosting by this node, which has copied the database to another host. */
-  CompletionStage<Boolean> removeSelf() {
-    return writeEntry(replica.peerId(), "");
+  /**
+   * Records that this node has copied a hosted database to another host. Does nothing on a device.
+   */
+  CompletionStage<Void> replaceSelf(PeerAddress successor) {
+    return replica
+        .state(HostingRecord.nameOf(database))
+        .thenCompose(
+            hosted ->
+                hosted.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : writeEntry(replica.peerId(), "")
+                        .thenCompose(isInLog -> updateRecord(successor, true)));
+  }
+
+  /** Returns the nodes to which this node has moved a database that it hosts. */
+  CompletionStage<Set<PeerAddress>> successors() {
+    return replica
+        .state(HostingRecord.nameOf(database))
+        .thenCombine(readRecord(), (hosted, all) -> hosted.isPresent() ? all : Set.of());
   }
 
   /** Completes with true if the member log then has the address. */
@@ -136,9 +152,12 @@ public final class DatabaseHosts {
             state -> {
               boolean isCurrent =
                   state
+                      .map(Hosts::new)
                       .filter(
                           one ->
-                              new Hosts(one).current().getOrDefault(host.key(), "").equals(address))
+                              address.isEmpty()
+                                  ? one.former().contains(host.key())
+                                  : address.equals(one.current().get(host.key())))
                       .isPresent();
               boolean mayWrite =
                   state

@@ -1,6 +1,9 @@
 package dev.pleach.docdb.internal.network;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
@@ -10,14 +13,19 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
+import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Replica;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Leaves databases, and looks for their peers until their unsent changes are sent. Thread-safe. */
 public final class DatabaseLeaver {
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
+
   private final Replica replica;
   private final EngineInvoker executor;
   private final DatabaseRegistry databases;
@@ -37,6 +45,37 @@ public final class DatabaseLeaver {
     this.discovery = discovery;
     this.relays = relays;
     this.removals = new PendingRemovals(replica);
+  }
+
+  /**
+   * Stores the redirect of a joined database, and checks that the successor of a host has all
+   * attachments. Blocks.
+   *
+   * @throws dev.pleach.docdb.NotHostedException if this node may have the last copy of an
+   *     attachment
+   */
+  public void prepare(Database database, UnsentChanges unsent) {
+    DatabaseHosts hosts = new DatabaseHosts(replica, database.id());
+    Set<PeerAddress> successors = executor.await(hosts::successors);
+    if (unsent == UnsentChanges.KEEP && !successors.isEmpty()) {
+      executor.await(() -> replica.syncOnce(SYNC_TIMEOUT));
+      ScopeId common = JoinedDatabase.commonScopeOf(database.id());
+      Set<ScopeId> scopes = database.scopes();
+      if (executor.await(replica::status).replicators().stream()
+          .filter(one -> successors.contains(one.address()))
+          .flatMap(one -> one.peer().stream())
+          .noneMatch(
+              peer ->
+                  executor.await(
+                      () -> replica.syncStates().hasAllAttachments(peer, common, scopes)))) {
+        throw ApiBridge.newNotHostedException(
+            "the new host "
+                + successors
+                + " has not confirmed all attachments: check its connection, quota and disk, and"
+                + " repeat the call, or use UnsentChanges.DISCARD (--discard-unsent)");
+      }
+    }
+    executor.await(() -> hosts.recordRedirect(List.of()));
   }
 
   /** Leaves a database. Completes with false if scopes with unsent changes continue to sync. */
@@ -61,7 +100,7 @@ public final class DatabaseLeaver {
 
   /**
    * Completes with the choice that was applied. A hosted database must stop syncing at once,
-   * because its quota ends.
+   * because its quota ends, unless the database moves to another host.
    */
   private CompletionStage<UnsentChanges> leaveJoined(
       DatabaseId database, UnsentChanges unsent, Optional<DatabaseHost> host) {
@@ -70,7 +109,10 @@ public final class DatabaseLeaver {
         joined ->
             executor
                 .call(() -> host.filter(one -> one.onDatabaseLeft(database)).isPresent())
-                .thenApply(wasHosted -> wasHosted ? UnsentChanges.DISCARD : unsent)
+                .thenCombine(
+                    new DatabaseHosts(replica, database).successors(),
+                    (wasHosted, successors) ->
+                        wasHosted && successors.isEmpty() ? UnsentChanges.DISCARD : unsent)
                 .thenCompose(
                     chosen ->
                         leaveScopes(joined, chosen)

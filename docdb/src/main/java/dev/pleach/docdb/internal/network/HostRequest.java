@@ -85,7 +85,7 @@ public record HostRequest(String token, Invite invite) {
         .thenApply(
             usage -> {
               if (!usage.isFull()) {
-                executor.await(hosts::removeSelf);
+                executor.await(() -> hosts.replaceSelf(node));
               }
               return usage;
             });

@@ -67,7 +67,10 @@ public final class InviteFactory {
   /** Includes the relays of received invites, because one server often relays and hosts. */
   private List<PeerAddress> hostsOf(DatabaseId database, ReplicaStatus status) {
     List<PeerAddress> received =
-        read(() -> relays.receivedFor(database)).stream().map(RelayAddress::address).toList();
+        new ArrayList<>(
+            executor.await(
+                () -> replica.syncStates().redirectOf(JoinedDatabase.commonScopeOf(database))));
+    read(() -> relays.receivedFor(database)).forEach(relay -> received.add(relay.address()));
     return executor.await(
         () -> new DatabaseHosts(replica, database).list(received, status.replicators()));
   }

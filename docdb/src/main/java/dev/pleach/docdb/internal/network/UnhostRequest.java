@@ -76,6 +76,9 @@ public record UnhostRequest(
     executor.await(() -> replica.disconnect(peer));
     executor.await(() -> replica.syncStates().withdrawConfirmations(peer, common));
     executor.await(() -> hosts.remove(peer, node));
+    if (unsent == UnsentChanges.KEEP && successor.isPresent()) {
+      executor.await(() -> replica.syncOnce(TIMEOUT)); // Uploads what this call has downloaded.
+    }
   }
 
   /** Omits the successor if the request would be too long. */

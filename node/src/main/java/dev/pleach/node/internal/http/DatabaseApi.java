@@ -129,8 +129,12 @@ final class DatabaseApi {
             .findFirst()
             .orElseGet(() -> database(in).id());
     ObjectNode left = Json.node("left", database.address());
-    if (!pleach.leaveDatabase(database, unsentChanges(in))) {
-      left.put("pending", true);
+    try {
+      if (!pleach.leaveDatabase(database, unsentChanges(in))) {
+        left.put("pending", true);
+      }
+    } catch (NotHostedException e) {
+      throw new Failures.FailedException(String.valueOf(e.getMessage()));
     }
     out.send(left);
   }

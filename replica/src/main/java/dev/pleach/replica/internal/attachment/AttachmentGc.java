@@ -85,7 +85,6 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   private boolean isClosed;
   private Optional<MissingChunkListener> listener = Optional.empty();
   private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
-  private boolean isFullSearchDue;
 
   /**
    * Creates and starts the collector. The caller must register it for all subsequent events.
@@ -171,7 +170,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   @Override
   public void scopeJoined(ScopeId scope) {
     if (listener.isPresent() && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
-      searchAll();
+      search(from -> referrers.findMissing(scope, from));
     }
   }
 
@@ -179,34 +178,23 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   public void watchMissing(MissingChunkListener newListener) {
     listener = Optional.of(newListener);
     referrers.setListener(newListener);
-    searchAll();
+    search(referrers::findMissing);
   }
 
-  private void searchAll() {
-    if (!isFullSearchDue) {
-      isFullSearchDue = true;
-      BackgroundJob begin =
-          () -> {
-            isFullSearchDue = false;
-            return false;
-          };
-      // The last part runs after the documents of the last page have been scanned.
-      listener
-          .orElseThrow()
-          .onSearch(
-              submit(
-                      BackgroundJob.inOrder(
-                          List.of(
-                              begin, BackgroundJob.scanning(referrers::findMissing), () -> false)))
-                  .exceptionally(
-                      failure -> {
-                        isFullSearchDue = false;
-                        if (!isClosed) {
-                          var unused = scheduler.runAfter(FIRST_SWEEP_DELAY, this::searchAll);
-                        }
-                        return null;
-                      }));
-    }
+  private void search(Function<byte[], Optional<byte[]>> pages) {
+    // The last part runs after the documents of the last page have been scanned.
+    CompletableFuture<Void> done =
+        submit(BackgroundJob.inOrder(List.of(BackgroundJob.scanning(pages::apply), () -> false)));
+    listener
+        .orElseThrow()
+        .onSearch(
+            done.exceptionally(
+                failure -> {
+                  if (!isClosed) {
+                    var unused = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> search(pages));
+                  }
+                  return null;
+                }));
   }
 
   /** Returns the total length of the attachments that a payload references. */

@@ -5,6 +5,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
@@ -183,6 +184,16 @@ final class ChunkReferrers {
   void setListener(MissingChunkListener newListener) {
     listener = Optional.of(newListener);
     requireAllReferences();
+  }
+
+  /** Does what {@link #findMissing(byte[])} does, for one page of the documents of a scope. */
+  Optional<byte[]> findMissing(ScopeId scope, byte[] from) {
+    List<DocumentId> page =
+        hasRows ? local.rows().pageOfScope(scope, from, ENTRIES_PER_STEP) : List.of();
+    page.forEach(this::onChanged);
+    return page.size() < ENTRIES_PER_STEP
+        ? Optional.empty()
+        : Optional.of(Arrays.copyOf(page.get(page.size() - 1).bytes(), ID_BYTES + 1));
   }
 
   /**

@@ -87,7 +87,7 @@ public final class LocalAttachments {
           DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
           local
               .name(document)
-              .filter(name -> findNeeded(name.scope(), id).isPresent())
+              .filter(name -> findTracked(name.scope(), id).isPresent())
               .ifPresent(name -> add(name.scope(), id).add(document));
         }
         from = row.nextKey();
@@ -109,15 +109,22 @@ public final class LocalAttachments {
   }
 
   private Optional<ChunkSetRow> findNeeded(ScopeId scope, Digest id) {
+    return findTracked(scope, id).filter(set -> isDue(scope, set));
+  }
+
+  /** A copied reference needs a delivery only while its database has a host. */
+  private boolean isDue(ScopeId scope, ChunkSetRow set) {
+    return set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY) || isHosted(scope);
+  }
+
+  private Optional<ChunkSetRow> findTracked(ScopeId scope, Digest id) {
     return refCounts
         .find(id)
         .filter(set -> set.referencing > 0 || set.hasAnyFlag(ChunkSetRow.RETAINED))
         .filter(
             set ->
                 set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)
-                    || (!set.hasAnyFlag(ChunkSetRow.ERASED)
-                        && confirmations.hasRow(id, scope)
-                        && isHosted(scope)));
+                    || (!set.hasAnyFlag(ChunkSetRow.ERASED) && confirmations.hasRow(id, scope)));
   }
 
   private boolean isHosted(ScopeId scope) {
@@ -134,7 +141,7 @@ public final class LocalAttachments {
   boolean expectCopy(ScopeId scope, Digest id) {
     boolean isCopy =
         refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isEmpty()
-            && isHosted(scope);
+            && scopes.find(scope).flatMap(ScopeMembership::closedDatabase).isPresent();
     mayHaveCopies |= isCopy;
     return isCopy;
   }
@@ -258,10 +265,11 @@ public final class LocalAttachments {
     for (var all = byScope.getOrDefault(scope, Map.of()).entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<Digest, Set<DocumentId>> next = all.next();
       Digest id = next.getKey();
-      Optional<ChunkSetRow> set = findNeeded(scope, id);
+      Optional<ChunkSetRow> set = findTracked(scope, id);
       if (set.isEmpty()) {
         all.remove();
       } else if (filter.test(id, set.get())
+          && isDue(scope, set.get())
           && (next.getValue().isEmpty()
               || next.getValue().stream().anyMatch(one -> isReferencedBy(scope, one, id)))) {
         found.add(new LocalAttachment(id, set.get().bytes));
@@ -373,9 +381,23 @@ public final class LocalAttachments {
 
   /**
    * Lets the garbage collector treat an attachment like a downloaded one, because a peer has
-   * accepted the attachment.
+   * accepted the attachment. The acceptance is only a confirmation if another scope needs the
+   * attachment too.
    */
-  public void release(Digest id) {
+  public void release(PeerId peer, ScopeId scope, Digest id) {
+    load();
+    boolean isNeededElsewhere =
+        byScope.entrySet().stream()
+            .filter(other -> !other.getKey().equals(scope))
+            .anyMatch(
+                other ->
+                    other.getValue().getOrDefault(id, Set.of()).stream()
+                            .anyMatch(document -> isReferencedBy(other.getKey(), document, id))
+                        && !confirmations.read(id, other.getKey()).containsKey(peer));
+    if (isNeededElsewhere) {
+      confirm(peer, scope, List.of(id));
+      return;
+    }
     ChunkRefCounts.Edit edit = refCounts.edit();
     edit.rowFor(id)
         .clearFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.RETAINED | ChunkSetRow.DELIVERED);

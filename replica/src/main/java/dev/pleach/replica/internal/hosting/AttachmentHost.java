@@ -130,7 +130,9 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
     }
     return switch (request.type()) {
       case LIST -> CompletableFuture.completedFuture(list(log, request));
-      case STORE -> store(peer, log, quota, request);
+      // A replaced host is about to leave, and so must confirm nothing new.
+      case STORE ->
+          chunks.isReplaced(log) ? respond(MessageType.DENIED) : store(peer, log, quota, request);
       case PREPARE_RELEASE, RELEASE -> respond(release(peer, log, quota, request));
       default -> respond(MessageType.DENIED);
     };

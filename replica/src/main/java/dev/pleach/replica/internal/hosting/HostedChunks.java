@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.hosting;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
@@ -111,14 +111,18 @@ public final class HostedChunks {
     return logs.apply(log).flatMap(found -> found.state().role(peer.key()));
   }
 
-  /** Returns true if a peer has a right, or is another host of this node's member. */
+  /** Returns true if a peer has a right, or is another host of the database. */
   boolean allows(PeerId peer, ScopeId log, Predicate<Role> right) {
     return roleOf(peer, log).filter(right).isPresent()
         || logs.apply(log)
-            .filter(
-                found ->
-                    new Accounts(found.state()).areRelaysOfOneAccount(found.self(), peer.key()))
+            .filter(found -> new Hosts(found.state()).mayExchange(found.self(), peer.key()))
             .isPresent();
+  }
+
+  boolean isReplaced(ScopeId log) {
+    return logs.apply(log)
+        .filter(found -> new Hosts(found.state()).isReplaced(found.self()))
+        .isPresent();
   }
 
   /** Returns a chunk, if the peer may read a database that has the chunk. */

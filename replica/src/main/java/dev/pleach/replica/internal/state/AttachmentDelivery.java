@@ -6,10 +6,12 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.attachment.LocalAttachments;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.SharedScopeState;
+import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -51,6 +53,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
   private static final int SAMPLE_SIZE = 2;
 
   private final Scheduler scheduler;
+  private final JobRunner jobs;
   private final ReplicaEvents events;
   private final PeerLinks links;
   private final Questions questions;
@@ -68,6 +71,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
 
   AttachmentDelivery(
       Scheduler scheduler,
+      JobRunner jobs,
       ReplicaEvents events,
       PeerLinks links,
       Questions questions,
@@ -75,6 +79,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
       AttachmentUploader uploader,
       Supplier<Optional<AttachmentGc>> collector) {
     this.scheduler = scheduler;
+    this.jobs = jobs;
     this.events = events;
     this.links = links;
     this.questions = questions;
@@ -228,6 +233,36 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
         .toList();
   }
 
+  /** Completes with true if a peer has every attachment of a database that this node stores. */
+  public CompletableFuture<Boolean> hasAll(PeerId peer, ScopeId commonScope, Set<ScopeId> scopes) {
+    if (uploader.isRelay(peer, commonScope)) {
+      return uploader.hasAllHosted(peer, commonScope);
+    }
+    AttachmentInventory inventory = collector.get().orElseThrow().inventory();
+    List<AttachmentInventory.Reference> references = new ArrayList<>();
+    return jobs.run(
+            JobRunner.Policy.CONTINUOUS,
+            inventory.visitJob(
+                one -> {
+                  if (one.isCurrent() && scopes.contains(one.scope()) && inventory.canUpload(one)) {
+                    references.add(one);
+                  }
+                }))
+        .thenCompose(
+            listed -> {
+              CompletableFuture<Boolean> all = uploader.hasAllHosted(peer, commonScope);
+              for (AttachmentInventory.Reference one : references) {
+                LocalAttachment attachment =
+                    new LocalAttachment(one.id(), inventory.storedBytes(one.id()));
+                all =
+                    all.thenCombine(
+                        questions.ask(peer, one.scope(), Set.of(), Optional.of(attachment)),
+                        (others, answer) -> others && answer.has(Flag.HAS_ATTACHMENT));
+              }
+              return all;
+            });
+  }
+
   /**
    * Asks a peer to keep all local attachments of a scope that is about to be deleted. Never fails.
    */
@@ -290,7 +325,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
                 return false;
               }
               if (mustKeep && answer.has(Flag.KEEP) && answer.has(Flag.HAS_ATTACHMENT)) {
-                local().release(attachment.id());
+                local().release(peer, scope, attachment.id());
               } else {
                 local().confirm(peer, scope, List.of(attachment.id()));
               }

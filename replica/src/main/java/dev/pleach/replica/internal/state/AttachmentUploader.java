@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
@@ -123,11 +122,12 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     return collector.get().isPresent()
         && (log.role().filter(Role::mayWrite).isPresent() || isSuccessor(key.host, log))
         && log.state().role(key.host.key()).equals(Optional.of(Role.RELAY))
+        && !new Hosts(log.state()).isReplaced(key.host.key())
         && links.offers(key.host, log.name().scope());
   }
 
   private static boolean isSuccessor(PeerId peer, LocalMemberLog log) {
-    if (!new Accounts(log.state()).areRelaysOfOneAccount(log.self(), peer.key())) {
+    if (!new Hosts(log.state()).mayExchange(log.self(), peer.key())) {
       return false;
     }
     List<PublicKey> hosts = List.copyOf(new Hosts(log.state()).current().keySet());
@@ -139,6 +139,17 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     return keyOf(peer, scope)
         .flatMap(key -> scopes.logs().log(key.database).state().role(peer.key()))
         .equals(Optional.of(Role.RELAY));
+  }
+
+  /**
+   * Completes with true if a peer has all attachments that this node hosts for a private database.
+   */
+  CompletableFuture<Boolean> hasAllHosted(PeerId peer, ScopeId log) {
+    return uploadOnce(peer, log)
+        .thenApply(
+            outcome ->
+                outcome == UploadOutcome.STORED
+                    && (uploadsTo(peer, log) || hosted.chargedBytes(log) == 0));
   }
 
   /** Completes with true if a host may delete a database without losing a referenced attachment. */
@@ -157,6 +168,9 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
 
   /** Like {@link #upload}, but also copies the attachments that only another connected host has. */
   public CompletableFuture<UploadOutcome> uploadWithMove(PeerId peer, ScopeId log) {
+    if (links.isLinked(peer) && hosted.chargedBytes(log) > 0 && !uploadsTo(peer, log)) {
+      return CompletableFuture.completedFuture(UploadOutcome.NEEDS_ADMIN);
+    }
     if (links.peersSharing(log).stream()
         .anyMatch(other -> !other.equals(peer) && isRelay(other, log))) {
       keyOf(peer, log)

@@ -1,8 +1,10 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Store;
 import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -26,6 +28,7 @@ final class DepartureDetector implements ReplicaEvents.Listener {
 
   private record Check(PeerId peer, ScopeId commonScope) {}
 
+  private final Store store;
   private final Scopes scopes;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -36,6 +39,7 @@ final class DepartureDetector implements ReplicaEvents.Listener {
   private final Set<Check> running = new HashSet<>();
 
   DepartureDetector(
+      Store store,
       Scopes scopes,
       StoredReplica stored,
       PeerLinks links,
@@ -43,6 +47,7 @@ final class DepartureDetector implements ReplicaEvents.Listener {
       Questions questions,
       PendingWork work,
       UnaryOperator<ScopeId> commonScopes) {
+    this.store = store;
     this.scopes = scopes;
     this.stored = stored;
     this.links = links;
@@ -104,8 +109,13 @@ final class DepartureDetector implements ReplicaEvents.Listener {
             .flatMap(text -> replicators.parseDialable(text).stream())
             .toList();
     if (!hosts.isEmpty() && replicators.ownersOf(answer.peer()).contains(commonScope)) {
+      store.commit(Batch.ofStates(List.of(Redirects.record(commonScope, hosts))));
       hosts.forEach(address -> replicators.addHint(address, commonScope));
       replicators.removeOwner(answer.peer(), commonScope);
     }
+  }
+
+  List<PeerAddress> redirectOf(ScopeId commonScope) {
+    return Redirects.decode(Redirects.read(store, commonScope)).map(PeerAddress::new).toList();
   }
 }

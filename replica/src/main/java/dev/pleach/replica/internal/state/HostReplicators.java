@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds a replicator for each host in a member log, and removes the replicators of former hosts.
- * Each list of hosts is applied once, so that a replicator that the application has removed stays
- * removed. Must be used only on the engine thread.
+ * Adds a replicator for each host in a member log, and removes the replicators and confirmations of
+ * former hosts. Each list of hosts is applied once, so that a replicator that the application has
+ * removed stays removed. Must be used only on the engine thread.
  */
 final class HostReplicators implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(HostReplicators.class);
@@ -37,8 +37,11 @@ final class HostReplicators implements ReplicaEvents.Listener {
   private final Store store;
   private final Scopes scopes;
   private final Replicators replicators;
+  private final DepartureDetector departures;
 
-  HostReplicators(Store store, Scopes scopes, Replicators replicators) {
+  HostReplicators(
+      Store store, Scopes scopes, Replicators replicators, DepartureDetector departures) {
+    this.departures = departures;
     this.store = store;
     this.scopes = scopes;
     this.replicators = replicators;
@@ -80,6 +83,7 @@ final class HostReplicators implements ReplicaEvents.Listener {
         .get(RECORD + scope.hex())
         .filter(old -> Arrays.equals(old, hash))
         .isEmpty()) {
+      hosts.former().forEach(host -> departures.withdraw(new PeerId(host), scope));
       hosts.former().forEach(host -> replicators.removeOwner(new PeerId(host), scope));
       current.forEach(address -> replicators.addHint(address, scope));
       store.commit(Batch.ofStates(List.of(StateRecord.put(RECORD + scope.hex(), hash))));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Encodes the addresses of the hosts that a device names after leaving a database, one on each
- * line.
+ * line. A device that has followed a redirect stores the same record.
  */
 public final class Redirects {
   /** The addresses must fit into one report. */
@@ -46,6 +46,7 @@ public final class Redirects {
                 .orElse(new byte[0]));
   }
 
+  /** Returns the addresses in the value of a record. */
   static Stream<String> decode(Value.ByteString bytes) {
     return Stream.of(new String(bytes.bytes(), StandardCharsets.UTF_8).split("\n", -1))
         .filter(line -> !line.isEmpty());

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MissingData;
 import dev.pleach.replica.ReplicaPorts;
@@ -107,7 +108,7 @@ public final class SyncStateService {
 
     attachments =
         new AttachmentDelivery(
-            executor, stored.events(), links, questions, policy, uploader, collector);
+            executor, jobs, stored.events(), links, questions, policy, uploader, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
     logs = new MemberLogStatus(jobs, local, scopes, author);
     unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
@@ -115,7 +116,14 @@ public final class SyncStateService {
     diagnosis = newDiagnosis(scopes, reporter);
     departures =
         new DepartureDetector(
-            scopes, stored, links, replicators, questions, work, diagnosis::commonScopeOf);
+            local.store(),
+            scopes,
+            stored,
+            links,
+            replicators,
+            questions,
+            work,
+            diagnosis::commonScopeOf);
     var responder =
         new Responder(local, stored, partial, links, notices, reporter, work, policy, attachments);
     ReplicaEvents events = stored.events();
@@ -123,7 +131,7 @@ public final class SyncStateService {
     events.addListener(ListenerOrder.SCOPE_REPORTER, reporter);
     events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
     events.addListener(ListenerOrder.RESPONDER, responder);
-    addListeners(events, new HostReplicators(local.store(), scopes, replicators));
+    addListeners(events, new HostReplicators(local.store(), scopes, replicators, departures));
   }
 
   private SyncDiagnosis newDiagnosis(Scopes scopes, ScopeReporter reporter) {
@@ -198,6 +206,10 @@ public final class SyncStateService {
   /** Records that a peer has deleted its copy of a database. */
   public void withdraw(PeerId peer, ScopeId commonScope) {
     departures.withdraw(peer, commonScope);
+  }
+
+  public List<PeerAddress> redirectOf(ScopeId commonScope) {
+    return departures.redirectOf(commonScope);
   }
 
   public void setStoragePeers(Set<PeerId> peers) {
