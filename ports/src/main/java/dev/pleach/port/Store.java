@@ -64,9 +64,9 @@ public interface Store extends AutoCloseable {
 
   /**
    * Returns a stage that completes with the reason, on any thread, if the store has handed over its
-   * data to another process that was waiting for it. All calls throw from then on. The caller
-   * should close everything that uses the store, and reopen the store to wait for the next
-   * takeover. For most stores, the stage never completes.
+   * data to another process that was waiting for it, or has found that its data is not as the store
+   * left it. All calls throw from then on. The caller should close everything that uses the store,
+   * and reopen the store to wait for the next takeover. For most stores, the stage never completes.
    */
   default CompletionStage<String> givenUp() {
     return new CompletableFuture<>();

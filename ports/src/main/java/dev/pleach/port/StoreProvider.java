@@ -34,6 +34,20 @@ public non-sealed interface StoreProvider extends Provider {
     return open(settings);
   }
 
+  /**
+   * Opens a consistent snapshot of an existing store, even while another process writes to the
+   * store. The store is neither created nor changed: commits to the snapshot are discarded when the
+   * snapshot is closed.
+   *
+   * @param settings the same settings as for {@link #open(Settings)}
+   * @throws StoreException if the store does not exist or cannot be read; the default
+   *     implementation always throws
+   */
+  default Store openSnapshot(Settings settings) {
+    throw new StoreException(
+        "the store '" + name() + "' has no snapshots: stop the process that uses the store");
+  }
+
   /** Receives the standby state of a store that is being opened, on the thread that opens it. */
   @FunctionalInterface
   interface StandbyListener {
@@ -44,5 +58,8 @@ public non-sealed interface StoreProvider extends Provider {
      *     false once the wait has ended, whether by a takeover or by a failure
      */
     void standbyChanged(boolean isStandby);
+
+    /** Reports the result of an attempt to reach the store's server. Does nothing by default. */
+    default void connectionAttempted(boolean isReachable) {}
   }
 }

@@ -22,13 +22,21 @@ public final class RocksStoreProvider implements StoreProvider {
 
   @Override
   public Store open(Settings settings) {
+    return RocksStores.open(options(settings));
+  }
+
+  @Override
+  public Store openSnapshot(Settings settings) {
+    return RocksStores.openSnapshot(options(settings));
+  }
+
+  private static RocksStoreOptions options(Settings settings) {
     settings.allowOnly(DIRECTORY, CACHE_BYTES, WRITE_BUFFER_BYTES, ENCRYPTION_KEY);
     RocksStoreOptions defaults = RocksStoreOptions.of(Path.of(settings.require(DIRECTORY)));
-    return RocksStores.open(
-        new RocksStoreOptions(
-            defaults.directory(),
-            settings.findLong(CACHE_BYTES).orElse(defaults.cacheBytes()),
-            settings.findLong(WRITE_BUFFER_BYTES).orElse(defaults.writeBufferBytes()),
-            settings.find(ENCRYPTION_KEY).map(StoreKey::new)));
+    return new RocksStoreOptions(
+        defaults.directory(),
+        settings.findLong(CACHE_BYTES).orElse(defaults.cacheBytes()),
+        settings.findLong(WRITE_BUFFER_BYTES).orElse(defaults.writeBufferBytes()),
+        settings.find(ENCRYPTION_KEY).map(StoreKey::new));
   }
 }

@@ -234,12 +234,15 @@ final class BatchWriter {
   }
 
   /**
-   * Checkpoints the write-ahead log into the file and truncates the log. Returns false if a scan
-   * still needs the log.
+   * Checkpoints the write-ahead log into the file and truncates the log. Returns false if a scan or
+   * a {@link FileSnapshot} still needs the log.
    */
   boolean checkpoint() {
     return write(
         session -> {
+          if (FileSnapshot.isRequested(file)) {
+            return false;
+          }
           reserve.releaseForCheckpoint();
           session.run("PRAGMA busy_timeout = 0"); // a scan's visitor may await the write lock
           try {
@@ -289,7 +292,11 @@ final class BatchWriter {
       if (failure != null) {
         throw new StoreException(String.valueOf(failure.getMessage()), failure);
       }
-      return sessions.execute(work);
+      return sessions.execute(
+          session -> {
+            session.setAutoCheckpoint(!FileSnapshot.isRequested(file));
+            return work.run(session);
+          });
     } catch (SQLException e) {
       if (SqliteExceptions.isWriteRefused(e)) {
         throw new DiskFullException(file, e);

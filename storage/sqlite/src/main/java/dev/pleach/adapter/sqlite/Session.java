@@ -24,8 +24,15 @@ final class Session implements AutoCloseable {
    */
   private static final String SINGLE_PROCESS_VFS = FileOperations.IS_POSIX ? "?vfs=unix-excl" : "";
 
+  /**
+   * Consecutive bulk commits change the same pages, so the log holds several of them before a
+   * checkpoint copies each page once.
+   */
+  private static final int CHECKPOINT_PAGES = 4_000;
+
   private final SQLiteConnection connection;
   private final Map<String, PreparedStatement> statements = new HashMap<>();
+  private int checkpointPages = -1;
 
   private Session(SQLiteConnection connection) {
     this.connection = connection;
@@ -60,6 +67,15 @@ final class Session implements AutoCloseable {
   void run(String script) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.executeUpdate(script);
+    }
+  }
+
+  /** Sets whether a commit in this session checkpoints a long write-ahead log. */
+  void setAutoCheckpoint(boolean isEnabled) throws SQLException {
+    int pages = isEnabled ? CHECKPOINT_PAGES : 0;
+    if (pages != checkpointPages) {
+      run("PRAGMA wal_autocheckpoint = " + pages);
+      checkpointPages = pages;
     }
   }
 

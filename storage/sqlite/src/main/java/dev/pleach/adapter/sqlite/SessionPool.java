@@ -24,13 +24,12 @@ final class SessionPool {
 
   /**
    * The pragmas for each session. On macOS, only {@code fullfsync} forces data to the disk. The
-   * cache size is in KiB per session. Consecutive bulk commits change the same pages, so the log
-   * holds several of them before a checkpoint copies each page once.
+   * cache size is in KiB per session.
    */
   private static final String SETTINGS =
       "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA secure_delete = ON;"
           + " PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; PRAGMA temp_store = MEMORY;"
-          + " PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000;"
+          + " PRAGMA cache_size = -16384;"
           + " PRAGMA journal_size_limit = 25165824";
 
   private final Path file;

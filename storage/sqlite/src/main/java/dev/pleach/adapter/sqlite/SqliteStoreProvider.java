@@ -23,8 +23,24 @@ public final class SqliteStoreProvider implements StoreProvider {
 
   @Override
   public Store open(Settings settings) {
+    return openFile(file(settings), settings);
+  }
+
+  /**
+   * Opens a snapshot, which needs space for a copy of the store in the system's temporary folder. A
+   * process that has the store open must use {@link SqliteStore#copyTo} instead.
+   */
+  @Override
+  public Store openSnapshot(Settings settings) {
+    return FileSnapshot.open(file(settings), copy -> openFile(copy, settings));
+  }
+
+  private static Path file(Settings settings) {
     settings.allowOnly(DIRECTORY, ENCRYPTION_KEY);
-    Path file = Paths.get(settings.require(DIRECTORY), "pleach.db");
+    return Paths.get(settings.require(DIRECTORY), "pleach.db");
+  }
+
+  private static Store openFile(Path file, Settings settings) {
     return settings
         .find(ENCRYPTION_KEY)
         .map(key -> SqliteStore.open(file, new StoreKey(key)))

@@ -3,7 +3,9 @@ package dev.pleach.adapter.sqlite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,30 @@ final class WalFile {
   /** Returns the path of the write-ahead log of a database file. */
   static Path pathOf(Path file) {
     return FileOperations.withSuffix(file, "-wal");
+  }
+
+  /**
+   * Returns bytes that change whenever the log is reset: the log's header, and the file's marker
+   * for the case of an empty log. The marker is read before and after the header, so that a
+   * checkpoint between two reads is noticed.
+   */
+  static byte[] readVersion(Path file) throws IOException {
+    long marker = (long) MARKER_PAGE * Layout.PAGE_BYTES - Long.BYTES;
+    return ByteBuffer.allocate(HEADER_BYTES + 2 * Long.BYTES)
+        .put(readOrZeros(file, marker, Long.BYTES))
+        .put(readOrZeros(pathOf(file), 0, HEADER_BYTES))
+        .put(readOrZeros(file, marker, Long.BYTES))
+        .array();
+  }
+
+  private static byte[] readOrZeros(Path file, long offset, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    try (FileChannel channel = FileChannel.open(file)) {
+      int unused = channel.read(ByteBuffer.wrap(bytes), offset);
+    } catch (NoSuchFileException e) {
+      // A closed store has no log.
+    }
+    return bytes;
   }
 
   /** Renames the log if the log does not belong to the file. No session may be open. */
