@@ -8,6 +8,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.StoreReleasedException;
 import dev.pleach.port.support.StoreTables;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -40,6 +41,8 @@ final class BatchWriter {
   /** The time that closing the store waits for a running commit. */
   private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
+  private static final long HEARTBEAT_MILLIS = 1_000;
+
   private final ConnectionPool connections;
   private final Layout layout;
 
@@ -48,10 +51,10 @@ final class BatchWriter {
    */
   private final Lock commitLock = new ReentrantLock(true);
 
-  private UUID lastCommit;
+  private volatile UUID lastCommit;
 
   /** The id of the last transaction that was started, regardless of its outcome. */
-  private UUID lastStarted;
+  private volatile UUID lastStarted;
 
   /** The current session, or null while the connection is lost. */
   private volatile @Nullable LockedSession session;
@@ -81,25 +84,32 @@ final class BatchWriter {
    */
   static BatchWriter open(ConnectionPool connections, Layout layout, Optional<Standby> standby) {
     try {
-      if (standby.isEmpty()) {
-        return new BatchWriter(connections, layout, LockedSession.open(connections, layout), false);
-      }
-      BatchWriter writer =
-          new BatchWriter(connections, layout, standby.get().awaitLock(connections, layout), true);
-      Standby.startHeartbeat(writer, connections);
+      LockedSession first =
+          standby.isEmpty()
+              ? LockedSession.open(connections, layout)
+              : standby.get().awaitLock(connections, layout);
+      BatchWriter writer = new BatchWriter(connections, layout, first, standby.isPresent());
+      connections.initializeWith(writer::requireOwnLastCommit);
+      Thread heartbeat = new Thread(writer::sendHeartbeats, "pleach-postgres-lock");
+      heartbeat.setDaemon(true);
+      heartbeat.start();
       return writer;
     } catch (SQLException e) {
       if (LockedSession.IN_USE.equals(e.getSQLState())) {
         throw inUse(layout);
       }
-      throw new StoreException(
-          "cannot open the store in schema "
-              + layout.name()
-              + ": "
-              + e.getMessage()
-              + (isAuthenticationFailure(e) ? PASSWORD_REMEDY : ""),
-          e);
+      throw openFailure(layout, e);
     }
+  }
+
+  static StoreException openFailure(Layout layout, SQLException cause) {
+    return new StoreException(
+        "cannot open the store in schema "
+            + layout.name()
+            + ": "
+            + cause.getMessage()
+            + (isAuthenticationFailure(cause) ? PASSWORD_REMEDY : ""),
+        cause);
   }
 
   private static StoreInUseException inUse(Layout layout) {
@@ -116,38 +126,35 @@ final class BatchWriter {
   }
 
   CommitResult commit(Batch batch) {
+    UUID commitId = UUID.randomUUID();
     commitLock.lock();
     try {
-      if (!givenUp.isDone()) {
-        connections.checkOpen();
-      }
+      connections.checkOpen();
       StoreException failed = failure;
       if (failed != null) {
         throw new StoreException(String.valueOf(failed.getMessage()), failed);
       }
-      return write(batch);
+      return write(batch, commitId);
+    } catch (StoreReleasedException | StoreUnavailableException e) {
+      throw lastStarted.equals(commitId)
+          ? new StoreException(
+              e.getMessage() + ". This change may have been committed: check before retrying", e)
+          : e;
     } finally {
       commitLock.unlock();
     }
   }
 
-  private CommitResult write(Batch batch) {
-    UUID commitId = UUID.randomUUID();
+  private CommitResult write(Batch batch, UUID commitId) {
     long startNanos = System.nanoTime();
     while (true) {
-      LockedSession current = session(commitId);
+      LockedSession current = session();
       if (lastCommit.equals(commitId)) { // the commit succeeded, and only the response was lost
         return new CommitResult.Committed();
       }
       try {
         return write(current.connection(), batch, commitId);
       } catch (SQLException e) {
-        if (isFailoverEnabled && lastStarted.equals(commitId)) {
-          throw new StoreException(
-              failPermanently(e).getMessage()
-                  + ". This change may have been committed: check before retrying",
-              e);
-        }
         handleSessionFailure(current, e, startNanos);
       } catch (CorruptDataException e) { // the stored heads are corrupt; nothing was written
         throw e;
@@ -217,16 +224,15 @@ final class BatchWriter {
    * the last transaction: the database contains either the id of that transaction or the id of the
    * preceding one.
    *
-   * @param commitId the id of the transaction that is about to be written
    * @throws StoreException if the server is unreachable, or if the database contains neither id; in
-   *     the second case the store rejects all further commits
+   *     the second case the store gives up the schema
    */
-  private LockedSession session(UUID commitId) {
+  private LockedSession session() {
     LockedSession existing = session;
     if (existing != null) {
       return existing;
     }
-    LockedSession opened = reopen(commitId);
+    LockedSession opened = reopen();
     UUID found = opened.lastCommit();
     session = opened;
     if (connections.isClosed()) { // the closing thread may not have seen the new session
@@ -234,43 +240,74 @@ final class BatchWriter {
     }
     connections.checkOpen();
     if (!found.equals(lastStarted) && !found.equals(lastCommit)) {
-      throw failPermanently(
-          new StoreException(
-              "the database is not in the state in which this store left it: another process"
-                  + " has written to it, or the server has lost commits"));
+      throw giveUpChangedSchema();
     }
     lastCommit = found;
     return opened;
   }
 
-  private LockedSession reopen(UUID commitId) {
+  private LockedSession reopen() {
     try {
       return connections.runWithRetry(() -> LockedSession.open(connections, layout));
     } catch (StoreUnavailableException e) {
-      throw commitId.equals(lastStarted)
-          ? new StoreUnavailableException(
-              e.getMessage() + ". This change may have been committed: check before retrying")
-          : e;
+      throw e;
     } catch (SQLException e) {
       connections.checkOpen();
-      throw failPermanently(LockedSession.IN_USE.equals(e.getSQLState()) ? inUse(layout) : e);
+      throw giveUp(LockedSession.IN_USE.equals(e.getSQLState()) ? inUse(layout) : e);
     } catch (RuntimeException e) {
       connections.checkOpen();
-      throw failPermanently(e);
+      throw giveUp(e);
     }
   }
 
-  /** Sends a heartbeat on the session, and relinquishes the schema if the session has ended. */
-  void sendHeartbeat() {
+  /**
+   * Gives up the schema unless a new connection sees this store's last commit. The connection may
+   * lead to a promoted replica that lacks commits. This method does not take the commit lock,
+   * because a commit that holds the lock may be waiting for the connection.
+   */
+  private void requireOwnLastCommit(Connection connection) throws SQLException {
+    while (true) {
+      List<UUID> before = List.of(lastCommit, lastStarted);
+      Optional<UUID> found = LockedSession.findLastCommit(connection, layout);
+      List<UUID> after = List.of(lastCommit, lastStarted);
+      if (found.filter(id -> before.contains(id) || after.contains(id)).isPresent()) {
+        return;
+      }
+      if (before.equals(after)) { // no concurrent commit explains the difference
+        throw giveUpChangedSchema();
+      }
+    }
+  }
+
+  private StoreException giveUpChangedSchema() {
+    return giveUp(
+        new StoreException(
+            "the database is not in the state in which this store left it: another process"
+                + " has written to it, or the server has lost commits"));
+  }
+
+  private void sendHeartbeats() {
+    while (!connections.awaitClosed(HEARTBEAT_MILLIS)) {
+      sendHeartbeat();
+    }
+  }
+
+  /**
+   * Detects a lost session as a commit would, so that an idle store does not stay without its lock.
+   */
+  private void sendHeartbeat() {
     commitLock.lock();
     try {
-      LockedSession current = session;
-      if (!connections.isClosed()
-          && current != null
-          && !ConnectionPool.isAlive(current.connection())) {
-        StoreException unused =
-            failPermanently(new SQLException("its connection to PostgreSQL is lost"));
+      if (failure == null && !connections.isClosed()) {
+        LockedSession current = session();
+        if (!ConnectionPool.isAlive(current.connection())) {
+          handleSessionFailure(
+              current, new SQLException("its connection to PostgreSQL is lost"), System.nanoTime());
+          LockedSession unused = session();
+        }
       }
+    } catch (StoreException e) {
+      LOG.debug("the heartbeat failed", e);
     } finally {
       commitLock.unlock();
     }
@@ -282,21 +319,41 @@ final class BatchWriter {
   }
 
   private StoreException failPermanently(Throwable cause) {
-    String template =
-        isFailoverEnabled
-            ? "this node has given up the schema %s (%s), and a standby may have taken over"
-            : "the store in schema %s is read-only because a write failed (%s): repair the"
-                + " database, then open the store again";
-    String message = template.formatted(layout.name(), cause.getMessage());
+    if (isFailoverEnabled) {
+      return giveUp(cause);
+    }
+    String message =
+        ("the store in schema %s is read-only because a write failed (%s): repair the"
+                + " database, then open the store again")
+            .formatted(layout.name(), cause.getMessage());
     StoreException reason = new StoreException(message, cause);
     failure = reason;
     abort();
     if (!connections.isClosed()) {
       LOG.error("{}", message);
-      if (isFailoverEnabled) {
-        connections.close(); // later reads would return another node's data
-        givenUp.complete(message);
-      }
+    }
+    return reason;
+  }
+
+  /**
+   * Ends reads as well as writes, because the schema may no longer match the caller's memory.
+   * Thread-safe.
+   */
+  private StoreException giveUp(Throwable cause) {
+    String message =
+        "this node has given up the schema %s (%s), and %s"
+            .formatted(
+                layout.name(),
+                cause.getMessage(),
+                isFailoverEnabled ? "a standby may have taken over" : "must open the store again");
+    StoreReleasedException reason = new StoreReleasedException(message, cause);
+    boolean wasOpen = !connections.isClosed();
+    if (wasOpen) {
+      connections.close(reason);
+    }
+    abort();
+    if (wasOpen && givenUp.complete(message)) {
+      LOG.error("{}", message);
     }
     return reason;
   }

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.jdbc;
 
 import dev.pleach.port.StoreException;
+import dev.pleach.port.StoreReleasedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -58,12 +59,19 @@ final class ConnectionPool {
     T run() throws SQLException;
   }
 
+  /** Validates or prepares a new connection before its first use. */
+  interface Initializer {
+    void initialize(Connection connection) throws SQLException;
+  }
+
   private final Attempt<Connection> source;
   private final long reconnectTimeoutSeconds;
   private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Lock lock = new ReentrantLock();
   private volatile Optional<Outage> outage = Optional.empty();
+  private volatile Initializer initializer = connection -> {};
+  private volatile Optional<StoreReleasedException> releaseReason = Optional.empty();
 
   /** The time at which the most recent outage ended. */
   private volatile long lastRecoveryNanos = System.nanoTime();
@@ -84,8 +92,20 @@ final class ConnectionPool {
     return closed.getCount() == 0;
   }
 
+  /**
+   * Sets the initializer of all later connections, which depends on what the first connection has
+   * read.
+   */
+  void initializeWith(Initializer initializer) {
+    this.initializer = initializer;
+  }
+
   void checkOpen() {
     if (isClosed()) {
+      Optional<StoreReleasedException> reason = releaseReason;
+      if (reason.isPresent()) {
+        throw new StoreReleasedException(String.valueOf(reason.get().getMessage()), reason.get());
+      }
       throw new StoreException("the store in PostgreSQL is closed");
     }
   }
@@ -96,8 +116,9 @@ final class ConnectionPool {
     try (Statement statement = connection.createStatement()) {
       connection.setAutoCommit(true);
       statement.execute(SETTINGS);
+      initializer.initialize(connection);
       return connection;
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException e) {
       discard(connection);
       throw e;
     }
@@ -216,10 +237,11 @@ final class ConnectionPool {
         break;
       } catch (SQLException e) {
         newOutage.updateReason(e);
-      } catch (RuntimeException e) { // thrown by the application's connection pool
+      } catch (
+          RuntimeException e) { // thrown by the initializer or the application's connection pool
         newOutage.updateReason(new SQLException(e.toString(), e));
       }
-      if (!isLogged) {
+      if (!isLogged && !isClosed()) {
         LOG.warn("{}", newOutage.message());
         isLogged = true;
       }
@@ -300,5 +322,11 @@ final class ConnectionPool {
     closed.countDown();
     endOutage();
     discardIdle();
+  }
+
+  /** Closes the pool, so that all later calls fail with the given reason. */
+  void close(StoreReleasedException reason) {
+    releaseReason = Optional.of(reason);
+    close();
   }
 }

@@ -38,9 +38,12 @@ import javax.sql.DataSource;
  *   <li>If the table has the id of the preceding transaction, nothing was written, and the store
  *       compares the heads again.
  *   <li>If the table has neither id, another process has used the schema, or the server has lost
- *       acknowledged commits. Every commit then throws until the store is reopened, as after any
- *       other server failure.
+ *       acknowledged commits. The store then {@linkplain #givenUp gives up the schema}, and every
+ *       call throws until the store is reopened.
  * </ul>
+ *
+ * <p>Every new connection is checked for these ids before its first read. A heartbeat detects a
+ * lost connection while the store is idle.
  *
  * <p>A scan that loses its connection throws, because its snapshot no longer exists.
  *
@@ -134,9 +137,10 @@ public final class JdbcStore implements Store {
   }
 
   /**
-   * Returns a stage that completes when the store relinquishes its schema. Only a store that {@link
-   * JdbcStoreProvider} opened as a standby does so, when the connection that holds its lock is lost
-   * or a write fails.
+   * Returns a stage that completes when the store relinquishes its schema. Every store does so if
+   * the schema lacks the store's last commit, or if the lock cannot be reacquired. A store that
+   * {@link JdbcStoreProvider} opened as a standby also does so when the connection that holds its
+   * lock is lost or a write fails.
    */
   @Override
   public CompletionStage<String> givenUp() {

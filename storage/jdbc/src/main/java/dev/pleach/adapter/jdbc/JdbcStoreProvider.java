@@ -3,6 +3,7 @@ package dev.pleach.adapter.jdbc;
 import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreProvider;
+import java.util.Optional;
 
 /**
  * Opens PostgreSQL stores under the provider name {@code postgres}. The settings are {@code url}
@@ -16,6 +17,9 @@ import dev.pleach.port.StoreProvider;
  * or throws if the thread is interrupted. The store retains the schema until the store closes or
  * {@linkplain Store#givenUp relinquishes the schema}, or until the server has received nothing from
  * the store for {@code silenceSeconds}, 10 by default.
+ *
+ * <p>A node passes its peer id as {@code peerId}. The store records the first such id, and refuses
+ * any other id unless the setting {@code adopt} names the recorded id.
  */
 public final class JdbcStoreProvider implements StoreProvider {
   private static final String URL = "url";
@@ -23,6 +27,8 @@ public final class JdbcStoreProvider implements StoreProvider {
   private static final String SCHEMA = "schema";
   private static final String STANDBY = "standby";
   private static final String SILENCE = "silenceSeconds";
+  private static final String PEER_ID = "peerId";
+  private static final String ADOPT = "adopt";
 
   @Override
   public String name() {
@@ -36,6 +42,38 @@ public final class JdbcStoreProvider implements StoreProvider {
 
   @Override
   public Store open(Settings settings, StandbyListener listener) {
+    UrlConnectionSource server = server(settings);
+    Optional<SchemaOwner> owner = owner(settings);
+    Store store;
+    if (settings.isOn(STANDBY, false)) {
+      int silenceSeconds = settings.number(SILENCE, Standby.SILENCE_SECONDS);
+      store =
+          JdbcStore.openAsStandby(
+              server, schema(settings), new Standby(silenceSeconds, listener, owner));
+    } else if (settings.find(SILENCE).isPresent()) {
+      throw new IllegalArgumentException("the setting '" + SILENCE + "' needs standby=true");
+    } else {
+      store = JdbcStore.open(server, schema(settings), ConnectionPool.RECONNECT_TIMEOUT_SECONDS);
+    }
+    owner.ifPresent(node -> node.claim(store, schema(settings)));
+    return store;
+  }
+
+  /** Opens a snapshot in a read-only transaction. Commits to the snapshot stay in memory. */
+  @Override
+  public Store openSnapshot(Settings settings) {
+    return SnapshotStore.open(server(settings), new Layout(schema(settings)), owner(settings));
+  }
+
+  private static String schema(Settings settings) {
+    return settings.find(SCHEMA).orElse("pleach");
+  }
+
+  private static Optional<SchemaOwner> owner(Settings settings) {
+    return settings.find(PEER_ID).map(id -> new SchemaOwner(id, settings.find(ADOPT)));
+  }
+
+  private static UrlConnectionSource server(Settings settings) {
     if (settings.find(ENCRYPTION_KEY).isPresent()) {
       throw new IllegalArgumentException(
           "the store 'postgres' does not encrypt, so the setting '"
@@ -43,17 +81,7 @@ public final class JdbcStoreProvider implements StoreProvider {
               + "' is refused: encrypt the disk of the database server, and open a data directory"
               + " without a password");
     }
-    settings.allowOnly(DIRECTORY, URL, USER, SCHEMA, STANDBY, SILENCE);
-    UrlConnectionSource server =
-        new UrlConnectionSource(settings.require(URL), settings.find(USER));
-    String schema = settings.find(SCHEMA).orElse("pleach");
-    if (settings.isOn(STANDBY, false)) {
-      int silenceSeconds = settings.number(SILENCE, Standby.SILENCE_SECONDS);
-      return JdbcStore.openAsStandby(server, schema, new Standby(silenceSeconds, listener));
-    }
-    if (settings.find(SILENCE).isPresent()) {
-      throw new IllegalArgumentException("the setting '" + SILENCE + "' needs standby=true");
-    }
-    return JdbcStore.open(server, schema, ConnectionPool.RECONNECT_TIMEOUT_SECONDS);
+    settings.allowOnly(DIRECTORY, URL, USER, SCHEMA, STANDBY, SILENCE, PEER_ID, ADOPT);
+    return new UrlConnectionSource(settings.require(URL), settings.find(USER));
   }
 }

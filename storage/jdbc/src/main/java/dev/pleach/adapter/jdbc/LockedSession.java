@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -17,6 +18,8 @@ import java.util.UUID;
 record LockedSession(Connection connection, UUID lastCommit) {
   /** The SQL state that the server returns if a lock is not acquired within the timeout. */
   static final String IN_USE = "55P03";
+
+  private static final String UNDEFINED_TABLE = "42P01";
 
   /**
    * The longest wait for the lock. The server may need a moment to notice that the previous
@@ -98,6 +101,18 @@ record LockedSession(Connection connection, UUID lastCommit) {
       if (!found.getBoolean("has_store")) {
         boolean unused = statement.execute(layout.createStatements(found.getBoolean("has_schema")));
       }
+    }
+  }
+
+  /** Returns the id of the last transaction, or empty if the schema contains no store. */
+  static Optional<UUID> findLastCommit(Connection connection, Layout layout) throws SQLException {
+    try {
+      return Optional.of(lastCommit(connection, layout));
+    } catch (SQLException e) {
+      if (UNDEFINED_TABLE.equals(e.getSQLState())) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 

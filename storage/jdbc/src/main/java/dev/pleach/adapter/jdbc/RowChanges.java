@@ -31,6 +31,11 @@ final class RowChanges {
   private final NavigableMap<byte[], Optional<SignedBlock>> blocks = rows();
 
   RowChanges(Batch batch) {
+    add(batch);
+  }
+
+  /** Adds the changes of a later batch. */
+  void add(Batch batch) {
     for (SignedBlock block : batch.blocks()) {
       blocks.merge(
           block.block().cid().digest().bytes(),
@@ -55,6 +60,20 @@ final class RowChanges {
 
   private static <V> NavigableMap<byte[], V> rows() {
     return new TreeMap<>(Arrays::compareUnsigned);
+  }
+
+  /** Returns the changes of a table other than the blocks. An empty value is a deletion. */
+  NavigableMap<byte[], Optional<byte[]>> table(String name) {
+    return switch (name) {
+      case Layout.HEADS -> heads;
+      case Layout.INDEXES -> indexes;
+      case Layout.STATES -> states;
+      default -> throw new IllegalArgumentException("unknown table " + name);
+    };
+  }
+
+  NavigableMap<byte[], Optional<SignedBlock>> blocks() {
+    return blocks;
   }
 
   boolean isEmpty() {

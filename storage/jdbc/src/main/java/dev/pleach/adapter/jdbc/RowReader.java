@@ -177,6 +177,7 @@ final class RowReader implements StoreTables.Records<String> {
           }
         }
       }
+      boolean wasAutoCommit = connection.getAutoCommit(); // false in a SnapshotStore
       connection.setAutoCommit(false);
       try (PreparedStatement statement = connection.prepareStatement(sql)) {
         statement.setFetchSize(PAGE_ROWS);
@@ -184,7 +185,7 @@ final class RowReader implements StoreTables.Records<String> {
           visit(rows);
         }
       }
-      connection.setAutoCommit(true);
+      connection.setAutoCommit(wasAutoCommit);
       return true;
     }
 

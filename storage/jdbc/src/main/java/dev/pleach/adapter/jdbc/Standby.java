@@ -5,6 +5,7 @@ import dev.pleach.port.StoreProvider.StandbyListener;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,15 +18,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param silenceSeconds the time after which the server ends a silent session
  * @param listener notified while another session holds the lock
+ * @param owner the node that the schema must belong to, if the store is opened for a node
  */
-record Standby(int silenceSeconds, StandbyListener listener) {
+record Standby(int silenceSeconds, StandbyListener listener, Optional<SchemaOwner> owner) {
   static final int SILENCE_SECONDS = 10;
   static final int SILENCE_SECONDS_MIN = 4;
   static final int SILENCE_SECONDS_MAX = 3_600;
 
   private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
   private static final long POLL_MILLIS = 200;
-  private static final long HEARTBEAT_MILLIS = 1_000;
 
   /**
    * The number of TCP keepalive probes. The probes are sent at one-second intervals at the end of
@@ -59,7 +60,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   }
 
   Standby(int silenceSeconds) {
-    this(silenceSeconds, isStandby -> {});
+    this(silenceSeconds, isStandby -> {}, Optional.empty());
   }
 
   /**
@@ -78,6 +79,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
         if (!UNAVAILABLE_STATES.contains(String.valueOf(e.getSQLState()))) {
           throw e;
         }
+        listener.connectionAttempted(false);
         if (!isLogged) {
           LOG.warn("waiting for PostgreSQL: {}", e.getMessage());
           isLogged = true;
@@ -93,6 +95,10 @@ record Standby(int silenceSeconds, StandbyListener listener) {
    */
   private LockedSession awaitLock(Connection connection, Layout layout) throws SQLException {
     try {
+      listener.connectionAttempted(true);
+      if (owner.isPresent()) {
+        owner.get().validate(connection, layout);
+      }
       configureSession(connection, "pleach standby " + layout.name());
       if (!LockedSession.tryLock(connection, layout)) {
         LOG.info("another node holds the schema {}: waiting as its standby", layout.name());
@@ -133,21 +139,5 @@ record Standby(int silenceSeconds, StandbyListener listener) {
       Thread.currentThread().interrupt();
       throw new StoreException("the wait for the schema " + layout.name() + " was interrupted", e);
     }
-  }
-
-  /**
-   * Starts a thread that sends heartbeats on the writer's session until the connection pool is
-   * closed.
-   */
-  static void startHeartbeat(BatchWriter writer, ConnectionPool connections) {
-    Runnable heartbeatLoop =
-        () -> {
-          while (!connections.awaitClosed(HEARTBEAT_MILLIS)) {
-            writer.sendHeartbeat();
-          }
-        };
-    Thread thread = new Thread(heartbeatLoop, "pleach-postgres-lock");
-    thread.setDaemon(true);
-    thread.start();
   }
 }

@@ -15,6 +15,7 @@ import dev.pleach.port.HeadMove;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.StoreReleasedException;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -174,7 +175,8 @@ class LostConnectionTest {
             .hasMessageContaining("another process has written to it")
             .hasMessageContaining("open the store again");
       }
-      assertThat(store.heads().heads(document(1))).isEqualTo(frontier(1));
+      assertThatThrownBy(() -> store.heads().heads(document(1)))
+          .isInstanceOf(StoreReleasedException.class);
     }
     try (Store store = JdbcStore.open(url, "taken")) {
       assertThat(store.commit(move(2, 0))).isEqualTo(new CommitResult.Committed());
