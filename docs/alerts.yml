@@ -17,13 +17,28 @@ groups:
           summary: "{{ $labels.instance }} is not healthy: {{ $labels.reason }}"
           description: "'pleach client status' says more; how-to/operate/production.md says what helps."
       - alert: PleachStartsSlowly
-        # A standby also reports "starting". A standby that cannot reach PostgreSQL raises the alert.
+        # A standby also reports "starting". A standby that cannot reach PostgreSQL reports "store_away".
         expr: pleach_unhealthy{reason="starting"} == 1 unless ignoring(reason) pleach_standby == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has been starting for ten minutes"
           description: "The log says what it is doing."
+      - alert: PleachShardDown
+        # This rule and the next rule apply to scrape targets that have the label "shard".
+        expr: min by (shard) (sum without (reason) (pleach_unhealthy{shard!=""})) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node serves the shard {{ $labels.shard }}"
+          description: "Read the nodes' logs. If all nodes wait, pg_stat_activity shows who holds the schema."
+      - alert: PleachNoStandby
+        expr: sum by (shard) (pleach_standby{shard!=""}) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No standby waits for the shard {{ $labels.shard }}"
+          description: "Start a standby, or read the standby's log."
       - alert: PleachRestarts
         expr: changes(process_start_time_seconds{job="pleach"}[30m]) > 3
         labels: {severity: warning}

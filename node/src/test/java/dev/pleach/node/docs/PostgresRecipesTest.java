@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipes that start, back up and restore a node with PostgreSQL. */
+/** Runs the recipes that start, back up, restore and roll back a node with PostgreSQL. */
 @Tag("integration")
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
@@ -28,7 +28,7 @@ class PostgresRecipesTest {
   @TempDir private Path folder;
 
   @Test
-  void restore_dumpOlderThanTheLastWrite_keepsAllWrites() throws IOException {
+  void restoreAndRollback_dumpOlderThanTheLastWrite_keepsAllWrites() throws IOException {
     try (Shell shell = new Shell(folder);
         EmbeddedPostgres server =
             EmbeddedPostgres.builder().setServerConfig("fsync", "on").start();
@@ -71,6 +71,16 @@ class PostgresRecipesTest {
       assertThat(shell.run("pleach client doc find todos"))
           .contains("before the dump", "after the dump", "after the restore")
           .isEqualTo(client(phone, "doc", "find", "todos").output().strip());
+
+      shell.run("pleach client doc insert todos '{\"_id\": \"after the update\"}'");
+      restored.stop();
+      String rollback = CodeBlocks.read(PAGE, "Rolling back on PostgreSQL").get(0);
+      shell.run("apt() { :; }\n" + rollback.replace("localhost", "localhost:" + server.getPort()));
+      ShellJob rolledBack =
+          shell.start(start.replace("/pleach,", "/pleach_rollback,") + " --no-p2p");
+      shell.export("PLEACH_HTTP", rolledBack.awaitField("http"));
+      assertThat(shell.run("pleach client doc find todos"))
+          .contains("before the dump", "after the dump", "after the update");
     }
   }
 

@@ -15,16 +15,20 @@ import dev.pleach.port.StoreProvider;
 import dev.pleach.port.Ticker;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the alert for a slow start does not fire for a healthy standby.
+ * Tests the alerts for standbys and shards.
  *
  * <p>The test needs {@code promtool} (Debian: prometheus).
  */
@@ -62,13 +66,56 @@ class StandbyAlertTest {
                 - {labels: '{}', value: 1}
       """;
 
+  private static final String SHARD_RULE_TEST =
+      """
+      rule_files: [alerts.yml]
+      tests:
+        - interval: 1m
+          input_series:
+            - series: pleach_unhealthy{shard="healthy", instance="0", reason="starting"}
+              values: 0x20
+            - series: pleach_standby{shard="healthy", instance="0"}
+              values: 0x20
+            - series: pleach_unhealthy{shard="healthy", instance="1", reason="starting"}
+              values: 1x20
+            - series: pleach_standby{shard="healthy", instance="1"}
+              values: 1x20
+            - series: pleach_unhealthy{shard="alone", instance="0", reason="starting"}
+              values: 0x20
+            - series: pleach_standby{shard="alone", instance="0"}
+              values: 0x20
+            - series: pleach_unhealthy{shard="waiting", instance="0", reason="starting"}
+              values: 1x20
+            - series: pleach_standby{shard="waiting", instance="0"}
+              values: 1x20
+            - series: pleach_unhealthy{shard="waiting", instance="1", reason="starting"}
+              values: 1x20
+            - series: pleach_standby{shard="waiting", instance="1"}
+              values: 1x20
+          promql_expr_test:
+            - expr: count by (alertname, shard, severity) (ALERTS{shard!="", alertstate="firing"})
+              eval_time: 15m
+              exp_samples:
+                - {labels: '{alertname="PleachNoStandby", shard="alone", severity="warning"}', value: 1}
+                - {labels: '{alertname="PleachShardDown", shard="waiting", severity="critical"}', value: 1}
+      """;
+
   @TempDir private Path folder;
 
   @Test
   void startsSlowly_standby_firesOnlyIfTheTakeoverIsSlow() throws Exception {
+    assertRuleTestPasses(RULE_TEST);
+  }
+
+  @Test
+  void shardAlerts_noActiveNodeOrNoStandby_fire() throws Exception {
+    assertRuleTestPasses(SHARD_RULE_TEST);
+  }
+
+  private void assertRuleTestPasses(String rules) throws Exception {
     String promtool = OperatorClient.program("promtool", "prometheus");
     Files.copy(OperatorClient.docsFile("alerts.yml"), folder.resolve("alerts.yml"));
-    Path test = Files.writeString(folder.resolve("test.yml"), RULE_TEST);
+    Path test = Files.writeString(folder.resolve("test.yml"), rules);
 
     assertThat(OperatorClient.run(new ProcessBuilder(promtool, "test", "rules", test.toString())))
         .contains("SUCCESS");
@@ -93,6 +140,25 @@ class StandbyAlertTest {
       standby.join().close();
 
       assertThat(monitor.metrics()).contains("\npleach_standby 0\n");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void health_standbyCannotReachTheServer_reportsStoreAway() throws IOException {
+    Counters counters = new Counters();
+    ExecutorService executor = Executors.newSingleThreadExecutor();
+    try (Socket unconnected = new Socket();
+        Monitor monitor = new Monitor(counters, Ticker.system())) {
+      unconnected.bind(new InetSocketAddress("127.0.0.1", 0)); // reserves a port without listening
+      NodeAdapters.AdapterSpec store =
+          NodeAdapters.AdapterSpec.parse("--store", "postgres,standby=true")
+              .with("url", "jdbc:postgresql://127.0.0.1:" + unconnected.getLocalPort() + "/pleach");
+      var unused = executor.submit(() -> open(store, counters));
+
+      await().until(() -> monitor.metrics().contains("{reason=\"store_away\"} 1"));
+    } finally {
+      executor.shutdownNow();
     }
   }
 

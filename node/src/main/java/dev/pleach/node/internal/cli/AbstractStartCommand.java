@@ -152,7 +152,8 @@ abstract class AbstractStartCommand implements Callable<Integer> {
     static final StopReason DISK_SPACE_RECOVERED =
         toRestart("the disk has free space again, so the node restarts and accepts changes");
     static final StopReason STORE_RELEASED =
-        toRestart("the node has released its store, so the node restarts and waits as a standby");
+        toRestart(
+            "the node has released its store, so the node restarts and opens the store again");
 
     static StopReason toRestart(String reason) {
       return new StopReason(Optional.empty(), Optional.of(reason));

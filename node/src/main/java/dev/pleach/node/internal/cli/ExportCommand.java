@@ -7,8 +7,9 @@ import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WholeFile;
 import dev.pleach.node.internal.cli.console.ProgressLine;
 import dev.pleach.node.internal.cli.options.PasswordOptions;
-import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.NamedDatabases;
+import dev.pleach.node.internal.runtime.StoreOpener;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
@@ -45,6 +46,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "The data directory.")
   private Path data = Path.of("");
 
+  @Mixin private StoreSelection storeSelection = new StoreSelection();
   @Mixin private PasswordOptions passwordOptions = new PasswordOptions();
 
   @Option(
@@ -68,7 +70,8 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    DataDirectory.Opened opened = passwordOptions.open(data).openStoreOrSnapshot();
+    StoreOpener.Opened opened =
+        storeSelection.opener(passwordOptions.open(data)).openExistingOrSnapshot();
     try (Store store = opened.store();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
       BackupResult result =

@@ -6,6 +6,7 @@ import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.node.internal.cli.console.ProgressLine;
 import dev.pleach.node.internal.cli.options.EncryptOptions;
+import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
       "Imports an archive that 'pleach export' wrote, and joins its databases.",
       "Verifies every hash, signature and rule. The import can be repeated, and"
           + " resumes after an interruption. The data directory is created if needed. No"
-          + " node may use the directory during the import.",
+          + " node may use the store during the import.",
       "In the result, 'documents' includes deleted and internal documents."
     })
 public final class ImportCommand implements Callable<Integer> {
@@ -47,6 +48,7 @@ public final class ImportCommand implements Callable<Integer> {
       description = "The data directory.")
   private Path data = Path.of("");
 
+  @Mixin private StoreSelection storeSelection = new StoreSelection();
   @Mixin private EncryptOptions encryption = new EncryptOptions();
 
   @Option(
@@ -88,7 +90,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   private int importArchive(InputStream in) throws IOException {
     DataDirectory directory = encryption.open(data);
-    try (Store store = directory.openStore();
+    try (Store store = storeSelection.opener(directory).open();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
       RestoreResult result = pleach.restore(in, new ProgressLine("imported"));
       result.warnings().forEach(warning -> System.err.println("pleach: " + warning));

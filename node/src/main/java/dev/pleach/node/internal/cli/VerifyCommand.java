@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.node.internal.cli.options.PasswordOptions;
+import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.Store;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "verify",
     description = {
-      "Checks every hash, signature and invariant of a data directory. No node may be using the directory.",
+      "Checks every hash, signature and invariant of a node's store. The node must be stopped, unless the store is PostgreSQL.",
       "With --archive, restores a backup into a temporary directory instead, and lists what the backup contains and lacks.",
       "In the result, 'documents' includes deleted and internal documents."
     })
@@ -28,6 +29,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(names = "--archive", paramLabel = "FILE", description = "The backup to check.")
   private @Nullable Path archive;
 
+  @Mixin private StoreSelection storeSelection = new StoreSelection();
   @Mixin private PasswordOptions passwordOptions = new PasswordOptions();
 
   private long lastPrintedBlocks;
@@ -47,7 +49,7 @@ public final class VerifyCommand implements Callable<Integer> {
     if (data == null || archive != null) {
       throw new Failures.BadInputException("give either --data DIR or --archive FILE");
     }
-    try (Store store = passwordOptions.open(data).openExistingStore()) {
+    try (Store store = storeSelection.opener(passwordOptions.open(data)).openExisting()) {
       StoreCheck.Report report = StoreCheck.run(store, this::printProgress);
       Json.print(
           Json.object(

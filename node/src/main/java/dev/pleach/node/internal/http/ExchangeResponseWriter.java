@@ -16,6 +16,7 @@ import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.StoreReleasedException;
 import dev.pleach.port.Ticker;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -197,7 +198,8 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     ObjectNode body = Json.node("error", message);
     // A bulk write may have stored its other writes, so a client must not repeat the request.
-    boolean isRepeatable = cause instanceof PeerTimeoutException;
+    boolean isRepeatable =
+        cause instanceof PeerTimeoutException || cause instanceof StoreReleasedException;
     if (cause instanceof BulkWriteException partial) {
       body.setAll(DocumentApi.json(partial));
       cause = partial.failures().values().iterator().next();

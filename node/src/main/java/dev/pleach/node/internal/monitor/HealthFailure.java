@@ -9,7 +9,7 @@ import java.util.Locale;
 enum HealthFailure {
   STARTING("the node is starting"),
   STOPPING("the node is stopping"),
-  STORE_AWAY("the server of the store is unreachable; see 'pleach client status' for details"),
+  STORE_AWAY("the server of the store is unreachable; see the log for details"),
   WRITES_REFUSED(
       "the store rejects writes, for example because the disk is full; see 'pleach"
           + " client status' for details"),

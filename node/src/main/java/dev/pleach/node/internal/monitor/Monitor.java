@@ -3,6 +3,7 @@ package dev.pleach.node.internal.monitor;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.PrometheusText;
 import dev.pleach.port.Ticker;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -34,6 +35,9 @@ public final class Monitor implements AutoCloseable {
   private final Counters counters;
   private final Ticker ticker;
   private final DurationHistogram waits = new DurationHistogram();
+
+  /** The id is read at the start, because an update replaces the files of a running node. */
+  private final String buildId = Version.buildId();
 
   /** One thread runs the health probe, and one thread collects the slow metrics. */
   private final ScheduledExecutorService threads =
@@ -72,6 +76,9 @@ public final class Monitor implements AutoCloseable {
 
   private Optional<HealthFailure> healthFailure() {
     Optional<HealthProbe> probe = healthProbe;
+    if (counters.isWaitingForServer()) {
+      return Optional.of(HealthFailure.STORE_AWAY);
+    }
     return probe.isPresent()
         ? probe.get().failure()
         : Optional.of(isStopping ? HealthFailure.STOPPING : HealthFailure.STARTING);
@@ -95,6 +102,7 @@ public final class Monitor implements AutoCloseable {
             .orElse("");
     PrometheusText page = new PrometheusText();
     NodeMetrics.health(page, healthFailure(), waits);
+    NodeMetrics.build(page, buildId);
     NodeMetrics.counters(page, counters);
     NodeMetrics.process(page, counters);
     return page + slow;

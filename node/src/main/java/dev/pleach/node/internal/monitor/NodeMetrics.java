@@ -27,12 +27,18 @@ final class NodeMetrics {
       reasons.put(each.reason(), failure.equals(Optional.of(each)) ? 1 : 0);
     }
     page.gauge("pleach_unhealthy", "1 for the reason that /health reports.", "reason", reasons);
-    page.gauge(
-        "pleach_build_info", "The version of the node.", "version", Map.of(Version.text(), 1));
+
     waits.addTo(
         page,
         "pleach_engine_wait_seconds",
         "Latency of a small probe task that is submitted to the engine once per second.");
+  }
+
+  static void build(PrometheusText page, String buildId) {
+    page.info(
+        "pleach_build_info",
+        "The version of the node, and a checksum of its program files.",
+        Map.of("version", Version.text(), "build", buildId));
   }
 
   static void counters(PrometheusText page, Counters all) {

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.runtime;
 
+import dev.pleach.port.StoreProvider;
 import dev.pleach.replica.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>Thread-safe.
  */
-public final class Counters {
+public final class Counters implements StoreProvider.StandbyListener {
   /** The available counters. */
   public enum Count {
     /** The batches that the store has written. */
@@ -44,6 +45,7 @@ public final class Counters {
   private final DurationHistogram commits = new DurationHistogram();
   private final DurationHistogram calls = new DurationHistogram();
   private volatile boolean isStandby;
+  private volatile boolean isWaitingForServer;
 
   public void add(Count counter, long count) {
     counts.addAndGet(counter.ordinal(), count);
@@ -66,7 +68,20 @@ public final class Counters {
     return all;
   }
 
-  void setStandby(boolean isStandby) {
+  @Override
+  public void connectionAttempted(boolean isReachable) {
+    isWaitingForServer = !isReachable;
+  }
+
+  /**
+   * Returns true while the node cannot open its store because the store's server is unreachable.
+   */
+  public boolean isWaitingForServer() {
+    return isWaitingForServer;
+  }
+
+  @Override
+  public void standbyChanged(boolean isStandby) {
     this.isStandby = isStandby;
   }
 

@@ -3,16 +3,12 @@ package dev.pleach.node.internal.runtime;
 import dev.pleach.adapter.file.FileKeyStore;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.SystemPorts;
-import dev.pleach.adapter.rocksdb.RocksStoreOptions;
-import dev.pleach.adapter.rocksdb.RocksStores;
-import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
-import dev.pleach.port.StoreInUseException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -191,55 +187,9 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     return Files.exists(path.resolve("pleach.db")) && !Files.exists(path.resolve("store"));
   }
 
+  /** Opens or creates the default store of the directory. */
   public Store openStore() {
-    if (!isInSqlite()) {
-      return RocksStores.open(options());
-    }
-    Path file = path.resolve("pleach.db");
-    return keyStore
-        .map(keys -> SqliteStore.open(file, keys.storeKey()))
-        .orElseGet(() -> SqliteStore.open(file));
-  }
-
-  private RocksStoreOptions options() {
-    RocksStoreOptions plain = RocksStoreOptions.of(path);
-    return keyStore.map(keys -> plain.withKey(keys.storeKey())).orElse(plain);
-  }
-
-  /** Opens the store of a directory that a node has used before. Also works on a read-only disk. */
-  public Store openExistingStore() {
-    if (!Files.isDirectory(path)) {
-      throw new Failures.BadInputException("no data directory '" + path + "'");
-    }
-    if (isInSqlite()) {
-      return openStore();
-    }
-    if (!Files.isDirectory(path.resolve("store"))) {
-      throw new Failures.BadInputException("'" + path + "' is not the data directory of a node");
-    }
-    return Files.isWritable(path) ? openStore() : RocksStores.openSnapshot(options());
-  }
-
-  /**
-   * An open store, and the keys for opening a replica on the store.
-   *
-   * @param store the store, which the caller must close
-   */
-  public record Opened(Store store, KeyStore keys) {}
-
-  /**
-   * Opens the store like {@link #openExistingStore}. If a running node uses the store, opens a
-   * snapshot of the current contents.
-   */
-  public Opened openStoreOrSnapshot() {
-    try {
-      return new Opened(openExistingStore(), Files.isWritable(path) ? keys() : snapshotKeys());
-    } catch (StoreInUseException e) {
-      if (isInSqlite()) {
-        throw e;
-      }
-      return new Opened(RocksStores.openSnapshot(options()), snapshotKeys());
-    }
+    return StoreOpener.ofDefaultStore(this).open();
   }
 
   public KeyStore keys() {
@@ -250,7 +200,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * Returns the keys for a snapshot. Writes to a snapshot use a new author key that is used nowhere
    * else.
    */
-  private KeyStore snapshotKeys() {
+  KeyStore snapshotKeys() {
     KeyStore deviceKeys = keys();
     KeyStore fresh = InMemKeyStore.create();
     return new KeyStore() {

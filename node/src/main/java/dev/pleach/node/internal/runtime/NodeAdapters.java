@@ -7,12 +7,13 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Provider;
 import dev.pleach.port.Settings;
-import dev.pleach.port.Store;
-import dev.pleach.port.StoreProvider;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportProvider;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +32,10 @@ public record NodeAdapters(
   public static final String STORE = "rocksdb";
   public static final String TRANSPORT = "libp2p";
   public static final String WEBRTC = "webrtc";
-  private static final String SQLITE = "sqlite";
+  static final String SQLITE = "sqlite";
+
+  /** Matches a setting that ends within the hosts of a JDBC URL, which commas separate. */
+  private static final Pattern JDBC_HOSTS = Pattern.compile("\\w+=jdbc:\\w+://[^/]+");
 
   /** Copies the lists. */
   public NodeAdapters {
@@ -61,7 +65,7 @@ public record NodeAdapters(
   public record AdapterSpec(String name, Settings settings) {
     /** Parses an option value of the form {@code NAME[,KEY=VALUE...]}. */
     public static AdapterSpec parse(String option, String text) {
-      String[] parts = text.split(",", -1);
+      String[] parts = split(text);
       Settings settings = Settings.NONE;
       for (int i = 1; i < parts.length; i++) {
         int equals = parts[i].indexOf('=');
@@ -72,6 +76,18 @@ public record NodeAdapters(
         settings = settings.with(parts[i].substring(0, equals), parts[i].substring(equals + 1));
       }
       return new AdapterSpec(parts[0], settings);
+    }
+
+    private static String[] split(String text) {
+      Deque<String> parts = new ArrayDeque<>();
+      for (String part : text.split(",", -1)) {
+        boolean isHost =
+            !parts.isEmpty()
+                && JDBC_HOSTS.matcher(parts.getLast()).matches()
+                && !part.matches("\\w+=.*");
+        parts.add(isHost ? parts.removeLast() + "," + part : part);
+      }
+      return parts.toArray(String[]::new);
     }
 
     /** Returns a copy with one additional setting. */
@@ -112,18 +128,6 @@ public record NodeAdapters(
   /** Returns true if the store keeps the documents in the data directory. */
   boolean isInDirectory() {
     return store.name().equals(STORE) || store.name().equals(SQLITE);
-  }
-
-  Store openStore(DataDirectory directory, StoreProvider.StandbyListener listener) {
-    Settings plain = store.settings().with(StoreProvider.DIRECTORY, directory.path().toString());
-    boolean hasSqliteStore = store.name().equals(STORE) && directory.isInSqlite();
-    return Provider.named(StoreProvider.class, hasSqliteStore ? SQLITE : store.name())
-        .open(
-            directory
-                .keyStore()
-                .map(keys -> plain.with(StoreProvider.ENCRYPTION_KEY, keys.storeKey().hex()))
-                .orElse(plain),
-            listener);
   }
 
   List<Transport> transports(KeyStore keys) {

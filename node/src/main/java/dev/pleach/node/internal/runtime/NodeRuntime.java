@@ -116,7 +116,7 @@ public final class NodeRuntime implements AutoCloseable {
     directory.requireNotWritableByOthers();
     WriteMonitoringStore store =
         new WriteMonitoringStore(
-            adapters.openStore(directory, counters::setStandby), directory.path());
+            new StoreOpener(directory, adapters.store()).openForNode(counters), directory.path());
     try {
       KeyStore keys = directory.keys();
       PleachOptions.Builder options =
@@ -344,7 +344,7 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /**
-   * Returns a stage that completes if a standby may have taken over the store. See {@link
+   * Returns a stage that completes if the store must be opened again. See {@link
    * dev.pleach.port.Store#givenUp}.
    */
   public CompletionStage<String> storeReleased() {

@@ -2,6 +2,8 @@ package dev.pleach.node.internal.text;
 
 import java.math.BigDecimal;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /**
  * Writes metrics in the text format of Prometheus, version 0.0.4.
@@ -60,6 +62,12 @@ public final class PrometheusText {
     sample(name + "_count", count);
   }
 
+  /** Adds a gauge whose value is always 1, and whose labels contain the information. */
+  public void info(String name, String help, Map<String, String> labels) {
+    header(name, "gauge", help);
+    sample(name + labels(labels), 1);
+  }
+
   private void header(String name, String type, String help) {
     text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
     text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
@@ -70,7 +78,15 @@ public final class PrometheusText {
   }
 
   private static String label(String name, String value) {
-    return "{" + name + "=\"" + escaped(value).replace("\"", "\\\"") + "\"}";
+    return labels(Map.of(name, value));
+  }
+
+  private static String labels(Map<String, String> values) {
+    StringJoiner all = new StringJoiner(",", "{", "}");
+    new TreeMap<>(values)
+        .forEach(
+            (name, value) -> all.add(name + "=\"" + escaped(value).replace("\"", "\\\"") + "\""));
+    return all.toString();
   }
 
   private static String escaped(String value) {

@@ -68,7 +68,9 @@ class DataDirectoryTest {
           new Batch(List.of(), List.of(), List.of(), List.of(StateRecord.put("a", new byte[3]))));
     }
 
-    try (Store store = DataDirectory.of(folder).withPassword(password).openExistingStore()) {
+    try (Store store =
+        StoreOpener.ofDefaultStore(DataDirectory.of(folder).withPassword(password))
+            .openExisting()) {
       assertThat(store.states().get("a")).contains(new byte[3]);
     }
   }
@@ -86,7 +88,7 @@ class DataDirectoryTest {
     try (NodeRuntime node = NodeRuntime.open(folder, NodeAdapters.defaults(List.of()), List.of())) {
       assertThat(node.pleach().database("garden").collection("todos").countDocuments()).isOne();
     }
-    DataDirectory.of(folder).openExistingStore().close();
+    StoreOpener.ofDefaultStore(DataDirectory.of(folder)).openExisting().close();
 
     assertThat(folder.resolve("store")).doesNotExist();
     assertThat(FileKeyStore.isEncrypted(folder)).isFalse();

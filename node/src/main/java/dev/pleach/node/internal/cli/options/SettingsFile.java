@@ -38,6 +38,9 @@ public final class SettingsFile {
   private static final int BYTES_MAX = 1 << 20;
   private static final Set<String> EXCLUDED_OPTIONS = Set.of("--config", "--help", "--version");
 
+  /** The commands that use only the setting {@code store}. */
+  private static final Set<String> STORE_COMMANDS = Set.of("export", "import", "verify");
+
   private final Path file;
   private final boolean isInDataDirectory;
   private final ParseResult parsedArguments;
@@ -61,18 +64,23 @@ public final class SettingsFile {
    *     the line and a remedy
    */
   public static String[] addTo(String[] arguments, Function<String[], CommandLine> parser) {
-    if (arguments.length == 0 || !Set.of("start", "join", "sync").contains(arguments[0])) {
+    String command = arguments.length == 0 ? "" : arguments[0];
+    boolean isStoreOnly = STORE_COMMANDS.contains(command);
+    if (Set.of("start", "join", "sync").contains(command)) {
+      Log.initialize();
+      LogOptions.apply(List.of(arguments));
+    } else if (!isStoreOnly) {
       return arguments;
     }
-    Log.initialize();
-    LogOptions.apply(List.of(arguments));
     ParseResult parsedArguments;
     try {
       parsedArguments = parser.apply(arguments).parseArgs(arguments).subcommand();
     } catch (ParameterException e) {
       return arguments; // running the command reports the error
     }
-    if (parsedArguments.isUsageHelpRequested() || parsedArguments.isVersionHelpRequested()) {
+    if (parsedArguments.isUsageHelpRequested()
+        || parsedArguments.isVersionHelpRequested()
+        || (isStoreOnly && !parsedArguments.hasMatchedOption("--data"))) {
       return arguments;
     }
     Optional<Path> configFile = path(parsedArguments, "--config");
@@ -87,13 +95,19 @@ public final class SettingsFile {
     }
     List<String> all = new ArrayList<>(List.of(arguments));
     CommandLine start = parser.apply(new String[] {"start"});
-    all.addAll(1, new SettingsFile(file, configFile.isEmpty(), parsedArguments, start).read());
+    SettingsFile settings = new SettingsFile(file, configFile.isEmpty(), parsedArguments, start);
+    all.addAll(1, isStoreOnly ? settings.readStore() : settings.read());
     return all.toArray(String[]::new);
   }
 
   private static Optional<Path> path(ParseResult parsedArguments, String option) {
     return Optional.ofNullable(parsedArguments.matchedOption(option))
         .map(found -> found.<Path>getValue());
+  }
+
+  private List<String> readStore() {
+    apply(text().lines().map(String::strip).toList(), line -> line.matches("(--)?store\\b.*"));
+    return arguments;
   }
 
   private List<String> read() {

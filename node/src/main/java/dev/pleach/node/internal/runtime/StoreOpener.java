@@ -1,0 +1,106 @@
+package dev.pleach.node.internal.runtime;
+
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Provider;
+import dev.pleach.port.Settings;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.StoreProvider;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Opens the store that {@code --store} selects for a data directory. */
+public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec) {
+  private static final String POSTGRES = "postgres";
+
+  /**
+   * An open store, and the keys for opening a replica on the store.
+   *
+   * @param store the store, which the caller must close
+   */
+  public record Opened(Store store, KeyStore keys) {}
+
+  static StoreOpener ofDefaultStore(DataDirectory directory) {
+    return new StoreOpener(
+        directory, new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE));
+  }
+
+  /** Opens or creates the store for a node, which may wait as a standby. */
+  Store openForNode(StoreProvider.StandbyListener listener) {
+    return provider().open(settings(), listener);
+  }
+
+  /** Opens or creates the store for a command, which never waits as a standby. */
+  public Store open() {
+    Map<String, String> values = new HashMap<>(settings().values());
+    if (name().equals(POSTGRES)) {
+      values.remove("standby");
+      values.remove("silenceSeconds");
+    }
+    return provider().open(new Settings(values));
+  }
+
+  /** Opens a store that a node has used before, for reading. Also works on a read-only disk. */
+  public Store openExisting() {
+    Path path = directory.path();
+    if (!Files.isDirectory(path)) {
+      throw new Failures.BadInputException("no data directory '" + path + "'");
+    }
+    String required =
+        switch (name()) {
+          case NodeAdapters.STORE -> "store";
+          case NodeAdapters.SQLITE -> "pleach.db";
+          default -> "keys";
+        };
+    if (!Files.exists(path.resolve(required))) {
+      throw new Failures.BadInputException(
+          ("'%s' is not the data directory of a node with the store '%s': pass the same --data,"
+                  + " and the same --store or --config, as to 'pleach start'")
+              .formatted(path, name()));
+    }
+    return needsSnapshot() ? provider().openSnapshot(settings()) : open();
+  }
+
+  /** Opens the store like {@link #openExisting}, or a snapshot if a running node uses the store. */
+  public Opened openExistingOrSnapshot() {
+    try {
+      return new Opened(
+          openExisting(), needsSnapshot() ? directory.snapshotKeys() : directory.keys());
+    } catch (StoreInUseException e) {
+      return new Opened(provider().openSnapshot(settings()), directory.snapshotKeys());
+    }
+  }
+
+  /**
+   * Opening a PostgreSQL store would create a missing schema, and keep a standby from taking over.
+   */
+  private boolean needsSnapshot() {
+    return name().equals(POSTGRES) || !Files.isWritable(directory.path());
+  }
+
+  private String name() {
+    return spec.name().equals(NodeAdapters.STORE) && directory.isInSqlite()
+        ? NodeAdapters.SQLITE
+        : spec.name();
+  }
+
+  private StoreProvider provider() {
+    return Provider.named(StoreProvider.class, name());
+  }
+
+  private Settings settings() {
+    Settings settings = spec.settings().with(StoreProvider.DIRECTORY, directory.path().toString());
+    if (directory.keyStore().isPresent()) {
+      settings =
+          settings.with(StoreProvider.ENCRYPTION_KEY, directory.keyStore().get().storeKey().hex());
+    }
+    // Other providers reject a setting that they do not know.
+    return name().equals(POSTGRES)
+        ? settings.with("peerId", new PeerId(directory.keys().peerKey().publicKey()).toString())
+        : settings;
+  }
+}
