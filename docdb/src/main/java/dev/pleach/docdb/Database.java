@@ -215,7 +215,7 @@ public final class Database implements JsonConvertible {
    * @param token a token of the user who first registered the database with the node
    * @param unsent with {@link UnsentChanges#KEEP}, this device syncs for up to 30 seconds, and the
    *     node refuses unless this device then has the same documents as the node. This device also
-   *     downloads the attachments that no other host has
+   *     downloads the attachments that no newer host has
    * @throws NotHostedException if the node refuses, or does not respond within 30 seconds, or if
    *     such an attachment cannot be downloaded
    * @throws dev.pleach.port.TransportException if the node cannot be reached

@@ -859,8 +859,8 @@ public final class Pleach implements AutoCloseable {
    *
    * @return true if the database is deleted, or false if the database is among the {@linkplain
    *     #pendingRemovals pending removals}
-   * @throws IllegalArgumentException if this node {@linkplain #hostFor hosts} the database, and
-   *     {@code unsent} is {@link UnsentChanges#KEEP}
+   * @throws IllegalArgumentException if this node {@linkplain #hostFor hosts} the database or still
+   *     has its hosted attachments, and {@code unsent} is {@link UnsentChanges#KEEP}
    */
   public boolean deleteDatabase(DatabaseId database, UnsentChanges unsent) {
     return executor.awaitWrite(() -> deleter.delete(database, unsent, host));

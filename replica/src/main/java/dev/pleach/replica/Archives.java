@@ -156,7 +156,7 @@ public final class Archives {
               .withNotes(names, incompleteScopes)
               .withRecords(records)
               .withHosted(
-                  hosted, log -> hasChunks && engineCalls.call(() -> content.scopes().test(log)));
+                  hosted, log -> engineCalls.call(() -> content.scopes().test(log)), hasChunks);
       ArchiveFormat.Manifest written =
           writer.write(
               content.databases(),
@@ -325,7 +325,8 @@ public final class Archives {
           manifest.invites(),
           manifest.names(),
           importer.erasedDocuments(),
-          manifest.incompleteScopes());
+          manifest.incompleteScopes(),
+          reader.omittedChunks());
     }
   }
 

@@ -16,6 +16,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.CheckpointCheck;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LogicalStore;
@@ -163,6 +164,14 @@ public final class StoreCheck {
               }
               return true;
             });
+    HostedChunks hosted = new HostedChunks(store);
+    hosted.forEachUpload(
+        any -> true,
+        (upload, count) -> {
+          if (hosted.forEachGroup(upload, group -> {}) > 0) {
+            addFinding("the hosted attachment " + upload.id() + " is corrupt; import a backup");
+          }
+        });
   }
 
   private void checkName(DocumentId document) {

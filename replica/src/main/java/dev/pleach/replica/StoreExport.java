@@ -146,7 +146,7 @@ public final class StoreExport {
     StoreExport export = new StoreExport(store, scopes);
     ArchiveWriter writer =
         new ArchiveWriter(export::forEachBlock, progress)
-            .withHosted(new HostedChunks(store), log -> includesChunks && scopes.test(log));
+            .withHosted(new HostedChunks(store), scopes, includesChunks);
     ArchiveFormat.Manifest written =
         writer.write(
             databases,

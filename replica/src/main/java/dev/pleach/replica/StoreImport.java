@@ -118,6 +118,7 @@ public final class StoreImport {
    * @param names the names that the databases had on the device that wrote the archive
    * @param erased the number of documents that were skipped, because they are erased on this device
    * @param incompleteScopePrefixes the data of {@link #isIncomplete}
+   * @param omittedChunks the number of chunks of hosted attachments that the archive lacks
    */
   public record Report(
       long blocks,
@@ -127,13 +128,27 @@ public final class StoreImport {
       Map<DatabaseId, InviteSecret> invites,
       Map<DatabaseId, String> names,
       long erased,
-      Set<Long> incompleteScopePrefixes) {
+      Set<Long> incompleteScopePrefixes,
+      long omittedChunks) {
     /** Copies the collections. */
     public Report {
       incompleteScopePrefixes = Set.copyOf(incompleteScopePrefixes);
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
       names = Map.copyOf(names);
+    }
+
+    /** Creates the report for an archive that lacks no hosted attachment. */
+    public Report(
+        long blocks,
+        long added,
+        long documents,
+        List<DatabaseId> databases,
+        Map<DatabaseId, InviteSecret> invites,
+        Map<DatabaseId, String> names,
+        long erased,
+        Set<Long> incompleteScopePrefixes) {
+      this(blocks, added, documents, databases, invites, names, erased, incompleteScopePrefixes, 0);
     }
 
     /** Creates the report for an archive without incomplete scopes. */
@@ -204,7 +219,15 @@ public final class StoreImport {
     }
     finish(archive);
     return new Report(
-        manifest.blocks(), added, manifest.documents(), manifest.databases(), manifest.invites());
+        manifest.blocks(),
+        added,
+        manifest.documents(),
+        manifest.databases(),
+        manifest.invites(),
+        Map.of(),
+        0,
+        Set.of(),
+        archive.omittedChunks());
   }
 
   /**

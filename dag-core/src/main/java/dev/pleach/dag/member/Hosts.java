@@ -100,4 +100,10 @@ public final class Hosts {
     return both.stream().allMatch(key -> state.role(key).equals(Optional.of(Role.RELAY)))
         && (accounts.idOf(first).equals(accounts.idOf(second)) || listedByAdmin.containsAll(both));
   }
+
+  /** Returns true if a device is a current host, and another device is an older host or none. */
+  public boolean isNewer(PublicKey host, PublicKey other) {
+    List<PublicKey> all = List.copyOf(current().keySet());
+    return all.indexOf(host) > all.indexOf(other);
+  }
 }

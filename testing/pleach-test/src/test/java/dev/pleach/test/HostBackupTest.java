@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.Store;
+import dev.pleach.replica.StoreCheck;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -75,5 +80,38 @@ class HostBackupTest extends HostFixture {
           .asString()
           .contains("no collection");
     }
+  }
+
+  @Test
+  void restore_archiveWithoutAttachments_warns() throws IOException {
+    photoOfLostPhone();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    host.pleach().backup(out, BackupOptions.defaults().withoutAttachments());
+    host.restore(emptyHost);
+
+    assertThat(host.pleach().restore(new ByteArrayInputStream(out.toByteArray())).warnings())
+        .singleElement()
+        .asString()
+        .contains("3 chunks of hosted attachments");
+  }
+
+  @Test
+  void storeCheck_hostedChunkIsCorrupt_reportsTheAttachment() throws IOException {
+    photoOfLostPhone();
+    Store store = NetworkInspector.disk(host).copy().open();
+    List<IndexRow> rows = new ArrayList<>();
+    store
+        .indexes()
+        .scan(
+            "hosted-chunk",
+            new byte[0],
+            new byte[0],
+            (key, chunk) -> !rows.add(IndexRow.put("hosted-chunk", key, new byte[chunk.length])));
+    store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+
+    assertThat(StoreCheck.run(store, blocks -> {}).findings())
+        .singleElement()
+        .asString()
+        .contains("hosted attachment");
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
@@ -176,5 +177,28 @@ class HostMoveTest extends HostFixture {
     network.settle();
 
     assertThat(database(author).syncState().unsentAttachments()).isOne();
+  }
+
+  @Test
+  void stopHostingAt_newestOfTwoHosts_doesNotRelyOnTheOlderHost() throws IOException {
+    hostAt(database(owner), next);
+    Attachment photo = photoOfLostPhone();
+
+    stopHosting(database(owner));
+
+    assertThat(owner.pleach().attachments().isLocal(photo)).isTrue();
+  }
+
+  @Test
+  void leaveAndDelete_afterAMoveBeyondTheQuota_areRefused() throws IOException {
+    photoOfLostPhone();
+    DatabaseId id = created.database().id();
+    hostAt(host.pleach().database(id), newHost("small", 50_000));
+
+    assertThatThrownBy(() -> host.pleach().leaveDatabase(id))
+        .isInstanceOf(NotHostedException.class);
+    host.pleach().leaveDatabase(id, UnsentChanges.DISCARD);
+    assertThatThrownBy(() -> host.pleach().deleteDatabase(id, UnsentChanges.KEEP))
+        .hasMessageContaining("only copy");
   }
 }

@@ -14,7 +14,7 @@ import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.network.HostingRecord;
+import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
@@ -261,6 +261,12 @@ public final class BackupManager {
           .filter(name -> database.name().isEmpty())
           .flatMap(name -> restoreName(database, name))
           .ifPresent(warnings::add);
+    }
+    if (report.omittedChunks() > 0) {
+      warnings.add(
+          "the archive lacks "
+              + report.omittedChunks()
+              + " chunks of hosted attachments; also restore a backup that has them");
     }
     if (report.erased() > 0) {
       warnings.add(

@@ -117,9 +117,10 @@ public final class DatabaseDeleter {
   private CompletionStage<Void> leave(
       DatabaseId id, UnsentChanges unsent, Optional<DatabaseHost> host) {
     if (unsent == UnsentChanges.KEEP
-        && store.states().get(DatabaseHost.removal(id).name()).isPresent()) {
+        && (store.states().get(DatabaseHost.removal(id).name()).isPresent()
+            || (id.isPrivate() && replica.syncStates().hostedAttachmentBytes(id) > 0))) {
       throw new IllegalArgumentException(
-          "this node hosts the database, and may have the only copy of its users' changes;"
+          "this node hosts the database or its attachments, and may have the only copy;"
               + " to delete the database anyway, use UnsentChanges.DISCARD (--discard-unsent)");
     }
     Set<ScopeId> pending = readRecords(id).keySet();

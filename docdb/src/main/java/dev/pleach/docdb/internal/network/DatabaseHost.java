@@ -15,6 +15,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;

@@ -6,6 +6,7 @@ import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * Reads and changes the hosts of one joined database. The hosts of a private database are in its
  * member log. A local record serves public databases, members who are no admins, and the data of
- * earlier releases. Thread-safe.
+ * earlier releases. On a host, the record lists the targets of moves. Thread-safe.
  */
 public final class DatabaseHosts {
   private static final String PEER_ID = "/p2p/";
@@ -117,7 +118,8 @@ public final class DatabaseHosts {
   CompletionStage<Void> add(PeerId peer, PeerAddress address) {
     PeerAddress full = withPeerId(address, peer);
     return writeEntry(peer, (replica.canDial(full) ? full : address).text())
-        .thenCompose(isInLog -> updateRecord(address, !isInLog));
+        .thenCombine(isHostedHere(), (isInLog, isMove) -> !isInLog || isMove)
+        .thenCompose(isListed -> updateRecord(address, isListed));
   }
 
   CompletionStage<Void> remove(PeerId peer, PeerAddress address) {
@@ -127,22 +129,38 @@ public final class DatabaseHosts {
   /**
    * Records that this node has copied a hosted database to another host. Does nothing on a device.
    */
-  CompletionStage<Void> replaceSelf(PeerAddress successor) {
-    return replica
-        .state(HostingRecord.nameOf(database))
+  CompletionStage<Boolean> replaceSelf() {
+    return isHostedHere()
         .thenCompose(
-            hosted ->
-                hosted.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : writeEntry(replica.peerId(), "")
-                        .thenCompose(isInLog -> updateRecord(successor, true)));
+            isHosted ->
+                isHosted
+                    ? writeEntry(replica.peerId(), "")
+                    : CompletableFuture.completedFuture(false));
   }
 
-  /** Returns the nodes to which this node has moved a database that it hosts. */
+  private CompletionStage<Boolean> isHostedHere() {
+    return replica.state(HostingRecord.nameOf(database)).thenApply(Optional::isPresent);
+  }
+
+  /** Returns the nodes to which this node has begun to move a database that it hosts. */
   CompletionStage<Set<PeerAddress>> successors() {
-    return replica
-        .state(HostingRecord.nameOf(database))
-        .thenCombine(readRecord(), (hosted, all) -> hosted.isPresent() ? all : Set.of());
+    return isHostedHere()
+        .thenCompose(
+            isHosted ->
+                isHosted
+                    ? readRecord().thenCombine(members(), this::withReplacements)
+                    : CompletableFuture.completedFuture(Set.of()));
+  }
+
+  /** A restored host lacks its local record. */
+  private Set<PeerAddress> withReplacements(Set<PeerAddress> local, Optional<MemberState> state) {
+    Set<PeerAddress> all = new HashSet<>(local);
+    state
+        .map(Hosts::new)
+        .filter(hosts -> hosts.isReplaced(replica.peerId().key()))
+        .ifPresent(
+            hosts -> hosts.current().values().forEach(text -> parse(text).ifPresent(all::add)));
+    return all;
   }
 
   /** Completes with true if the member log then has the address. */

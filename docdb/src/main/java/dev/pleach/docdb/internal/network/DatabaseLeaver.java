@@ -72,7 +72,7 @@ public final class DatabaseLeaver {
             "the new host "
                 + successors
                 + " has not confirmed all attachments: check its connection, quota and disk, and"
-                + " repeat the call, or use UnsentChanges.DISCARD (--discard-unsent)");
+                + " repeat hostAt and this call, or use UnsentChanges.DISCARD (--discard-unsent)");
       }
     }
     executor.await(() -> hosts.recordRedirect(List.of()));

@@ -85,7 +85,7 @@ public record HostRequest(String token, Invite invite) {
         .thenApply(
             usage -> {
               if (!usage.isFull()) {
-                executor.await(() -> hosts.replaceSelf(node));
+                executor.await(hosts::replaceSelf);
               }
               return usage;
             });

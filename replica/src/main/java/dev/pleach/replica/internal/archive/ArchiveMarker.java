@@ -32,7 +32,9 @@ record ArchiveMarker(Kind kind, long number, byte[] body) {
      */
     UPLOAD,
     /** Ends the archive. The number counts the sections after the blocks, except this marker. */
-    END
+    END,
+    /** The number counts the hosted chunks that the archive lacks. */
+    OMITTED
   }
 
   ArchiveMarker(Kind kind, long number) {

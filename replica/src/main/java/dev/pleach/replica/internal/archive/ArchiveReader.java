@@ -46,6 +46,7 @@ public final class ArchiveReader {
   private long lists;
   private long documents;
   private long blocksRead;
+  private long omittedChunks;
 
   /** Reads the manifest. */
   public ArchiveReader(CarReader car) throws IOException {
@@ -156,6 +157,7 @@ public final class ArchiveReader {
         case BEGIN -> total = blocksRead + marker.number();
         case RECORD -> receiver.onRecord(marker.body());
         case UPLOAD -> target = chunks -> receiver.onHostedChunks(marker.toUpload(), chunks);
+        case OMITTED -> omittedChunks = marker.number();
         case END -> isComplete = marker.number() == sections;
       }
     }
@@ -164,6 +166,11 @@ public final class ArchiveReader {
       throw new MalformedException("it ends early: attachments are missing");
     }
     progress.at(total, total);
+  }
+
+  /** Returns the number of hosted chunks that the archive lacks, after {@link #readRest}. */
+  public long omittedChunks() {
+    return omittedChunks;
   }
 
   private static int flush(List<byte[]> group, Consumer<List<byte[]>> target) {

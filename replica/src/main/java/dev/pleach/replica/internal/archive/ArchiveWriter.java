@@ -46,6 +46,7 @@ public final class ArchiveWriter {
   private Optional<HostedChunks> hosted = Optional.empty();
   private Predicate<ScopeId> hostedLogs = any -> false;
   private long corruptChunks;
+  private long skippedChunks;
 
   public ArchiveWriter(BlockSource source, TransferProgress progress) {
     this.source = source;
@@ -114,8 +115,15 @@ public final class ArchiveWriter {
 
   /**
    * Adds the attachments that the node hosts for the selected member logs, and returns this writer.
+   *
+   * @param hasContent false to record only that the archive lacks these attachments
    */
-  public ArchiveWriter withHosted(HostedChunks chunks, Predicate<ScopeId> logs) {
+  public ArchiveWriter withHosted(
+      HostedChunks chunks, Predicate<ScopeId> logs, boolean hasContent) {
+    if (!hasContent) {
+      chunks.forEachUpload(logs, (upload, count) -> skippedChunks += count);
+      return this;
+    }
     hosted = Optional.of(chunks);
     hostedLogs = logs;
     return this;
@@ -160,6 +168,11 @@ public final class ArchiveWriter {
                     corruptChunks +=
                         all.forEachGroup(upload, group -> group.forEach(this::addChunk));
                   }));
+      if (skippedChunks + corruptChunks > 0) {
+        add(
+            new ArchiveMarker(ArchiveMarker.Kind.OMITTED, skippedChunks + corruptChunks)
+                .encode(manifest));
+      }
       if (sections > 0) {
         add(new ArchiveMarker(ArchiveMarker.Kind.END, sections).encode(manifest));
       }

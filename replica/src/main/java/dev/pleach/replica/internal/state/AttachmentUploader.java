@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
@@ -127,11 +126,8 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
   }
 
   private static boolean isSuccessor(PeerId peer, LocalMemberLog log) {
-    if (!new Hosts(log.state()).mayExchange(log.self(), peer.key())) {
-      return false;
-    }
-    List<PublicKey> hosts = List.copyOf(new Hosts(log.state()).current().keySet());
-    return hosts.indexOf(peer.key()) > hosts.indexOf(log.self());
+    Hosts hosts = new Hosts(log.state());
+    return hosts.mayExchange(log.self(), peer.key()) && hosts.isNewer(peer.key(), log.self());
   }
 
   /** Returns true if a peer cannot read a scope, and so stores only uploaded attachments. */

@@ -1,10 +1,8 @@
-package dev.pleach.docdb.internal.network;
+package dev.pleach.docdb.internal.store;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.docdb.internal.store.MetadataRecords;
-import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.StateRecord;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +33,11 @@ public record HostingRecord(DatabaseId database, String user, long bytes, boolea
 
   /** Returns empty for bytes that are no such record. */
   public static Optional<HostingRecord> decode(byte[] value) {
-    List<Value> items = HostRequest.decodeList(value);
+    List<Value> items =
+        DagCbor.decode(value, StateRecord.VALUE_BYTES_MAX).value().orElse(Value.NULL)
+                instanceof Value.ListValue list
+            ? list.values()
+            : List.of();
     try {
       return items.size() >= 3
               && items.get(0) instanceof Value.Text address
