@@ -352,6 +352,14 @@ public final class SyncStates {
     return executor.composeWait(() -> syncState.attachments().hasAll(peer, commonScope, scopes));
   }
 
+  /**
+   * Protects the downloaded attachments of some scopes from eviction, because no other copy may
+   * exist.
+   */
+  public CompletionStage<Void> keepAttachments(Set<ScopeId> scopes) {
+    return executor.composeWait(() -> syncState.attachments().keepAll(scopes));
+  }
+
   /** Returns the hosts of the last redirect that this device has followed or recorded. */
   public CompletionStage<List<PeerAddress>> redirectOf(ScopeId commonScope) {
     return executor.call(() -> syncState.redirectOf(commonScope));

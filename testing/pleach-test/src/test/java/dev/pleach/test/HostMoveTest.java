@@ -201,4 +201,21 @@ class HostMoveTest extends HostFixture {
     assertThatThrownBy(() -> host.pleach().deleteDatabase(id, UnsentChanges.KEEP))
         .hasMessageContaining("only copy");
   }
+
+  @Test
+  void leaveAndDelete_hostedPublicDatabase_keepTheLastCopy() throws IOException {
+    Database open = owner.pleach().createDatabase();
+    Attachment photo = put(owner);
+    open.createCollection("notes").insertOne(Document.of("photo", photo));
+    hostAt(open, host);
+    TestDevice bob = join(network.device("bob"), open.invite());
+    owner.stop();
+
+    host.pleach().leaveDatabase(open.id());
+    host.pleach().deleteDatabase(open.id(), UnsentChanges.KEEP);
+    network.settle();
+    host.pleach().compact();
+
+    assertReads(bob, photo);
+  }
 }

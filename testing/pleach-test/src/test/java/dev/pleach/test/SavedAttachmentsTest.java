@@ -73,7 +73,8 @@ class SavedAttachmentsTest extends HostFixture {
     hostAt(other, host);
     network.disconnectAll();
     other.createCollection("copies").insertOne(Document.of("photo", photo));
-    owner.restart();
+    owner.crash();
+    owner.start();
     other = owner.pleach().privateDatabase("other");
     assertThat(other.syncState().unsentAttachments()).isOne();
 

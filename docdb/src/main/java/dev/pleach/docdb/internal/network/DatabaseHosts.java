@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.network;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.MemberState;
@@ -138,7 +139,7 @@ public final class DatabaseHosts {
                     : CompletableFuture.completedFuture(false));
   }
 
-  private CompletionStage<Boolean> isHostedHere() {
+  CompletionStage<Boolean> isHostedHere() {
     return replica.state(HostingRecord.nameOf(database)).thenApply(Optional::isPresent);
   }
 
@@ -155,11 +156,20 @@ public final class DatabaseHosts {
   /** A restored host lacks its local record. */
   private Set<PeerAddress> withReplacements(Set<PeerAddress> local, Optional<MemberState> state) {
     Set<PeerAddress> all = new HashSet<>(local);
+    PublicKey self = replica.peerId().key();
     state
         .map(Hosts::new)
-        .filter(hosts -> hosts.isReplaced(replica.peerId().key()))
         .ifPresent(
-            hosts -> hosts.current().values().forEach(text -> parse(text).ifPresent(all::add)));
+            hosts ->
+                hosts
+                    .current()
+                    .forEach(
+                        (host, text) -> {
+                          if (hosts.isReplaced(self)
+                              || (hosts.isNewer(host, self) && hosts.mayExchange(self, host))) {
+                            parse(text).ifPresent(all::add);
+                          }
+                        }));
     return all;
   }
 

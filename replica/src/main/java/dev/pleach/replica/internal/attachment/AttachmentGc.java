@@ -136,11 +136,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   @Override
   public void changed(CommitEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> {
-        if (referrers.onCommitted(change)) {
-          startIfNeeded(); // A scan after a crash would not know who has copied the reference.
-        }
-      }
+      case COMMITTED -> referrers.onCommitted(change);
       case ERASED, DISCARDED -> change.documents().forEach(referrers::onChanged);
       case REPAIRED, REEVALUATED -> referrers.rescan(change.document());
       case RELEASED,

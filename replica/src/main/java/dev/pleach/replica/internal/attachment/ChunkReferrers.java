@@ -67,9 +67,6 @@ final class ChunkReferrers {
     final Map<Digest, ChunkSet> mentioned = new HashMap<>();
     boolean needsFullHistory;
 
-    /** The attachments of other devices that local writes have mentioned. */
-    final Set<Digest> copied = new HashSet<>();
-
     /**
      * The results of the last read of the whole history. A purge may have removed references from
      * it.
@@ -127,7 +124,7 @@ final class ChunkReferrers {
     scanCursor =
         scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
     hasRows = refCounts.hasAny(REFERENCES_TABLE);
-    needsAllReferences = refCounts.hasAny(ChunkTable.CHUNK);
+    needsAllReferences = refCounts.hasAny(ChunkTable.CHUNK) || attachments.mayHaveCopies();
   }
 
   /** Returns the number of references that were written since the start. */
@@ -162,23 +159,18 @@ final class ChunkReferrers {
     return !pending.isEmpty() || needsAllReferences && scanCursor.isPresent();
   }
 
-  /** Returns true if a local write may have copied another device's attachment. */
-  boolean onCommitted(CommitEvent change) {
+  void onCommitted(CommitEvent change) {
     BlockOpener opener = histories.opener(change.scope());
-    boolean hasCopy = false;
     for (SignedBlock block : change.added()) {
       for (ChunkSet set : finder.in(opener.open(block.block()).payload())) {
-        PendingScan scan = pendingScanOf(change.document());
-        scan.mentioned.put(set.id(), set);
+        pendingScanOf(change.document()).mentioned.put(set.id(), set);
         hasRows = true;
-        if (change.from().isEmpty() && attachments.expectCopy(change.scope(), set.id())) {
-          scan.copied.add(set.id());
-          hasCopy = true;
+        if (change.from().isEmpty()) {
+          attachments.onWritten(change.scope(), change.document(), set.id());
         }
       }
     }
     onChanged(change.document());
-    return hasCopy;
   }
 
   void setListener(MissingChunkListener newListener) {
@@ -400,9 +392,6 @@ final class ChunkReferrers {
                 RowKeys.concat(document.bytes(), id.bytes()),
                 newReference.map(
                     isCurrent -> RowKeys.concat(new byte[] {(byte) count(isCurrent)}, root))));
-      }
-      if (scan.copied.contains(id) && oldReference.isEmpty() && newReference.isPresent()) {
-        attachments.onCopied(name.orElseThrow(), id, edit);
       }
     }
     listener.ifPresent(

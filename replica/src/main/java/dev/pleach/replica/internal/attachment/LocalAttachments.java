@@ -2,13 +2,13 @@ package dev.pleach.replica.internal.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -27,6 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the attachments that this device must keep or deliver, by the scopes of their documents.
@@ -38,6 +40,7 @@ import java.util.function.BiPredicate;
  * id. Must be used only on the engine thread.
  */
 public final class LocalAttachments {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalAttachments.class);
   private static final String RETAINED = StoreSchema.Records.RETAINED_ATTACHMENTS;
   private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 1_024;
@@ -137,19 +140,28 @@ public final class LocalAttachments {
         .isPresent();
   }
 
-  /** Returns true if a local write that references an attachment must be recorded as a copy. */
-  boolean expectCopy(ScopeId scope, Digest id) {
-    boolean isCopy =
-        refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isEmpty()
-            && scopes.find(scope).flatMap(ScopeMembership::closedDatabase).isPresent();
-    mayHaveCopies |= isCopy;
-    return isCopy;
+  /**
+   * Records that a local write has given a private document the attachment of another device. The
+   * row is written at once, because a scan after a crash cannot tell a copy from the original.
+   */
+  void onWritten(ScopeId scope, DocumentId document, Digest id) {
+    try {
+      if (scopes.find(scope).flatMap(ScopeMembership::closedDatabase).isPresent()
+          && refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isEmpty()
+          && !confirmations.hasRow(id, scope)
+          && !isReferencedBy(scope, document, id)) {
+        mayHaveCopies = true;
+        ChunkRefCounts.Edit edit = refCounts.edit();
+        confirmations.write(id, scope, Map.of(), edit);
+        edit.write();
+      }
+    } catch (StoreException e) {
+      LOG.warn("a copied attachment reaches the host only after this device has read it", e);
+    }
   }
 
-  /** Records that this device has written another device's attachment into a further document. */
-  void onCopied(DocumentName document, Digest id, ChunkRefCounts.Edit edit) {
-    confirmations.write(id, document.scope(), confirmations.read(id, document.scope()), edit);
-    add(document.documentId(), id);
+  boolean mayHaveCopies() {
+    return mayHaveCopies;
   }
 
   /** Records that no stored history references an attachment any more. */
@@ -165,7 +177,12 @@ public final class LocalAttachments {
    */
   void onReferenced(DocumentId document, Digest id, boolean isNew, ChunkRefCounts.Edit edit) {
     ChunkSetRow set = edit.rowFor(id);
-    if (set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)) {
+    if (set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)
+        || (mayHaveCopies
+            && local
+                .name(document)
+                .filter(name -> confirmations.hasRow(id, name.scope()))
+                .isPresent())) {
       add(document, id);
       if (isNew && set.everReferencing > 0) {
         local

@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -239,17 +240,9 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
       return uploader.hasAllHosted(peer, commonScope);
     }
     AttachmentInventory inventory = collector.get().orElseThrow().inventory();
-    List<AttachmentInventory.Reference> references = new ArrayList<>();
-    return jobs.run(
-            JobRunner.Policy.CONTINUOUS,
-            inventory.visitJob(
-                one -> {
-                  if (one.isCurrent() && scopes.contains(one.scope()) && inventory.canUpload(one)) {
-                    references.add(one);
-                  }
-                }))
+    return storedReferences(scopes)
         .thenCompose(
-            listed -> {
+            references -> {
               CompletableFuture<Boolean> all = uploader.hasAllHosted(peer, commonScope);
               for (AttachmentInventory.Reference one : references) {
                 LocalAttachment attachment =
@@ -261,6 +254,41 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
               }
               return all;
             });
+  }
+
+  /**
+   * Treats the downloaded attachments of some scopes like the attachments that this device has
+   * added.
+   */
+  public CompletableFuture<Void> keepAll(Set<ScopeId> scopes) {
+    return storedReferences(scopes)
+        .thenCompose(
+            all -> {
+              Iterator<AttachmentInventory.Reference> rest = all.iterator();
+              return jobs.run(
+                  JobRunner.Policy.CONTINUOUS,
+                  () -> {
+                    if (rest.hasNext()) {
+                      local().keep(rest.next());
+                    }
+                    return rest.hasNext();
+                  });
+            });
+  }
+
+  private CompletableFuture<List<AttachmentInventory.Reference>> storedReferences(
+      Set<ScopeId> scopes) {
+    AttachmentInventory inventory = collector.get().orElseThrow().inventory();
+    List<AttachmentInventory.Reference> found = new ArrayList<>();
+    return jobs.run(
+            JobRunner.Policy.CONTINUOUS,
+            inventory.visitJob(
+                one -> {
+                  if (one.isCurrent() && scopes.contains(one.scope()) && inventory.canUpload(one)) {
+                    found.add(one);
+                  }
+                }))
+        .thenApply(visited -> found);
   }
 
   /**
