@@ -63,9 +63,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -123,7 +124,7 @@ public final class Pleach implements AutoCloseable {
   private volatile Optional<DatabaseHost> host = Optional.empty();
 
   /** The databases that were joined with a recovery link, and may not have reached a peer yet. */
-  private final Set<DatabaseId> recoveries = new ConcurrentSkipListSet<>();
+  private final Set<DatabaseId> recoveries = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
@@ -613,7 +614,7 @@ public final class Pleach implements AutoCloseable {
         id ->
             !databases.contains(id)
                 || replica.syncStates().isComplete(JoinedDatabase.commonScopeOf(id)));
-    for (DatabaseId id : recoveries) {
+    for (DatabaseId id : new TreeSet<>(recoveries)) {
       List<RelayAddress> known = executor.await(() -> executor.call(() -> relays.sharedWith(id)));
       addHints(id, known.stream().map(RelayAddress::address).toList());
     }

@@ -106,7 +106,11 @@ public final class ChunkSets {
     collector
         .inventory()
         .setDownloader(
-            set -> downloader.apply(set).whenCompleteAsync((done, failure) -> {}, executor::run));
+            set ->
+                downloader
+                    .apply(set)
+                    .handle((done, failure) -> true)
+                    .thenAcceptAsync(ended -> {}, executor::run));
   }
 
   /** Returns the disk usage, without reading any chunk. */
