@@ -228,9 +228,9 @@ public final class MemberLog {
 
   /**
    * Returns true if a device has a role after some entries and the entry of an invite, or if an
-   * entry that is not among their ancestors gives the device a role. For the device of a removed
-   * member, such an entry that removes the device without its request counts too, and so does an
-   * admin's removal of a device that has signed out. Entries that are not in the log are ignored.
+   * entry that is not among their ancestors gives the device a role. Such an entry that removes the
+   * device without its request counts too, and so does an admin's removal of a device that has
+   * signed out. Entries that are not in the log are ignored.
    *
    * @hidden
    */
@@ -243,7 +243,6 @@ public final class MemberLog {
     TreeMap<EntryNode, Boolean> pending = new TreeMap<>();
     heads.values().forEach(head -> pending.put(head, false));
     known.forEach(entry -> pending.put(requireNode(entry), true));
-    boolean isWaiting = new Accounts(at(known)).belongsToRemovedMember(device);
     while (pending.containsValue(false)) {
       Map.Entry<EntryNode, Boolean> next = pending.pollLastEntry();
       EntryNode node = next.getKey();
@@ -253,7 +252,7 @@ public final class MemberLog {
         return true;
       }
       if (!next.getValue()
-          && ((isWaiting && isUnrequestedRemoval(node, device)) || decidesSignOut(node, device))) {
+          && (isUnrequestedRemoval(node, device) || decidesSignOut(node, device))) {
         return true;
       }
       node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));
