@@ -50,7 +50,6 @@ public final class AttachmentPrefetcher implements MissingChunkListener, AutoClo
   private static final long RETRY_DELAY_MILLIS_MAX = 16 * RETRY_DELAY_MILLIS_MIN;
 
   private final Replica replica;
-
   private final Attachments attachments;
   private final Scheduler worker;
   private final Lock lock = new ReentrantLock();
@@ -91,9 +90,7 @@ public final class AttachmentPrefetcher implements MissingChunkListener, AutoClo
   /** Creates a prefetcher that fetches nothing while there is no free storage capacity. */
   public AttachmentPrefetcher(
       Replica replica, Attachments attachments, Scheduler worker, BooleanSupplier hasCapacity) {
-
     this.replica = replica;
-
     this.attachments = attachments;
     this.worker = worker;
     this.hasCapacity = hasCapacity;
