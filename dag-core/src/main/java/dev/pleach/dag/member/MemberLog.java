@@ -229,8 +229,8 @@ public final class MemberLog {
   /**
    * Returns true if a device has a role after some entries and the entry of an invite, or if an
    * entry that is not among their ancestors gives the device a role. Such an entry that removes the
-   * device without its request counts too, and so does an admin's removal of a device that has
-   * signed out. Entries that are not in the log are ignored.
+   * device without its request counts too, unless the entry repeats a known removal. So does an
+   * admin's removal of a device that has signed out. Entries that are not in the log are ignored.
    *
    * @hidden
    */
@@ -243,6 +243,11 @@ public final class MemberLog {
     TreeMap<EntryNode, Boolean> pending = new TreeMap<>();
     heads.values().forEach(head -> pending.put(head, false));
     known.forEach(entry -> pending.put(requireNode(entry), true));
+    // Two admins may have removed the device before one of them has invited the device again.
+    boolean isRemovalKnown =
+        Optional.ofNullable(at(known).devices().get(device))
+            .filter(row -> isUnrequestedRemoval(row.effectiveChange().node(), device))
+            .isPresent();
     while (pending.containsValue(false)) {
       Map.Entry<EntryNode, Boolean> next = pending.pollLastEntry();
       EntryNode node = next.getKey();
@@ -252,7 +257,8 @@ public final class MemberLog {
         return true;
       }
       if (!next.getValue()
-          && (isUnrequestedRemoval(node, device) || decidesSignOut(node, device))) {
+          && ((!isRemovalKnown && isUnrequestedRemoval(node, device))
+              || decidesSignOut(node, device))) {
         return true;
       }
       node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));

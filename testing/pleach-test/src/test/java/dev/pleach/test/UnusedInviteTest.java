@@ -202,4 +202,19 @@ class UnusedInviteTest extends MemberFixture {
 
     assertNotes(owner, "first", "second");
   }
+
+  @Test
+  void join_newInviteAfterRemovalsByTwoAdmins_joins() {
+    TestDevice admin = add("admin", Role.ADMIN);
+    join(phone, invite("bob", Role.WRITE));
+    network.disconnectAll();
+    members(owner).removeDevice(phone.peerId());
+    members(admin).removeDevice(phone.peerId());
+    insert(owner, "second");
+
+    join(phone, inviteBob());
+    heal();
+
+    assertNotes(phone, "first", "second");
+  }
 }
