@@ -11,9 +11,11 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.UnsentChanges;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that devices and attachments follow a database to another host. */
@@ -202,8 +204,10 @@ class HostMoveTest extends HostFixture {
         .hasMessageContaining("only copy");
   }
 
-  @Test
-  void leaveAndDelete_hostedPublicDatabase_keepTheLastCopy() throws IOException {
+  @ParameterizedTest
+  @EnumSource(UnsentChanges.class)
+  void leaveAndDelete_hostedPublicDatabase_keepTheLastCopy(UnsentChanges unsent)
+      throws IOException {
     Database open = owner.pleach().createDatabase();
     Attachment photo = put(owner);
     open.createCollection("notes").insertOne(Document.of("photo", photo));
@@ -211,11 +215,26 @@ class HostMoveTest extends HostFixture {
     TestDevice bob = join(network.device("bob"), open.invite());
     owner.stop();
 
-    host.pleach().leaveDatabase(open.id());
+    host.pleach().leaveDatabase(open.id(), unsent);
     host.pleach().deleteDatabase(open.id(), UnsentChanges.KEEP);
     network.settle();
     host.pleach().compact();
+    network.pass(Duration.ofDays(3));
+    host.pleach().compact();
 
     assertReads(bob, photo);
+    assertThat(host.pleach().deleteDatabase(open.id(), UnsentChanges.DISCARD)).isTrue();
+  }
+
+  @Test
+  void leave_olderOfTwoHosts_keepsItsAttachments() throws IOException {
+    photoOfLostPhone();
+    hostAt(database(owner), next);
+    DatabaseId id = database(owner).id();
+
+    assertThat(host.pleach().leaveDatabase(id, UnsentChanges.KEEP)).isTrue();
+
+    assertThatThrownBy(() -> host.pleach().deleteDatabase(id, UnsentChanges.KEEP))
+        .hasMessageContaining("only copy");
   }
 }

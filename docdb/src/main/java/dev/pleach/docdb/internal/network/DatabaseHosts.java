@@ -1,7 +1,6 @@
 package dev.pleach.docdb.internal.network;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.MemberState;
@@ -156,20 +155,11 @@ public final class DatabaseHosts {
   /** A restored host lacks its local record. */
   private Set<PeerAddress> withReplacements(Set<PeerAddress> local, Optional<MemberState> state) {
     Set<PeerAddress> all = new HashSet<>(local);
-    PublicKey self = replica.peerId().key();
     state
         .map(Hosts::new)
+        .filter(hosts -> hosts.isReplaced(replica.peerId().key()))
         .ifPresent(
-            hosts ->
-                hosts
-                    .current()
-                    .forEach(
-                        (host, text) -> {
-                          if (hosts.isReplaced(self)
-                              || (hosts.isNewer(host, self) && hosts.mayExchange(self, host))) {
-                            parse(text).ifPresent(all::add);
-                          }
-                        }));
+            hosts -> hosts.current().values().forEach(text -> parse(text).ifPresent(all::add)));
     return all;
   }
 

@@ -49,7 +49,7 @@ public final class DatabaseLeaver {
 
   /**
    * Stores the redirect of a joined database, and checks that the successor of a host has all
-   * attachments. A host without a successor keeps its attachments. Blocks.
+   * attachments. A host that leaves without that check keeps its attachments. Blocks.
    *
    * @throws dev.pleach.docdb.NotHostedException if this node may have the last copy of an
    *     attachment
@@ -74,7 +74,7 @@ public final class DatabaseLeaver {
                 + " has not confirmed all attachments: check its connection, quota and disk, and"
                 + " repeat hostAt and this call, or use UnsentChanges.DISCARD (--discard-unsent)");
       }
-    } else if (unsent == UnsentChanges.KEEP && executor.await(hosts::isHostedHere)) {
+    } else if (executor.await(hosts::isHostedHere)) {
       Set<ScopeId> scopes = database.scopes();
       executor.await(() -> replica.syncStates().keepAttachments(scopes));
     }
