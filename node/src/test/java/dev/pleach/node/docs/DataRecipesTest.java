@@ -158,22 +158,22 @@ class DataRecipesTest {
     }
   }
 
+  /** Operators' scripts may move a database in this way, without hosting. */
   @Test
-  void shards_databaseMoved_newShardHasEarlierAndLaterWrites() throws IOException {
+  void shards_databaseMovedByInvites_newShardHasEarlierAndLaterWrites() throws IOException {
     client(alice, "database", "create");
     create("todos", "{'_id': 'earlier'}");
-    try (ShellRecipe recipe = ShellRecipe.read("how-to/operate/stores.md", "Shards");
-        NodeProcess shard = start("shard");
+    try (NodeProcess shard = start("shard");
         NodeProcess device = start("device")) {
       client(device, "database", "join", share(alice));
       client(device, "sync");
       String oldAddress = field(client(device, "p2p", "replicator", "list"), "address").get(0);
 
-      recipe.replace("OLD-INVITE", share(alice)).runNext(shard);
-      recipe.replace("NEW-INVITE", share(shard)).runNext(device);
-      recipe.replace("OLD-ADDRESS", oldAddress).runNext(device);
-      recipe.runNext(shard);
-      delete(field(recipe.runNext(alice), "left").get(0));
+      client(shard, "database", "join", share(alice));
+      client(device, "database", "join", share(shard));
+      client(device, "p2p", "replicator", "remove", oldAddress);
+      client(shard, "sync");
+      delete(field(client(alice, "database", "leave"), "left").get(0));
 
       client(device, "doc", "insert", "todos", "{\"_id\": \"later\"}");
       await("the new shard has both writes")
