@@ -47,7 +47,10 @@ public enum SyncReason {
       "No connected peer can send all requested documents. Connect to a member with the whole collection, and check the coverage of the subscriptions."),
   /** An eviction waits, because no connected peer may take the only copy. */
   STORAGE_PEER_NEEDED(
-      "An eviction waits, because an admin could remove the connected peers before they pass the data on. Connect to an owner or a relay, or name a peer with setStoragePeers.");
+      "An eviction waits, because an admin could remove the connected peers before they pass the data on. Connect to an owner or a relay, or name a peer with setStoragePeers."),
+  /** Relayed connections keep ending during a transfer. */
+  RELAY_LIMIT(
+      "The relay keeps closing the connection during a transfer, and a change may exceed its data limit. Use a relay without limits, such as a Pleach node, or connect the devices directly.");
 
   private final String remedy;
 

@@ -61,6 +61,7 @@ public final class Replicators {
 
   private final ReplicaEvents events;
   private final PoolDirections poolDirections = new PoolDirections();
+  private final RelayInterruptions relayInterruptions;
   private boolean running = true;
   private boolean isOnline = true;
 
@@ -79,6 +80,7 @@ public final class Replicators {
       Function<Predicate<PeerId>, List<ScopeId>> formerInvites) {
     this.formerInvites = formerInvites;
     this.events = events;
+    this.relayInterruptions = new RelayInterruptions(ports.ticker());
     this.ports = ports;
     this.options = options;
     this.isConnected = isConnected;
@@ -390,6 +392,10 @@ public final class Replicators {
     return poolDirections.limit(peer, selection);
   }
 
+  public RelayInterruptions relayInterruptions() {
+    return relayInterruptions;
+  }
+
   public PoolDirections poolDirections() {
     return poolDirections;
   }
@@ -423,6 +429,7 @@ public final class Replicators {
 
   /** Immediately redials the peers that did not answer on the previous network. */
   public void networkChanged() {
+    relayInterruptions.clear();
     tasks.values().stream()
         .filter(task -> !task.connected)
         .toList()
@@ -645,7 +652,7 @@ public final class Replicators {
         return;
       }
       recordError(reason);
-      if (isAnswered) {
+      if (isAnswered && settings.peer().filter(relayInterruptions::isSuspended).isEmpty()) {
         redial.ended(hadHandshake, lastedNanos);
       } else {
         redial.failed();

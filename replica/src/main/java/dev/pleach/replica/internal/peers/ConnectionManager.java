@@ -4,11 +4,13 @@ import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Route;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.scheduling.FairScheduler;
@@ -127,12 +129,15 @@ public final class ConnectionManager implements ReplicaEvents.Listener {
 
   /**
    * Creates a session for a new connection. Refuses a peer that was expelled or has a penalty and
-   * reconnects too soon.
+   * reconnects too soon, and a relayed connection that would be interrupted again.
    */
   private void connected(Connection connection, Inbox inbox) {
     PeerBudget budget = inbox.register();
     long now = ports.ticker().nanos();
-    boolean isRefused = budget.isRefused(now);
+    boolean isRefused =
+        budget.isRefused(now)
+            || (connection.route() == Route.RELAYED
+                && replicators.relayInterruptions().isSuspended(connection.remote()));
     if (isRefused) {
       inbox.open(() -> refuse(connection));
       inbox.discard();
@@ -210,6 +215,9 @@ public final class ConnectionManager implements ReplicaEvents.Listener {
   }
 
   private void onLinkEnded(PeerLink link, String reason) {
+    if (link.isOpen() && link.statistics().reportLoss(replicators.relayInterruptions())) {
+      LOG.warn("{}: {}", link.peer(), SyncReason.RELAY_LIMIT.remedy());
+    }
     link.onEnded();
     if (links.get(link.peer()) == link) {
       logConnectionEvent("connection to {} ended: {}", link.peer(), reason);

@@ -2,7 +2,9 @@ package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Connection;
+import dev.pleach.port.Route;
 import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.internal.dial.RelayInterruptions;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +20,7 @@ final class LinkStatistics {
   private long bytesIn;
   private long bytesOut;
   private long blocksIn;
+  private boolean hasReceivedChunk;
   private long faults;
   private Optional<String> lastFault = Optional.empty();
 
@@ -37,6 +40,19 @@ final class LinkStatistics {
 
   void recordStored(long blocks) {
     blocksIn += blocks;
+  }
+
+  void recordChunkPart() {
+    hasReceivedChunk = true;
+  }
+
+  /** Returns the result of {@link RelayInterruptions#onConnectionLost}. */
+  boolean reportLoss(RelayInterruptions interruptions) {
+    if (connection.route() != Route.RELAYED) {
+      interruptions.remove(connection.remote());
+      return false;
+    }
+    return interruptions.onConnectionLost(status(), blocksIn > 0 || hasReceivedChunk);
   }
 
   void recordFault(String reason) {

@@ -258,6 +258,7 @@ final class PeerLink {
     }
     session.chunkFrameReceived(now());
     if (chunks.receive(frame)) {
+      statistics.recordChunkPart();
       sliceResult.recordDelivery(1, 1); // requested chunk bytes count like blocks
     } else if (ChunkExchange.isRequest(frame)) {
       replica.events().notifyListeners(any -> any.chunkRequested(peer()));

@@ -190,6 +190,9 @@ public final class SyncDiagnosis {
       if (!pools.isOnline()) {
         return Optional.of(SyncReason.OFFLINE);
       }
+      if (replicators.relayInterruptions().affects(all)) {
+        return Optional.of(SyncReason.RELAY_LIMIT);
+      }
       return Optional.of(
           replicators.needsRelay(all) ? SyncReason.RELAY_NEEDED : SyncReason.NO_ROUTE);
     }
