@@ -17,13 +17,14 @@ export function orderOf (order, direction = 1) {
     : isPair
       ? [order]
       : Array.isArray(order)
-        ? order.map(one => typeof one === 'string' ? [one, 1] : one)
+        ? order.flatMap(one => typeof one === 'string' ? [[one, 1]] : Array.isArray(one) ? [one] : Object.entries(one))
         : order instanceof Map ? [...order] : Object.entries(order ?? {})
-  return write(Object.fromEntries(pairs.map(([path, way]) => {
-    if (way?.$meta) return [path, way]
+  // An object would put paths such as '2026' first.
+  return write([...new Map(pairs)].map(([path, way]) => {
+    if (way?.$meta) return { [path]: way }
     if (!(way in DIRECTIONS)) throw invalid(`'${path}' must be sorted by 1 or -1, got ${describe(way)}`)
-    return [path, DIRECTIONS[way]]
-  })))
+    return { [path]: DIRECTIONS[way] }
+  }))
 }
 
 /** A query or an aggregation, which runs each time it is awaited or iterated. */

@@ -154,7 +154,7 @@ export interface Update<T = any> {
 }
 
 export type Direction = 1 | -1 | 'asc' | 'desc' | 'ascending' | 'descending'
-export type Order = string | { [path: string]: Direction | { $meta: 'textScore' } } | Map<string, Direction> | (string | [string, Direction])[]
+export type Order = string | { [path: string]: Direction | { $meta: 'textScore' } } | Map<string, Direction> | (string | [string, Direction] | { [path: string]: Direction })[]
 
 /** Aggregation stages, as in MongoDB. docs/reference/aggregation.md lists the stages and operators. */
 export type Pipeline = readonly object[]

@@ -91,9 +91,10 @@ public final class Sort {
 
   /**
    * Parses a JSON object that maps paths to 1 (ascending) or -1 (descending), such as {@code
-   * {"age": -1, "name": 1}}. The paths apply in the order in which they are written.
+   * {"age": -1, "name": 1}}. The paths apply in the order in which they are written. A list such as
+   * {@code [{"age": -1}, {"name": 1}]} keeps its order in every JSON library.
    *
-   * @throws InvalidJsonException if the string is not such an object
+   * @throws InvalidJsonException if the string is not such an object or list
    * @throws InvalidQueryException if a path is invalid
    */
   public static Sort parse(String json) {

@@ -11,10 +11,22 @@ public final class SortReader {
   private SortReader() {}
 
   public static Sort read(JsonReader reader) throws IOException {
-    if (!reader.isObject()) {
-      throw new InvalidJsonException("a sort must be a JSON object that maps paths to 1 or -1");
+    if (!reader.isArray()) {
+      return appendPaths(reader, Sort.BY_ID);
     }
     Sort sort = Sort.BY_ID;
+    while (reader.next()) {
+      sort = appendPaths(reader, sort);
+    }
+    return sort;
+  }
+
+  private static Sort appendPaths(JsonReader reader, Sort earlier) throws IOException {
+    if (!reader.isObject()) {
+      throw new InvalidJsonException(
+          "a sort must be a JSON object that maps paths to 1 or -1, or a list of such objects, as in [{\"age\": -1}, {\"name\": 1}]");
+    }
+    Sort sort = earlier;
     while (reader.next()) {
       String path = reader.name();
       if (reader.next() && reader.isObject() && SortOrder.isScore(reader.value(0))) {

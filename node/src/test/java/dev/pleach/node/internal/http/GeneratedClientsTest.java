@@ -28,6 +28,7 @@ class GeneratedClientsTest {
   private static final Path NODE = ROOT.resolve("target/interop/bin/node");
   private static final Path PYTHON = ROOT.resolve("target/openapi-python/bin/python");
   private static final Path MODULES = ROOT.resolve("node/src/test/js/node_modules");
+  private static final Path GENERATOR = ROOT.resolve("target/interop/openapi-generator-cli.jar");
   private static final String TOKEN = "the-token-of-the-http-api";
   private static final String HOST_SECRET = "the-secret-of-the-hosting-node";
 
@@ -73,6 +74,29 @@ class GeneratedClientsTest {
               .formatted(node.http(), host.http(), TOKEN, HOST_SECRET));
     }
     Files.delete(link); // JUnit warns about a link that leaves the temporary folder.
+  }
+
+  @Test
+  void javaClient_printedCommand_transfersContentAndKeepsTheSortOrder() throws Exception {
+    assumeTrue(
+        Files.exists(GENERATOR), "OpenAPI Generator is not installed: run .ci/interop-setup");
+    copy("docs/reference/openapi.json", "node/src/test/openapi/UseClient.java");
+    Files.copy(GENERATOR, folder.resolve("generator.jar"));
+    String guide = Files.readString(ROOT.resolve("docs/how-to/http-clients.md"));
+    String printed =
+        guide.split("openapi-generator-cli ", 2)[1].split("\n```", 2)[0].replaceAll("\\\\\n *", "");
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    run(java, "-jar generator.jar " + printed);
+    run(
+        ROOT.resolve("mvnw"),
+        "-q dependency:copy-dependencies -DoutputDirectory=lib -DincludeScope=compile");
+    run(
+        java.resolveSibling("javac"),
+        "-encoding UTF-8 -d out -cp lib/* -sourcepath src/main/java UseClient.java");
+
+    try (NodeProcess node = start("node", "--no-p2p")) {
+      run(java, "-cp out:lib/* UseClient http://%s %s".formatted(node.http(), TOKEN));
+    }
   }
 
   private NodeProcess start(String name, String options, String... more) {

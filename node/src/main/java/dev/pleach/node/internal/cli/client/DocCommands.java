@@ -2,6 +2,7 @@ package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Sort;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.util.List;
@@ -164,6 +165,11 @@ final class DocCommands extends CommandGroup {
       return Json.parse("--sort", given);
     }
     ObjectNode sort = Json.node();
+    if (given.matches("(?s)\\[\\s*\\{.*")) {
+      Sort unused = Sort.parse(given); // Rejects an element that is no object.
+      Json.parse("--sort", given).forEach(part -> sort.setAll((ObjectNode) part));
+      return sort;
+    }
     for (String field : given.split(",", -1)) {
       boolean isDescending = field.startsWith("-");
       sort.put(isDescending ? field.substring(1) : field, isDescending ? -1 : 1);
