@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,14 @@ class JsonTest {
     Document second = Document.of("a", 2).with("bb", 2);
     assertThat(sort.order().compare(first, second)).isPositive();
     assertThat(Sort.parse("{\"a\":1,\"bb\":-1}").order().compare(first, second)).isNegative();
+    assertThat(Sort.parse("[{\"bb\":-1},{\"a\":1}]").order().keys()).isEqualTo(sort.order().keys());
+    assertThatThrownBy(() -> Sort.parse("[1]")).isInstanceOf(InvalidJsonException.class);
     assertThatThrownBy(() -> Sort.parse("{\"a\":2}")).isInstanceOf(InvalidJsonException.class);
+  }
+
+  @Test
+  void parse_negativeDecimalZero_isZero() {
+    assertThat(Document.parse("{\"a\":{\"$numberDecimal\":\"-0.00\"}}"))
+        .isEqualTo(Document.of("a", new BigDecimal("0.00")));
   }
 }

@@ -64,6 +64,9 @@ final class JsonDocumentSource implements DocumentSource {
       long unused = in.transferTo(Writer.nullWriter());
       notes.addAll(in.finish(file.name()));
     }
+    if (!path.equals(Optional.of(ROOT))) {
+      rejectPouchDbDump();
+    }
     if (path.isEmpty()) {
       try (Reader in = open()) {
         path = JsonWrapperDetector.detect(in, isJsonLines, notes);
@@ -76,6 +79,17 @@ final class JsonDocumentSource implements DocumentSource {
       notes.addAll(decimalFields.notes());
     }
     return notes;
+  }
+
+  private void rejectPouchDbDump() throws IOException {
+    try (Reader in = open()) {
+      if (JsonWrapperDetector.isPouchDbDump(in)) {
+        throw new InvalidFileException(
+            file.name()
+                + " is a PouchDB dump, which also contains deleted and conflicting revisions; save the result of"
+                + " db.allDocs({include_docs: true}) as a .json file, and import that file");
+      }
+    }
   }
 
   @Override

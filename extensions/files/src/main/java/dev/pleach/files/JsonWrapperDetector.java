@@ -8,8 +8,10 @@ import dev.pleach.docdb.Json;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -19,6 +21,7 @@ import java.util.regex.Pattern;
 final class JsonWrapperDetector {
   private static final int DEPTH_MAX = 3;
   private static final int ARRAYS_MAX = 5;
+  private static final int HEADER_FIELDS_MAX = 16;
   private static final Pattern USUAL_ARRAY =
       Pattern.compile("(?i)data|rows|items|results?|records|docs|documents|entries|hits|value");
   private static final Pattern METADATA =
@@ -38,6 +41,35 @@ final class JsonWrapperDetector {
   private boolean isInUsualArray;
 
   private JsonWrapperDetector() {}
+
+  /**
+   * Returns true if the input starts with the header of pouchdb-replication-stream, and a batch.
+   */
+  static boolean isPouchDbDump(Reader in) throws IOException {
+    try (JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
+      Set<String> header = readFieldNames(parser);
+      if (!header.containsAll(Set.of("version", "db_type")) || header.contains(Document.ID)) {
+        return false;
+      }
+      Set<String> next = readFieldNames(parser);
+      return next.isEmpty() ? header.contains("db_info") : Set.of("docs", "seq").containsAll(next);
+    } catch (JsonProcessingException e) {
+      return false; // The import reports the invalid line.
+    }
+  }
+
+  private static Set<String> readFieldNames(JsonParser parser) throws IOException {
+    Set<String> names = new HashSet<>();
+    boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
+    while (isObject
+        && names.size() < HEADER_FIELDS_MAX
+        && parser.nextToken() == JsonToken.FIELD_NAME) {
+      names.add(parser.currentName());
+      JsonToken unused = parser.nextToken();
+      parser.skipChildren();
+    }
+    return names;
+  }
 
   /**
    * Returns the path of the documents, or empty if the input must be read by line. Adds a note if

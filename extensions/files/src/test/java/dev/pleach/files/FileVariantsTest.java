@@ -639,6 +639,16 @@ class FileVariantsTest {
   }
 
   @Test
+  void json_pouchDbDump_isRefusedWithARemedy() {
+    String dump =
+        wrap("{'version': '1.2.6', 'db_type': 'leveldb'}\n{'docs': [%s, %s]}\n{'seq': 2}");
+    assertInvalidFile(() -> read("a.jsonl", dump), "PouchDB", "allDocs");
+    assertInvalidFile(() -> read("a.json", dump, options().array("docs")), "PouchDB");
+    assertThat(read("a.jsonl", wrap("{'version': 8, 'db_type': 'mysql'}\n".repeat(2))).documents())
+        .hasSize(2);
+  }
+
+  @Test
   void json_doubtfulWrapper_isDocumentUnlessArrayIsSpecified() {
     for (String template :
         List.of(

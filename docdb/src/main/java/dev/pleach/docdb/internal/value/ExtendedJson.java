@@ -201,8 +201,8 @@ public final class ExtendedJson {
   }
 
   /**
-   * Reads a decimal. Infinities, NaN and negative zero are stored as opaque values, because {@link
-   * BigDecimal} cannot represent them.
+   * Reads a decimal. Negative zero becomes zero. Infinities and NaN are stored as opaque values,
+   * because {@link BigDecimal} cannot represent them.
    */
   private static Value decimal(Value value) {
     String expected = "a number as a string, as in \"12.50\"";
@@ -215,10 +215,7 @@ public final class ExtendedJson {
     if (!isNumber(text)) {
       throw invalidValue(DECIMAL, expected, value);
     }
-    BigDecimal decimal = new BigDecimal(text);
-    return decimal.signum() == 0 && text.startsWith("-")
-        ? opaque(DECIMAL, value)
-        : TypedValue.decimal(decimal);
+    return TypedValue.decimal(new BigDecimal(text));
   }
 
   private static Value date(Value value) {

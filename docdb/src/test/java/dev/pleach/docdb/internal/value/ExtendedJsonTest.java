@@ -36,7 +36,7 @@ class ExtendedJsonTest {
         "{'$numberDouble':'-Infinity'} | {'$numberDouble':'-Infinity'}",
         "{'$numberDecimal':'12.50'} | {'$numberDecimal':'12.50'}",
         "{'$numberDecimal':'1E+3'} | {'$numberDecimal':'1E+3'}",
-        "{'$numberDecimal':'-0.00'} | {'$numberDecimal':'-0.00'}",
+        "{'$numberDecimal':'-0.00'} | {'$numberDecimal':'0.00'}",
         "{'$numberDecimal':'Inf'} | {'$numberDecimal':'Infinity'}",
         "{'$numberDecimal':'-infinity'} | {'$numberDecimal':'-Infinity'}",
         "{'$numberDecimal':'+nan'} | {'$numberDecimal':'NaN'}",

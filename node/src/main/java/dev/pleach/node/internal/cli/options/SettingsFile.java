@@ -107,6 +107,8 @@ public final class SettingsFile {
 
   private List<String> readStore() {
     apply(text().lines().map(String::strip).toList(), line -> line.matches("(--)?store\\b.*"));
+    // Such a node ignores the store in its directory, but these commands can still use that store.
+    arguments.remove("--store=memory");
     return arguments;
   }
 
@@ -163,6 +165,9 @@ public final class SettingsFile {
       throw lineError(
           line, "a setting must have the form key = value, such as http = 127.0.0.1:8001");
     }
+    warning(text)
+        .ifPresent(
+            reason -> Log.report(Level.WARN, "'" + file + "', line " + line + ": " + reason));
     OptionSpec option = option(line, key);
     Integer previousLine = lines.putIfAbsent(key(option), line);
     if (previousLine != null && !option.isMultiValue()) {
@@ -188,6 +193,20 @@ public final class SettingsFile {
     if (!parsedArguments.hasMatchedOption("--" + key)) {
       arguments.add("--" + key + "=" + value);
     }
+  }
+
+  /** Describes a probable mistake in a line. The result omits the value, which may be a secret. */
+  static Optional<String> warning(String line) {
+    if (line.matches("[^=]*=\\s*([\"']).*\\1")) {
+      return Optional.empty();
+    }
+    if (line.matches(".*[\\u00a0\\u2007\\u202f].*")) {
+      return Optional.of(
+          "a no-break space is a part of the setting; type an ordinary space, or put the value in quotes");
+    }
+    return Optional.of(
+            "the value includes text that looks like a comment; move the comment to its own line, after a #, or put the value in quotes")
+        .filter(any -> line.matches("[^=]*=.*\\s(#|;|//\\s).*"));
   }
 
   private CommandSpec spec() {

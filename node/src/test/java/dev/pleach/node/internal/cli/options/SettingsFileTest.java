@@ -82,4 +82,20 @@ class SettingsFileTest {
         .asString()
         .contains(file + "', line 2: ", remedy);
   }
+
+  @Test
+  void warning_commentOrNoBreakSpace_isReportedUnlessQuoted() {
+    assertThat(SettingsFile.warning("data = notes # main").orElseThrow())
+        .contains("comment")
+        .doesNotContain("notes");
+    assertThat(SettingsFile.warning("data =\u00a0notes").orElseThrow()).contains("no-break space");
+    assertThat(List.of("data = \"notes # main\"", "http-token = a#b;c", "via = https://host/a"))
+        .allMatch(line -> SettingsFile.warning(line).isEmpty());
+  }
+
+  @Test
+  void export_settingOfTheMemoryStore_isIgnored() throws IOException {
+    Files.writeString(folder.resolve("pleach.properties"), "store = memory");
+    assertThat(parsed("export", "--data", folder.toString()).hasMatchedOption("--store")).isFalse();
+  }
 }
