@@ -620,6 +620,10 @@ public final class Database implements JsonConvertible {
    * local collection and starts to download its documents. Use {@link #awaitInitialSync} to wait
    * for the initial sync.
    *
+   * <p>If this instance has read the change feed of a collection that is now erased, the collection
+   * is returned until the feed's reset is read. Its queries and writes throw {@link
+   * UnknownCollectionException}.
+   *
    * @throws UnknownCollectionException if the name is not in {@link #collectionNames}
    * @throws IllegalStateException if opening the collection would exceed {@link
    *     PleachOptions#collectionsMax}

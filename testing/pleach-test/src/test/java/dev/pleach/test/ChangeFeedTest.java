@@ -139,7 +139,13 @@ class ChangeFeedTest {
     ofBob.eraseCollection("orders");
     network.settle();
 
-    List<FeedEntry> last = orders.changes(position, 9);
+    Collection erased = database(ann).collection("orders");
+    assertThatThrownBy(() -> erased.insertOne(Document.of("_id", "b")))
+        .isInstanceOf(UnknownCollectionException.class);
+    List<FeedEntry> last = erased.changes(position, 9);
+    assertThatThrownBy(() -> database(ann).collection("orders"))
+        .isInstanceOf(UnknownCollectionException.class);
+    assertThat(orders.changes(position, 9)).isEqualTo(last);
     assertThat(last).map(FeedEntry::kind).containsExactly(FeedEntry.Kind.RESET);
     String end = last.get(0).position();
     assertThatThrownBy(() -> orders.changes(end, 9)).isInstanceOf(UnknownCollectionException.class);

@@ -52,6 +52,10 @@ public final class CollectionOpener {
   }
 
   private CompletionStage<LocalCollection> requestCollection(String name) {
+    Optional<LocalCollection> erased = joined.withUnreadReset(name);
+    if (erased.isPresent() && !states.isListed(name)) {
+      return CompletableFuture.completedFuture(erased.get());
+    }
     states.requireListed(name);
     return states.isLocalCollection(name)
         ? joined.open(name)

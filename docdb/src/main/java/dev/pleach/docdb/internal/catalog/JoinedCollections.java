@@ -50,6 +50,9 @@ final class JoinedCollections {
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Map<String, CompletableFuture<LocalCollection>> opened = new ConcurrentHashMap<>();
 
+  /** The erased collections whose followers had not read the reset at the time of the erasure. */
+  private final Map<String, LocalCollection> erased = new HashMap<>();
+
   /**
    * The number of times each name had been erased when the collection was joined. This number
    * identifies the scope to leave.
@@ -86,6 +89,12 @@ final class JoinedCollections {
   /** Returns a collection if it was opened before. Thread-safe. */
   Optional<CompletionStage<LocalCollection>> opened(String name) {
     return Optional.ofNullable(opened.get(name));
+  }
+
+  /** Returns a closed collection whose change feed still has to report the erasure. */
+  Optional<LocalCollection> withUnreadReset(String name) {
+    erased.values().removeIf(collection -> !collection.hasUnreadReset());
+    return Optional.ofNullable(erased.get(name));
   }
 
   /** Runs an operation after all earlier operations on the same name have succeeded or failed. */
@@ -370,6 +379,13 @@ final class JoinedCollections {
   private Supplier<CompletionStage<LocalCollection>> detach(String name) {
     names.remove(name);
     CompletableFuture<LocalCollection> open = opened.remove(name);
+    erased.remove(name);
+    if (open != null
+        && open.isDone()
+        && !open.isCompletedExceptionally()
+        && open.join().hasUnreadReset()) {
+      erased.put(name, open.join());
+    }
     Supplier<LocalCollection> unopened =
         () -> factory.create(resources, secrets.withErasureCounts(this::erasureCountAtJoin), name);
     return () ->

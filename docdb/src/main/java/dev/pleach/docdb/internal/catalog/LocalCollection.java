@@ -62,6 +62,9 @@ public final class LocalCollection {
   private final DirectAccess access;
   private final DocumentLocks locks = new DocumentLocks();
 
+  /** True from the first entry of the change feed until the reset after an erasure. */
+  private volatile boolean isFollowed;
+
   LocalCollection(
       CollectionScope scope,
       OpenResources resources,
@@ -171,7 +174,20 @@ public final class LocalCollection {
   }
 
   public CompletionStage<List<FeedEntry>> changes(String position, int limit, Duration timeout) {
-    return resources.keepLoadedDuring(FeedPage.read(scope, replica, position, limit, timeout));
+    return resources
+        .keepLoadedDuring(FeedPage.read(scope, replica, position, limit, timeout))
+        .thenApply(
+            entries -> {
+              isFollowed =
+                  !entries.equals(FeedPage.FINAL_RESET)
+                      && (isFollowed || !entries.isEmpty() || !position.equals(FeedEntry.START));
+              return entries;
+            });
+  }
+
+  /** Returns true if the collection is erased, and a follower has not read its reset yet. */
+  boolean hasUnreadReset() {
+    return isFollowed && scope.isErased();
   }
 
   public DocumentArchiver archiver() {
