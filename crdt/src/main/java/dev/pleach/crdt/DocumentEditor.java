@@ -264,6 +264,22 @@ public final class DocumentEditor {
     }
   }
 
+  /**
+   * Discards the ops of the current block, and writes a separate block without a time. That block
+   * loses against each concurrent write that is later than the previous edit of the document.
+   *
+   * @return the document after the separate block
+   * @hidden
+   */
+  @InternalApi
+  public DocumentSnapshot restartAfterUntimedBlock(Runnable writes) {
+    block = new BlockDraft(state, isScalar, 0, usesCurrentRules, isPassive);
+    writes.run();
+    startNextBlock();
+    block = null;
+    return state.snapshot();
+  }
+
   /** Returns true if the edit has no ops yet. */
   public boolean isEmpty() {
     return block == null || block.isEmpty();

@@ -20,6 +20,7 @@ import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.QueryOrder;
+import dev.pleach.docdb.internal.value.SetLists;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
@@ -206,8 +207,8 @@ public final class ApiBridge {
     return mapping.trees();
   }
 
-  public static <T> Set<String> setFieldNames(Mapping<T> mapping, T object) {
-    return mapping.setFieldNames(object);
+  public static void findSets(Mapping<?> mapping, Document stored, SetLists sets) {
+    mapping.findSets(stored, sets);
   }
 
   public static <T> Document toDocumentForWrite(Mapping<T> mapping, T object) {

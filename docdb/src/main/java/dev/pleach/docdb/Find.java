@@ -351,7 +351,8 @@ public final class Find {
 
   /**
    * Runs the query on the committed documents, and reports the indexes, the need to sort, and the
-   * numbers of keys and documents that were examined.
+   * numbers of keys and documents that were examined. If the query exceeds the memory budget, the
+   * numbers end at that point.
    */
   public QueryPlan explain() {
     return explain(true);

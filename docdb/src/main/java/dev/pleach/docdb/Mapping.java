@@ -14,17 +14,14 @@ import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
-import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.SetLists;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -318,7 +315,8 @@ public final class Mapping<T> {
     if (object instanceof Document document) {
       return document;
     }
-    Document document = Document.ofMerged(ValueConverter.ofFields(object, this::applyConverter));
+    Document document =
+        Document.ofMerged(ValueConverter.ofFields(object, this::applyConverter, list -> {}));
     Optional<String> subtype = reader.subtypes().nameOf(object);
     if (subtype.isPresent()) {
       document = document.with(FieldPath.SUBTYPE, subtype.get());
@@ -366,7 +364,7 @@ public final class Mapping<T> {
 
   /**
    * Converts an object that is about to be written, as {@link #toDocument} does. Also checks that
-   * the document would be read back as the same object.
+   * the document would be read back with the same values.
    */
   Document toDocumentForWrite(T object) {
     Document source = fieldsOf(object);
@@ -384,7 +382,7 @@ public final class Mapping<T> {
 
   private static void requirePreserved(String name, Value value, Map<String, Value> readBack) {
     Value read = readBack.getOrDefault(name, Value.NULL);
-    if (!isPreserved(value, read)) {
+    if (!RoundTripCheck.isPreserved(value, read)) {
       throw new InvalidDocumentException(
           "at '"
               + name
@@ -394,26 +392,6 @@ public final class Mapping<T> {
               + JsonText.abbreviated(read)
               + "; the functions of withLift must undo each other");
     }
-  }
-
-  /**
-   * Returns true if a written value is unchanged when it is read back. An upcast may add default
-   * values at any depth.
-   */
-  private static boolean isPreserved(Value written, Value read) {
-    if (PathValues.isObject(written) && PathValues.isObject(read)) {
-      Map<String, Value> all = ((Value.MapValue) read).entries();
-      return ((Value.MapValue) written)
-          .entries().entrySet().stream()
-              .allMatch(
-                  one -> isPreserved(one.getValue(), all.getOrDefault(one.getKey(), Value.NULL)));
-    }
-    if (written instanceof Value.ListValue one && read instanceof Value.ListValue other) {
-      return one.values().size() == other.values().size()
-          && IntStream.range(0, one.values().size())
-              .allMatch(i -> isPreserved(one.values().get(i), other.values().get(i)));
-    }
-    return written.equals(read);
   }
 
   /**
@@ -465,26 +443,17 @@ public final class Mapping<T> {
     return reader;
   }
 
-  /**
-   * Returns the stored names of the set-typed fields of an object. A renamed field is recognized by
-   * its value.
-   */
-  Set<String> setFieldNames(T object) {
-    Set<String> source = mapsPlainDocuments() ? Set.of() : objectType(object.getClass()).sets();
-    if (source.isEmpty() || migrations.isEmpty()) {
-      return source;
+  /** Records the lists of a stored document that this mapping reads as sets. */
+  void findSets(Document stored, SetLists sets) {
+    if (mapsPlainDocuments()) {
+      return;
     }
-    Document upcasted = fieldsOf(object);
-    List<Value> values = source.stream().map(upcasted.fields()::get).toList();
-    Set<String> stored = new HashSet<>(source);
-    downcast(upcasted)
-        .fields()
-        .forEach(
-            (name, value) -> {
-              if (!hasField(name) && values.contains(value)) {
-                stored.add(name);
-              }
-            });
-    return stored;
+    try {
+      SetLists found = new SetLists();
+      Value read = ValueConverter.ofFields(toObject(stored), this::applyConverter, found::add);
+      sets.addMatching(stored.toValue(), read, found);
+    } catch (InvalidDocumentException notConvertible) {
+      // The lists of a document that the class cannot read are treated as plain lists.
+    }
   }
 }

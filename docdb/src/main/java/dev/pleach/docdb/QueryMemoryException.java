@@ -1,8 +1,8 @@
 package dev.pleach.docdb;
 
 /**
- * Thrown when a query needs more memory than remains of the budget that all running queries share.
- * The message names the stage or the operator, and a remedy.
+ * Thrown when a query or a transaction needs more memory than remains of the budget that all
+ * running calls share. The message names the stage or the operator, and a remedy.
  */
 public final class QueryMemoryException extends IllegalStateException {
   private static final long serialVersionUID = 1;

@@ -87,8 +87,8 @@ public final class TypedCollection<T> {
    * Inserts an object. If the id of the object is null, a string or a UUID is generated and
    * returned in the result.
    *
-   * @throws InvalidDocumentException if the object cannot be stored, would be read back as a
-   *     different object, or has a null id of another type
+   * @throws InvalidDocumentException if the object cannot be stored, would be read back with other
+   *     values, or has a null id of another type
    */
   public InsertOneResult insertOne(T object) {
     return documents.write(() -> insertOneAsync(object));

@@ -336,7 +336,8 @@ public final class Update implements UpdateLike {
             new UpdateStep(
                 at,
                 place -> place.resolveConflict(resolver.andThen(ValueConverter::of)),
-                UpdateStep.Kind.COMPUTATION)));
+                UpdateStep.Kind.COMPUTATION,
+                Value.NULL)));
   }
 
   static Update of(UpdateLike update) {

@@ -7,6 +7,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,15 +45,42 @@ public final class Transaction {
    * @return the result of each edit, without commits; fails like {@link Replica#edit(List)}
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
-    List<DocumentEdit> copy = List.copyOf(edits);
-    return runInOrder(result -> continueEdit(requireOpen().newEditCall(copy), result));
+    List<EditResult> results = new ArrayList<>();
+    return edit(edits, (result, payloadBytes, copiesBytes) -> results.add(result))
+        .thenApply(done -> results);
   }
 
-  private void continueEdit(
-      TransactionWorkspace.EditCall call, CompletableFuture<List<EditResult>> result) {
-    call.step(executor::isTimeUp)
-        .ifPresentOrElse(
-            result::complete, () -> runLater(() -> continueEdit(call, result), result));
+  /**
+   * Applies edits like {@link #edit(List)}, but retains no result.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> edit(List<DocumentEdit> edits, EditListener listener) {
+    List<DocumentEdit> copy = List.copyOf(edits);
+    return runInOrder(
+        result -> continueEdit(requireOpen().newEditCall(copy, listener::onApplied), result));
+  }
+
+  /**
+   * Receives each result on the engine thread. An exception discards all edits of the call.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public interface EditListener {
+    /**
+     * Receives a result, the size of its ops, and the estimated memory of the other working copies.
+     */
+    void onApplied(EditResult result, long payloadBytes, long copiesBytes);
+  }
+
+  private void continueEdit(TransactionWorkspace.EditCall call, CompletableFuture<Void> result) {
+    if (call.step(executor::isTimeUp)) {
+      result.complete(null);
+    } else {
+      runLater(() -> continueEdit(call, result), result);
+    }
   }
 
   /** Starts a call after all earlier calls have ended, because an edit takes several tasks. */

@@ -26,6 +26,15 @@ import java.util.List;
  * value that does not re-encode to the same bytes.
  */
 final class ValueReader {
+  private static final int SHARED_NAME_BYTES_MAX = 32;
+
+  /**
+   * Recently decoded map keys, by their hash. Documents repeat their field names, whose copies
+   * would take a third of their memory. Threads need no synchronization, because strings are
+   * immutable.
+   */
+  private static final String[] RECENT_NAMES = new String[4_096];
+
   private final byte[] bytes;
   private int position;
 
@@ -103,7 +112,7 @@ final class ValueReader {
     Value[] values = new Value[size];
     for (int i = 0; i < size; i++) {
       pendingItems -= 2;
-      keys[i] = text(length(TEXT, "a key that is not a string"));
+      keys[i] = name(length(TEXT, "a key that is not a string"));
       values[i] = value(nestingMax);
     }
     return Value.of(keys, values);
@@ -124,6 +133,20 @@ final class ValueReader {
       case FLOAT_64 -> Value.of(Double.longBitsToDouble(number));
       default -> throw new MalformedException("a simple value, or a float of other than 64 bits");
     };
+  }
+
+  private String name(long length) {
+    String name = text(length);
+    if (length > SHARED_NAME_BYTES_MAX) {
+      return name;
+    }
+    int slot = name.hashCode() & (RECENT_NAMES.length - 1);
+    String recent = RECENT_NAMES[slot];
+    if (name.equals(recent)) {
+      return recent;
+    }
+    RECENT_NAMES[slot] = name;
+    return name;
   }
 
   private String text(long length) {

@@ -54,7 +54,7 @@ class SmallHeapTest {
             folder.resolve("log"),
             List.of("--listen", "/ip4/127.0.0.1/tcp/0"));
     node.client().call("database/create", Json.node());
-    for (String name : List.of("c", "large", "lists")) {
+    for (String name : List.of("c", "large", "lists", "tracks")) {
       node.client().call("collection/create", Json.node("collection", name));
     }
     assertThat(insert("c", repeat(2_000, i -> "{'n':" + i + ",'g':" + i % 2 + "}")))
@@ -173,6 +173,27 @@ class SmallHeapTest {
                     "{'collection':'lists','filter':{},'update':{'$set':{'x':1}},'many':true}")
                 .join())
         .startsWith("200");
+  }
+
+  @Test
+  void sortAndTransaction_documentsExceedTheBudgetWhenDecoded_succeed() {
+    String track = "{'points':[" + repeat(1_000, i -> "" + i) + "]}";
+    assertThat(insert("tracks", repeat(1_500, i -> track))).startsWith("200");
+    String update = "{'updateMany':{'filter':{},'update':{'$inc':{'v':1}}}}";
+    assertThat(
+            post(
+                    "bulk-write",
+                    "{'collection':'tracks','atomic':true,'operations':["
+                        + update
+                        + ","
+                        + update
+                        + "]}")
+                .join())
+        .startsWith("200");
+    assertThat(
+            post("find", "{'collection':'tracks','sort':[{'v':1}],'projection':{'_id':0,'v':1}}")
+                .join())
+        .isEqualTo("200 " + "{\"v\":2}\n".repeat(1_500));
   }
 
   @Test

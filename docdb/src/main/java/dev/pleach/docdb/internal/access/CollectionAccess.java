@@ -72,6 +72,9 @@ public interface CollectionAccess {
     return write;
   }
 
+  /** Reserves the memory of an operand, which a transaction retains until its commit. */
+  default void retain(Value operand) {}
+
   /** Groups all writes of a call into one step for the undo managers. */
   <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call);
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -25,6 +26,7 @@ public final class OpenTransaction {
   private final Map<ScopeId, TransactionalAccess> collections = new ConcurrentHashMap<>();
   private final AtomicInteger pendingWrites = new AtomicInteger();
   private final AtomicLong documentCount = new AtomicLong();
+  private final TransactionMemory memory = new TransactionMemory();
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
   private volatile boolean hasEnded;
@@ -52,24 +54,38 @@ public final class OpenTransaction {
    * Applies edits within the transaction, without committing them.
    *
    * @param newDocumentCount the number of documents that the transaction writes for the first time
-   * @param onApplied receives the results if the edits succeed
+   * @param onResult receives the result of each edit, and the bytes of its ops
+   * @param onApplied runs if all edits succeed
    */
-  CompletionStage<List<EditResult>> edit(
-      List<DocumentEdit> newEdits, int newDocumentCount, Consumer<List<EditResult>> onApplied) {
+  CompletionStage<Void> edit(
+      List<DocumentEdit> newEdits,
+      int newDocumentCount,
+      BiConsumer<EditResult, Long> onResult,
+      Runnable onApplied) {
     requireOpen();
-    CommitLimit.requireWithinLimit(
-        documentCount.addAndGet(newDocumentCount), 2); // Each document is in memory twice.
+    documentCount.addAndGet(newDocumentCount);
+    Runnable releaseMemory = memory.savepoint();
     pendingWrites.incrementAndGet();
     return replicaTransaction
-        .edit(newEdits)
+        .edit(
+            newEdits,
+            (result, payloadBytes, copiesBytes) -> {
+              recording.clear(); // Only the edits of the commit are recorded for undo.
+              memory.setWorkingCopies(copiesBytes);
+              onResult.accept(result, payloadBytes);
+            })
         .whenComplete(
-            (results, failure) -> {
+            (done, failure) -> {
               try {
-                Optional.ofNullable(results).ifPresent(onApplied);
+                (failure == null ? onApplied : releaseMemory).run();
               } finally {
                 pendingWrites.decrementAndGet();
               }
             });
+  }
+
+  TransactionMemory memory() {
+    return memory;
   }
 
   <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
@@ -93,6 +109,7 @@ public final class OpenTransaction {
   /** Must be called last, whether or not the transaction has committed. */
   void close() {
     hasEnded = true;
+    memory.close();
     isCommitted.complete(false);
   }
 

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.access;
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.replica.Replica;
 import java.util.List;
@@ -80,23 +81,23 @@ public final class TransactionRunner {
       BiFunction<T, List<Cid>, R> result,
       int attemptsLeft) {
     OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
-    return call.apply(transaction)
+    return Tasks.start(() -> call.apply(transaction))
         .thenCompose(
             callResult ->
                 executor
                     .progress()
                     .trackCommit(transaction.documentCount(), transaction.commit())
-                    .thenCompose(
-                        commits -> {
-                          if (commits.isEmpty() && attemptsLeft == 1) {
-                            throw ApiBridge.newTransactionConflictException();
-                          }
-                          return commits.isEmpty()
-                              ? commitAsync(call, result, attemptsLeft - 1)
-                              : CompletableFuture.completedFuture(
-                                  result.apply(callResult, commits.orElseThrow()));
-                        }))
-        .whenComplete((done, failure) -> transaction.close());
+                    .thenApply(commits -> commits.map(all -> result.apply(callResult, all))))
+        .whenComplete((done, failure) -> transaction.close())
+        .thenCompose(
+            committed -> {
+              if (committed.isEmpty() && attemptsLeft == 1) {
+                throw ApiBridge.newTransactionConflictException();
+              }
+              return committed.isEmpty()
+                  ? commitAsync(call, result, attemptsLeft - 1)
+                  : CompletableFuture.completedFuture(committed.orElseThrow());
+            });
   }
 
   /**

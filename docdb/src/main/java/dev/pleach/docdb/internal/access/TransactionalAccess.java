@@ -2,11 +2,16 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.CborWriter;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.access.TransactionMemory.Written;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -15,13 +20,16 @@ import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,16 +44,16 @@ final class TransactionalAccess implements CollectionAccess {
   private final Map<DocumentName, Value> ids = new ConcurrentHashMap<>();
 
   /** The state of each written document after the writes of the transaction. */
-  private final Map<Value, Optional<Document>> written = new ConcurrentHashMap<>();
+  private final Map<Value, Written> written = new ConcurrentHashMap<>();
 
-  /** The state of each written document before the transaction first wrote the document. */
-  private final Map<Value, Optional<Document>> originals = new ConcurrentHashMap<>();
+  /** The hash of each written document before the transaction first wrote the document. */
+  private final Map<Value, Optional<Digest>> originals = new ConcurrentHashMap<>();
 
   /**
-   * The documents that the transaction function has read, in the state that they must still have at
-   * the commit.
+   * The documents that the transaction function has read, with the hash that they must still have
+   * at the commit.
    */
-  private final Map<Value, Optional<Document>> readSet = new ConcurrentHashMap<>();
+  private final Map<Value, Optional<Digest>> readSet = new ConcurrentHashMap<>();
 
   private volatile boolean hasInconsistentReads;
 
@@ -70,29 +78,35 @@ final class TransactionalAccess implements CollectionAccess {
   @Override
   public Optional<Document> get(Value id) {
     transaction.requireOpen();
-    Optional<Document> uncommitted = written.get(id);
-    return uncommitted != null ? uncommitted : committed.get(id);
+    Written uncommitted = written.get(id);
+    return uncommitted != null ? uncommitted.document() : committed.get(id);
   }
 
   @Override
   public Stream<Document> find(Filter filter, Sort sort, long resultLimit) {
     transaction.requireOpen();
-    Map<Value, Optional<Document>> uncommitted = new HashMap<>(written);
+    Map<Value, Written> uncommitted = new HashMap<>(written);
     // Each written document may replace one of the committed documents.
     long limit = Counts.saturatedAdd(resultLimit, uncommitted.size());
     Stream<Document> others =
         committed
             .find(filter, sort, limit)
             .filter(item -> !uncommitted.containsKey(item.id().orElseThrow()));
-    List<Document> own =
-        uncommitted.values().stream().flatMap(Optional::stream).filter(filter::matches).toList();
+    List<BufferedRow> own = new ArrayList<>();
+    for (Written one : uncommitted.values()) {
+      one.document()
+          .filter(filter::matches)
+          .map(ApiBridge.order(sort)::keysOf)
+          .ifPresent(
+              row -> own.add(new BufferedRow(row.keys(), one.value().orElseThrow(), row.score())));
+    }
     Stream<Document> atStart = own.isEmpty() ? others : PlannedQuery.merge(others, own, sort);
     // The function may write a document before the stream reaches the document.
     return atStart
         .map(
             item -> {
-              Optional<Document> latest = written.get(item.id().orElseThrow());
-              return latest == null ? Optional.of(item) : latest.filter(filter::matches);
+              Written latest = written.get(item.id().orElseThrow());
+              return latest == null ? Optional.of(item) : latest.document().filter(filter::matches);
             })
         .filter(Optional::isPresent)
         .map(Optional::orElseThrow);
@@ -120,9 +134,9 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public void recordRead(Value id, Optional<Document> document) {
-    Optional<Document> stored =
-        written.containsKey(id) ? originals.getOrDefault(id, document) : document;
-    Optional<Document> first = readSet.putIfAbsent(id, stored);
+    Optional<Digest> stored =
+        written.containsKey(id) ? Objects.requireNonNull(originals.get(id)) : hash(document);
+    Optional<Digest> first = readSet.putIfAbsent(id, stored);
     hasInconsistentReads = hasInconsistentReads || (first != null && !first.equals(stored));
   }
 
@@ -143,7 +157,7 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits) {
-    return edit(edits).thenApply(results -> List.of());
+    return apply(edits, result -> {}).thenApply(done -> List.of());
   }
 
   @Override
@@ -152,30 +166,58 @@ final class TransactionalAccess implements CollectionAccess {
   }
 
   @Override
+  public void retain(Value operand) {
+    transaction.memory().retain(operand);
+  }
+
+  @Override
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
+    List<EditResult> results = new ArrayList<>();
+    return apply(edits, results::add).thenApply(done -> results);
+  }
+
+  private CompletionStage<Void> apply(List<DocumentEdit> edits, Consumer<EditResult> onResult) {
     List<Value> edited =
         edits.stream().map(item -> Objects.requireNonNull(ids.get(item.name()))).toList();
+    boolean recordsUndo = undoManagers.shouldRecord(scope, true);
     int countBefore = originals.size();
     for (Value id : edited) {
       if (!written.containsKey(id)) {
-        originals.put(id, scope.get(id));
+        Optional<Document> original = scope.get(id);
+        original.filter(any -> recordsUndo).ifPresent(transaction.memory()::addUndoStates);
+        originals.put(id, hash(original));
       }
     }
+    Iterator<Value> nextId = edited.iterator();
+    Map<Value, Written> results = new HashMap<>();
     return transaction.edit(
-        undoManagers.shouldRecord(scope, true)
-            ? transaction.recording().track(scope, schema, edits)
-            : edits,
+        recordsUndo ? transaction.recording().track(scope, schema, edits) : edits,
         originals.size() - countBefore,
-        results -> {
-          for (int i = 0; i < edited.size(); i++) {
-            Value id = edited.get(i);
-            written.put(
-                id,
-                Optional.of(results.get(i).after())
-                    .filter(DocumentSnapshot::exists)
-                    .map(after -> DocumentIdMapper.materialize(id, after)));
+        (result, payloadBytes) -> {
+          Value id = nextId.next();
+          Optional<Document> after =
+              Optional.of(result.after())
+                  .filter(DocumentSnapshot::exists)
+                  .map(state -> DocumentIdMapper.materialize(id, state));
+          if (recordsUndo
+              && !written.containsKey(id)
+              && Optional.empty().equals(originals.get(id))) {
+            after.ifPresent(transaction.memory()::addUndoStates);
           }
-        });
+          results.put(
+              id,
+              transaction
+                  .memory()
+                  .addEdit(Optional.ofNullable(written.get(id)), after, payloadBytes));
+          onResult.accept(result);
+        },
+        () -> written.putAll(results));
+  }
+
+  private static Optional<Digest> hash(Optional<Document> document) {
+    return document.map(
+        one ->
+            Digest.sha256(CborWriter.write(256, writer -> writer.valueOfAnyDepth(one.toValue()))));
   }
 
   /**
@@ -187,7 +229,7 @@ final class TransactionalAccess implements CollectionAccess {
     scope.requireOpen();
     return !hasInconsistentReads
         && readSet.entrySet().stream()
-            .allMatch(item -> scope.get(item.getKey()).equals(item.getValue()));
+            .allMatch(item -> hash(scope.get(item.getKey())).equals(item.getValue()));
   }
 
   @Override

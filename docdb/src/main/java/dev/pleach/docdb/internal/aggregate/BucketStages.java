@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.Evaluation;
 import dev.pleach.docdb.internal.expression.Evaluator;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
@@ -98,14 +99,17 @@ final class BucketStages {
             output(source),
             parser);
     return (output, sources) -> {
-      List<Row> rows = new ArrayList<>();
+      List<BufferedRow> rows = new ArrayList<>();
+      BufferMemory rowMemory = BufferMemory.growing(MEMORY_USE).encoding(rows, true);
       BufferMemory memory = BufferMemory.growing(MEMORY_USE);
       Supplier<Iterator<Row>> buckets =
           () -> {
             List<Value> keys =
                 rows.stream()
                     .map(
-                        row -> Missing.toNull(byValue.key().evaluate(new Evaluation(context, row))))
+                        row ->
+                            Missing.toNull(
+                                byValue.key().evaluate(new Evaluation(context, row.row()))))
                     .peek(memory::retain)
                     .toList();
             memory.add(Math.min(count, keys.size()) * (HeapSize.ENTRY + HeapSize.ofMap(2)));
@@ -115,13 +119,14 @@ final class BucketStages {
                 evaluation -> Objects.requireNonNull(ranges.floorEntry(nextKey.next())).getValue();
             return new PipelineRun(
                 List.of(new GroupStage(range, byValue.names(), byValue.fields(), context)),
-                rows.iterator(),
+                rows.stream().map(BufferedRow::row).iterator(),
                 sources);
           };
       return new StageExecutor.Run(
           row -> {
-            rows.add(row);
-            memory.retain(row);
+            BufferedRow buffered = new BufferedRow(List.of(), row);
+            rows.add(buffered);
+            rowMemory.retain(buffered);
           },
           buckets,
           () -> false);

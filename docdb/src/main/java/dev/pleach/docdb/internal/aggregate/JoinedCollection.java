@@ -5,6 +5,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.limit.BufferMemory;
@@ -15,6 +16,7 @@ import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,18 +44,21 @@ final class JoinedCollection {
   private final QueryOrder equality;
   private final boolean isById;
   private final boolean isIndexed;
+  private final List<BufferedRow> rows = new ArrayList<>();
+  private final BufferMemory rowMemory;
   private final BufferMemory tableMemory;
-  private @Nullable Map<Value, List<Document>> table;
+  private @Nullable Map<Value, List<BufferedRow>> table;
 
   JoinedCollection(Collection collection, FieldPath path, QueryOrder equality) {
     this.collection = collection;
     this.path = path;
     this.equality = equality;
-    this.tableMemory =
-        BufferMemory.growing(
-            new MemoryUse(
-                "a join ($lookup or $graphLookup) without an index",
-                "create an index on '" + path + "' of the joined collection"));
+    MemoryUse use =
+        new MemoryUse(
+            "a join ($lookup or $graphLookup) without an index",
+            "create an index on '" + path + "' of the joined collection");
+    this.tableMemory = BufferMemory.growing(use);
+    this.rowMemory = BufferMemory.growing(use).encoding(rows, true);
     this.isById = path.toString().equals(Document.ID);
     // Avoid one query per key in a transaction that has written: each query scans all of the
     // transaction's uncommitted writes.
@@ -67,19 +73,24 @@ final class JoinedCollection {
   List<Value> find(List<Value> keys) {
     Map<Value, Value> byId = new TreeMap<>(DocumentOrder.INSTANCE);
     BufferMemory memory = BufferMemory.growing(MATCHES);
+    BiConsumer<Value, Boolean> addMatch =
+        (found, isCopy) -> {
+          if (byId.putIfAbsent(Fields.get(found, Document.ID), found) == null && isCopy) {
+            memory.retain(Row.of(found));
+          }
+        };
     for (Value given : keys) {
       QueryCancellation.check();
       Value key = Missing.toNull(given);
       Optional<Stream<Document>> stored = query(key);
-      stored
-          .orElseGet(() -> table().getOrDefault(key, List.of()).stream())
-          .forEach(
-              found -> {
-                if (byId.putIfAbsent(found.id().orElseThrow(), found.toValue()) == null
-                    && stored.isPresent()) {
-                  memory.retain(Row.of(found.toValue()));
-                }
-              });
+      if (stored.isPresent()) {
+        stored.get().forEach(found -> addMatch.accept(found.toValue(), true));
+      } else {
+        table()
+            .getOrDefault(key, List.of())
+            .forEach(
+                found -> addMatch.accept(found.buffered().get(), found.buffered().isEncoded()));
+      }
     }
     long bytes = memory.bytes() + (long) HeapSize.SLOT * byId.size();
     memory.clear();
@@ -104,18 +115,23 @@ final class JoinedCollection {
         : Optional.empty();
   }
 
-  private Map<Value, List<Document>> table() {
+  private Map<Value, List<BufferedRow>> table() {
     if (table == null) {
-      Map<Value, List<Document>> byKey = new TreeMap<>(equality);
+      Map<Value, List<BufferedRow>> byKey = new TreeMap<>(equality);
       collection.find().stream()
           .forEach(
               document -> {
-                tableMemory.retain(Row.of(document.toValue()));
-                for (Value key :
-                    Condition.elements(PathValues.of(path, document.toValue()), equality)) {
-                  List<Document> matches = byKey.computeIfAbsent(key, first -> new ArrayList<>(1));
+                List<Value> keys =
+                    List.copyOf(
+                        Condition.elements(PathValues.of(path, document.toValue()), equality));
+                BufferedRow row = new BufferedRow(keys, Row.of(document.toValue()));
+                rows.add(row);
+                rowMemory.retain(row);
+                for (Value key : keys) {
+                  List<BufferedRow> matches =
+                      byKey.computeIfAbsent(key, first -> new ArrayList<>(1));
                   tableMemory.add(matches.isEmpty() ? 2 * HeapSize.ENTRY : HeapSize.SLOT);
-                  matches.add(document);
+                  matches.add(row);
                 }
               });
       table = byKey;

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.Evaluation;
 import dev.pleach.docdb.internal.expression.Evaluator;
 import dev.pleach.docdb.internal.expression.Numbers;
@@ -13,7 +14,7 @@ import java.util.List;
 
 /** The sorted rows of one partition of {@code $setWindowFields}. */
 record Partition(
-    List<SortOrder.KeyedRow> rows, SortOrder order, QueryContext context, BufferMemory memory) {
+    List<BufferedRow> rows, SortOrder order, QueryContext context, BufferMemory memory) {
   int size() {
     return rows.size();
   }
@@ -29,7 +30,7 @@ record Partition(
   /** Returns the first sort key of each row as a number. A date becomes its milliseconds. */
   List<Value> positions(boolean areDates) {
     List<Value> positions = new ArrayList<>();
-    for (SortOrder.KeyedRow row : rows) {
+    for (BufferedRow row : rows) {
       Value key = row.keys().get(0);
       if (areDates ? TypedValue.instant(key).isEmpty() : !Numbers.isNumber(key)) {
         throw new Evaluation(context, row.row())

@@ -1,7 +1,9 @@
 package dev.pleach.docdb.internal.aggregate;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.expression.SortOrder;
@@ -9,8 +11,9 @@ import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.value.SortBuffer;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -101,10 +104,10 @@ public interface StageExecutor {
 
     @Override
     public Run start(Consumer<Row> output, Sources sources) {
-      SortBuffer<SortOrder.KeyedRow> buffer = order.buffer(limit);
+      SortBuffer<BufferedRow> buffer = order.buffer(limit, true);
       return Run.blocking(
           row -> buffer.add(order.withKeys(row)),
-          () -> buffer.sorted().stream().map(SortOrder.KeyedRow::row));
+          () -> buffer.sorted().stream().map(BufferedRow::row));
     }
   }
 
@@ -128,12 +131,15 @@ public interface StageExecutor {
     @Override
     public Run start(Consumer<Row> output, Sources sources) {
       DoubleSupplier random = context.random().orElseThrow();
-      SortBuffer<Map.Entry<Double, Row>> buffer =
-          new SortBuffer<>(
-              Map.Entry.comparingByKey(), size, new MemoryUse("$sample", "take a smaller sample"));
+      SortBuffer<BufferedRow> buffer =
+          SortBuffer.encoding(
+              Comparator.comparingDouble(row -> ((Value.Float64) row.keys().get(0)).value()),
+              size,
+              new MemoryUse("$sample", "take a smaller sample"),
+              true);
       return Run.blocking(
-          row -> buffer.add(Map.entry(random.getAsDouble(), row)),
-          () -> buffer.sorted().stream().map(Map.Entry::getValue));
+          row -> buffer.add(new BufferedRow(List.of(Value.of(random.getAsDouble())), row)),
+          () -> buffer.sorted().stream().map(BufferedRow::row));
     }
 
     @Override

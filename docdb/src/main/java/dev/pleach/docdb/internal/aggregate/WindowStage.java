@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
@@ -97,14 +98,17 @@ final class WindowStage implements StageExecutor {
 
   @Override
   public Run start(Consumer<Row> output, Sources sources) {
-    Map<Value, List<SortOrder.KeyedRow>> partitions = new TreeMap<>(context.equality());
+    Map<Value, List<BufferedRow>> partitions = new TreeMap<>(context.equality());
+    List<BufferedRow> rows = new ArrayList<>();
+    BufferMemory rowMemory = BufferMemory.growing(MEMORY_USE).encoding(rows, true);
     BufferMemory input = BufferMemory.growing(MEMORY_USE);
     BufferMemory computed = BufferMemory.growing(MEMORY_USE);
     BufferMemory temporary = BufferMemory.growing(MEMORY_USE);
     return Run.blocking(
         row -> {
-          SortOrder.KeyedRow keyed = order.withKeys(row);
-          input.retain(keyed);
+          BufferedRow keyed = order.withKeys(row);
+          rows.add(keyed);
+          rowMemory.retain(keyed);
           partitions
               .computeIfAbsent(
                   Missing.toNull(partitionBy.apply(row)),
@@ -115,21 +119,31 @@ final class WindowStage implements StageExecutor {
                   })
               .add(keyed);
         },
-        () ->
-            partitions.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(context.order()))
-                .flatMap(partition -> compute(partition.getValue(), computed, temporary).stream()));
+        () -> {
+          rowMemory.stopEncoding();
+          return partitions.entrySet().stream()
+              .sorted(Map.Entry.comparingByKey(context.order()))
+              .flatMap(partition -> compute(partition.getValue(), computed, temporary).stream());
+        });
   }
 
   /** Computes one partition. The next stage has received all rows of the previous partition. */
   private List<Row> compute(
-      List<SortOrder.KeyedRow> rows, BufferMemory computed, BufferMemory temporary) {
+      List<BufferedRow> buffered, BufferMemory computed, BufferMemory temporary) {
     computed.clear();
+    List<BufferedRow> rows = new ArrayList<>();
+    for (BufferedRow one : buffered) {
+      Row row = one.row();
+      if (one.buffered().isEncoded()) {
+        computed.retain(row);
+      }
+      rows.add(new BufferedRow(one.keys(), row));
+    }
     rows.sort(
         Comparator.comparing(
-            SortOrder.KeyedRow::keys, QueryCancellation.<List<Value>>checking(order::compareKeys)));
+            BufferedRow::keys, QueryCancellation.<List<Value>>checking(order::compareKeys)));
     rows.forEach(row -> computed.add(HeapSize.OBJECT + HeapSize.shallow(row.row().value())));
-    List<Row> results = new ArrayList<>(rows.stream().map(SortOrder.KeyedRow::row).toList());
+    List<Row> results = new ArrayList<>(rows.stream().map(BufferedRow::row).toList());
     outputs.forEach(
         (path, function) -> {
           temporary.add((long) HeapSize.INTEGER * rows.size());

@@ -4,9 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.limit.MemoryUse;
-import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -41,15 +39,6 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
   public record Key(FieldPath path, boolean isAscending) {
     /** Sorts by descending text score. No field and no index can have this path. */
     public static final Key SCORE = new Key(new FieldPath(List.of("$score")), false);
-  }
-
-  /** A row with its sort keys, which are computed only once. */
-  public record KeyedRow(List<Value> keys, Row row) implements SizeCounter.Measurable {
-
-    @Override
-    public long heapBytes(SizeCounter counter) {
-      return 3 * HeapSize.OBJECT + (long) HeapSize.SLOT * keys.size() + row.heapBytes(counter);
-    }
   }
 
   /** Parses a map from paths to 1 or -1, or a list of such maps. */
@@ -178,36 +167,35 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
 
   /** Returns a total order of documents, in which ties are broken by {@code _id}. */
   public Comparator<Document> comparator() {
-    return (left, right) -> {
-      int order = compare(left, right);
-      return order != 0 ? order : compareIds(left.toValue(), right.toValue());
-    };
+    return Comparator.comparing(this::keysOf, this::compareRows);
   }
 
-  /** Returns a buffer that selects the first rows in the order of {@link #comparator}. */
-  public SortBuffer<KeyedRow> buffer(long limit) {
-    return new SortBuffer<>(
-        (left, right) -> {
-          int order = compareKeys(left.keys(), right.keys());
-          return order != 0 ? order : compareIds(left.row().value(), right.row().value());
-        },
-        limit,
-        MEMORY_USE);
+  /**
+   * Returns a buffer that selects the first rows in the order of {@link #comparator}.
+   *
+   * @param mayShareValues false if each row was read from the store
+   */
+  public SortBuffer<BufferedRow> buffer(long limit, boolean mayShareValues) {
+    return SortBuffer.encoding(this::compareRows, limit, MEMORY_USE, mayShareValues);
   }
 
-  private int compareIds(Value left, Value right) {
-    return new QueryOrder(Optional.empty(), values.usesWrittenOrder())
-        .compare(Fields.get(left, FieldPath.ID), Fields.get(right, FieldPath.ID));
+  /** Compares two results of {@link #withKeys} in the order of {@link #comparator}. */
+  public int compareRows(BufferedRow left, BufferedRow right) {
+    int order = compareKeys(left.keys(), right.keys());
+    return order != 0
+        ? order
+        : new QueryOrder(Optional.empty(), values.usesWrittenOrder())
+            .compare(left.keys().get(keys.size()), right.keys().get(keys.size()));
+  }
+
+  /** Returns a stored document with its keys. */
+  public BufferedRow keysOf(Document document) {
+    return withKeys(metadata.apply(document.toValue()));
   }
 
   /** Compares two documents. Returns 0 if the documents are equal at all sort paths. */
   public int compare(Document left, Document right) {
-    return compare(left.toValue(), right.toValue());
-  }
-
-  private int compare(Value left, Value right) {
-    return compareKeys(
-        withKeys(metadata.apply(left)).keys(), withKeys(metadata.apply(right)).keys());
+    return compareKeys(keysOf(left).keys(), keysOf(right).keys());
   }
 
   public int compareKeys(List<Value> left, List<Value> right) {
@@ -220,12 +208,14 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
     return 0;
   }
 
-  public KeyedRow withKeys(Row row) {
-    List<Value> found = new ArrayList<>(keys.size());
+  /** Returns a row with its sort keys, followed by its {@code _id}. */
+  public BufferedRow withKeys(Row row) {
+    List<Value> found = new ArrayList<>(keys.size() + 1);
     for (Key key : keys) {
       found.add(key.equals(Key.SCORE) ? row.requireScore() : sortValue(key, row.value()));
     }
-    return new KeyedRow(found, row);
+    found.add(Fields.get(row.value(), FieldPath.ID));
+    return new BufferedRow(found, row);
   }
 
   private Value sortValue(Key key, Value document) {

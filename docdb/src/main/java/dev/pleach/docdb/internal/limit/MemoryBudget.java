@@ -21,6 +21,11 @@ public final class MemoryBudget {
     return snapshotBytes;
   }
 
+  /** Returns the size up to which a buffer keeps its documents decoded, which is faster. */
+  long decodedBytesMax() {
+    return capacity / 8;
+  }
+
   public synchronized long used() {
     return used;
   }

@@ -1,5 +1,8 @@
 package dev.pleach.docdb.internal.limit;
 
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ public final class Reservation implements AutoCloseable {
   private long granted;
 
   private boolean isClosed;
+
+  /** The actions with which the descendants of a root can reduce their memory. */
+  private final Map<Reservation, Runnable> reducers = new LinkedHashMap<>();
 
   private Reservation(MemoryBudget budget, @Nullable Reservation parent) {
     this.budget = budget;
@@ -94,13 +100,33 @@ public final class Reservation implements AutoCloseable {
 
   /** Reserves further bytes, or throws a {@link QueryMemoryException}. */
   public void add(long count, MemoryUse use) {
-    if (!tryAdd(count)) {
-      throw budget.exceeded(use, callBytes() + count);
+    if (!tryAdd(count) && !(callRoot().reduceMemory() && tryAdd(count))) {
+      throw budget.exceeded(use, callRoot().bytes + count);
     }
   }
 
-  private long callBytes() {
-    return parent == null ? bytes : parent.callBytes();
+  private Reservation callRoot() {
+    return parent == null ? this : parent.callRoot();
+  }
+
+  private boolean isWithin(Reservation other) {
+    return equals(other) || (parent != null && parent.isWithin(other));
+  }
+
+  /** Registers an action that runs before any reservation of this call would fail. */
+  void whenExhausted(Runnable reducer) {
+    callRoot().reducers.put(this, reducer);
+  }
+
+  private boolean reduceMemory() {
+    long before = bytes;
+    List.copyOf(reducers.values()).forEach(Runnable::run);
+    return bytes < before;
+  }
+
+  /** Returns the size up to which a buffer keeps its documents decoded. */
+  public long decodedBytesMax() {
+    return budget.decodedBytesMax();
   }
 
   boolean tryAdd(long count) {
@@ -153,5 +179,6 @@ public final class Reservation implements AutoCloseable {
   public void close() {
     shrinkTo(0);
     isClosed = true;
+    callRoot().reducers.keySet().removeIf(one -> one.isWithin(this));
   }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 public final class SizeCounter {
   private static final int SHARED_BYTES_MIN = 256;
 
-  private static final int RECENT_NAMES = 64;
+  private static final int RECENT_NAMES = 256;
 
   /** An object that contains values. */
   public interface Measurable {

@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -142,14 +140,6 @@ public final class ObjectType {
         : Stream.concat(ownFields, fields(parent));
   }
 
-  /** Returns the names of the fields whose type is a {@link Set}. */
-  public Set<String> sets() {
-    return fields.values().stream()
-        .filter(field -> Set.class.isAssignableFrom(field.getType()))
-        .map(Field::getName)
-        .collect(Collectors.toSet());
-  }
-
   public boolean hasField(String name) {
     return fields.containsKey(name);
   }
@@ -257,6 +247,8 @@ public final class ObjectType {
     }
     if (get(field, object) == null) {
       return field.getType() == Optional.class
+          || Collection.class.isAssignableFrom(field.getType())
+          || Map.class.isAssignableFrom(field.getType())
           || (stored != null && field.getType() == Value.class);
     }
     return stored != null && !field.getType().isPrimitive();

@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -21,7 +22,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * the {@code equals} methods of application classes, which may be missing or compare only ids.
  *
  * <p>These differences are accepted: the default value of a null field, the precision and offset of
- * a time, the class of a number, and the result of an application's converter.
+ * a time, another class with the same stored value, and the result of an application's converter.
  */
 public final class RoundTripCheck {
   private final List<Converter<?, ?>> converters;
@@ -68,8 +68,8 @@ public final class RoundTripCheck {
       compareMaps(one, other, path);
     } else if (written instanceof Object[] one && read instanceof Object[] other) {
       compareCollections(Arrays.asList(one), Arrays.asList(other), path);
-    } else if (isScalar(written)) {
-      compareScalars(written, read, path);
+    } else if (isScalar(written) || !read.getClass().isInstance(written)) {
+      compareStoredValues(written, read, path);
     } else {
       compareFields(written, read, path);
     }
@@ -83,38 +83,34 @@ public final class RoundTripCheck {
         || !ObjectType.isMadeOfFields(object.getClass());
   }
 
-  private void compareScalars(Object written, Object read, String path) {
-    if (written instanceof Value && written.equals(toValue.apply(read))) {
-      return; // Existing programs put values into Object fields, which are read as Java objects.
-    }
-    if (written.getClass() != read.getClass()
-        && Stream.of(Number.class, Date.class, Value.class)
-            .noneMatch(type -> type.isInstance(written) && type.isInstance(read))) {
-      throw changedClass(written, read, path);
-    }
-    // An upcast may add default values to a Document or a Value.
-    if (!(written instanceof Document || written instanceof Value)
+  private void compareStoredValues(Object written, Object read, String path) {
+    // An upcast may change a Document or a Value.
+    if (!(read instanceof Document || read instanceof Value)
         && !Objects.deepEquals(written, read)
-        && !toValue.apply(written).equals(toValue.apply(read))) {
+        && !isPreserved(toValue.apply(written), toValue.apply(read))) {
       throw changedValue(written, read, path);
     }
   }
 
   private void compareFields(Object written, Object read, String path) {
-    if (written.getClass() != read.getClass()) {
-      throw changedClass(written, read, path);
+    ObjectType readType = ObjectType.of(read.getClass());
+    Map<String, Object> fields = ObjectType.of(written.getClass()).presentValues(written);
+    if (!fields.keySet().stream().allMatch(readType::hasField)) {
+      throw failure(
+          path,
+          "an object of "
+              + written.getClass().getName()
+              + " would be read as "
+              + read.getClass().getName()
+              + ", which has fewer fields; register the subclass with Mapping.withSubtype");
     }
-    ObjectType type = ObjectType.of(written.getClass());
-    Map<String, Object> readFields = type.presentValues(read);
+    Map<String, Object> readFields = readType.presentValues(read);
     String prefix = path.isEmpty() ? "" : path + ".";
-    type.presentValues(written)
-        .forEach((name, value) -> compare(value, readFields.get(name), prefix + name));
+    fields.forEach((name, value) -> compare(value, readFields.get(name), prefix + name));
   }
 
   private void compareCollections(Collection<?> written, Collection<?> read, String path) {
-    if (written instanceof Set && !(read instanceof Set)) {
-      throw changedClass(written, read, path);
-    }
+
     if (written instanceof SortedSet<?> one && read instanceof SortedSet<?> other) {
       requireSameOrder(one.comparator(), other.comparator(), path);
     }
@@ -179,18 +175,6 @@ public final class RoundTripCheck {
     }
   }
 
-  private static InvalidDocumentException changedClass(Object written, Object read, String path) {
-    return failure(
-        path,
-        "an object of "
-            + written.getClass().getName()
-            + " would be read as "
-            + read.getClass().getName()
-            + (read.getClass().isInstance(written)
-                ? "; register the subclass with Mapping.withSubtype"
-                : "; declare the exact type of the value, or convert the value first"));
-  }
-
   private static InvalidDocumentException changedValue(Object written, Object read, String path) {
     return failure(
         path,
@@ -202,5 +186,25 @@ public final class RoundTripCheck {
 
   private static InvalidDocumentException failure(String path, String message) {
     return new InvalidDocumentException(path.isEmpty() ? message : "at '" + path + "': " + message);
+  }
+
+  /**
+   * Returns true if a written value is unchanged when it is read back. An upcast may add default
+   * values at any depth.
+   */
+  public static boolean isPreserved(Value written, Value read) {
+    if (PathValues.isObject(written) && PathValues.isObject(read)) {
+      Map<String, Value> all = ((Value.MapValue) read).entries();
+      return ((Value.MapValue) written)
+          .entries().entrySet().stream()
+              .allMatch(
+                  one -> isPreserved(one.getValue(), all.getOrDefault(one.getKey(), Value.NULL)));
+    }
+    if (written instanceof Value.ListValue one && read instanceof Value.ListValue other) {
+      return one.values().size() == other.values().size()
+          && IntStream.range(0, one.values().size())
+              .allMatch(i -> isPreserved(one.values().get(i), other.values().get(i)));
+    }
+    return written.equals(read);
   }
 }

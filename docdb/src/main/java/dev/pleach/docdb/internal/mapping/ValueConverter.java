@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,28 +48,35 @@ public final class ValueConverter {
    *     library types, such as a library's dates
    * @param allowsNull whether a Java null is stored as null instead of being rejected
    * @param converter returns the object to store in place of an object of an application type
+   * @param onSet receives each list that is converted from a set
    */
   private record Context(
-      int depth, boolean isInMappedObject, boolean allowsNull, UnaryOperator<Object> converter) {
-    private static final Context OF_DOCUMENT = new Context(0, false, false, object -> object);
+      int depth,
+      boolean isInMappedObject,
+      boolean allowsNull,
+      UnaryOperator<Object> converter,
+      Consumer<Value> onSet) {
+    private static final Context OF_DOCUMENT =
+        new Context(0, false, false, object -> object, list -> {});
 
     Context nested() {
       if (depth >= Document.NESTING_MAX) {
         throw new InvalidDocumentException(
             "nested deeper than " + Document.NESTING_MAX + " levels; flatten the document");
       }
-      return new Context(depth + 1, isInMappedObject, allowsNull, converter);
+      return new Context(depth + 1, isInMappedObject, allowsNull, converter, onSet);
     }
   }
 
-  /** Converts an object to a map of its fields. */
-  public static Value.MapValue ofFields(Object object, UnaryOperator<Object> converter) {
-    return (Value.MapValue) ofFields(object, new Context(0, true, true, converter));
+  /** Converts an object to a map of its fields, and reports the lists that were sets. */
+  public static Value.MapValue ofFields(
+      Object object, UnaryOperator<Object> converter, Consumer<Value> onSet) {
+    return (Value.MapValue) ofFields(object, new Context(0, true, true, converter, onSet));
   }
 
   /** Converts the content of one field of a mapped object to a value. */
   public static Value ofObject(Object object, UnaryOperator<Object> converter) {
-    return of(object, new Context(0, true, object != null, converter));
+    return of(object, new Context(0, true, object != null, converter, list -> {}));
   }
 
   /**
@@ -93,7 +101,7 @@ public final class ValueConverter {
 
   /** Converts a Java object in the same way as {@link #of}, but accepts null at any depth. */
   public static Value ofNullable(@Nullable Object object) {
-    return of(object, new Context(0, false, true, unchanged -> unchanged));
+    return of(object, new Context(0, false, true, unchanged -> unchanged, list -> {}));
   }
 
   private static Value ofNamed(String name, Object object, Context context) {
@@ -126,7 +134,11 @@ public final class ValueConverter {
       return optional.isPresent() ? of(optional.get(), context) : Value.NULL;
     }
     if (object instanceof Collection<?> collection) {
-      return ofList(collection, context.nested());
+      Value list = ofList(collection, context.nested());
+      if (collection instanceof Set) {
+        context.onSet().accept(list);
+      }
+      return list;
     }
     if (object instanceof Map<?, ?> map) {
       return ofMap(map, map instanceof LinkedHashMap, context.nested());

@@ -5,13 +5,16 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
+import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.QueryPlan;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.Constraint;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.limit.QuerySnapshot;
+import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.store.StreamChanges;
@@ -27,6 +30,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -199,7 +203,7 @@ public final class PlannedQuery {
   public QueryPlan explain(boolean isSorted) {
     Optional<TextCandidates> text = textCandidates();
     if (text.isPresent()) {
-      var unused = (isSorted ? sorted(text.get()) : matching(text.get())).limit(limit).count();
+      examine(() -> isSorted ? sorted(text.get()) : matching(text.get()));
       return new QueryPlan(
           Optional.of(text.get().index),
           true,
@@ -209,7 +213,7 @@ public final class PlannedQuery {
           documentsExamined());
     }
     PlanExecutor executor = select(isSorted, false);
-    var unused = (isSorted ? executor.inOrder() : executor.inAnyOrder()).limit(limit).count();
+    examine(isSorted ? executor::inOrder : executor::inAnyOrder);
     Plan plan = executor.plan();
     Set<Index> used = new LinkedHashSet<>();
     plan.index().ifPresent(used::add);
@@ -302,11 +306,13 @@ public final class PlannedQuery {
   }
 
   /** Lazily inserts documents, given in any order, into a sorted stream. */
-  public static Stream<Document> merge(Stream<Document> sorted, List<Document> more, Sort sort) {
+  public static Stream<Document> merge(Stream<Document> sorted, List<BufferedRow> more, Sort sort) {
     SortOrder order = ApiBridge.order(sort);
     Iterator<Document> rest = sorted.iterator();
     Source<Document> first = () -> rest.hasNext() ? rest.next() : null;
-    Source<Document> second = Source.of(more.stream().sorted(order.comparator()).toList());
+    Source<Document> second =
+        Source.of(more.stream().sorted(order::compareRows).toList())
+            .map(one -> one.row().toDocument());
     return stream(new SortedMerge(List.of(first, second), order).iterator());
   }
 
@@ -314,5 +320,14 @@ public final class PlannedQuery {
     return StreamSupport.stream(
         Spliterators.spliteratorUnknownSize(elements, Spliterator.ORDERED | Spliterator.NONNULL),
         false);
+  }
+
+  /** Runs a query only for its statistics. */
+  private void examine(Supplier<Source<Document>> results) {
+    try (Reservation memory = Reservation.open()) {
+      var unused = memory.run(() -> results.get().limit(limit).count());
+    } catch (QueryMemoryException e) {
+      // The plan shows why the query needs so much memory.
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.query;
 
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.SortBuffer;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges sorted sources of documents, and omits the duplicates. Not thread-safe. */
 final class SortedMerge implements Source<Document> {
-  private record Head(Document document, SortOrder.KeyedRow keys, Source<Document> rest) {}
+  private record Head(Document document, BufferedRow keys, Source<Document> rest) {}
 
   private final SortOrder order;
   private final PriorityQueue<Head> heads;
@@ -27,15 +28,19 @@ final class SortedMerge implements Source<Document> {
 
   /** Reads a source completely, and returns its first documents in sort order. */
   static Source<Document> sort(Source<Document> documents, SortOrder order, long limit) {
-    SortBuffer<SortOrder.KeyedRow> buffer = order.buffer(limit);
+    SortBuffer<BufferedRow> buffer = order.buffer(limit, false);
     for (Document next = documents.poll(); next != null; next = documents.poll()) {
-      buffer.add(keysOf(next, order));
+      buffer.add(order.keysOf(next));
     }
-    return Source.of(buffer.sorted()).map(found -> found.row().toDocument());
-  }
-
-  private static SortOrder.KeyedRow keysOf(Document document, SortOrder order) {
-    return order.withKeys(order.metadata().apply(document.toValue()));
+    Source<BufferedRow> sorted = Source.of(buffer.sorted());
+    return () -> {
+      BufferedRow next = sorted.poll();
+      if (next == null) {
+        buffer.close(); // One query may sort many groups of ties.
+        return null;
+      }
+      return next.row().toDocument();
+    };
   }
 
   private int compare(Head left, Head right) {
@@ -51,7 +56,7 @@ final class SortedMerge implements Source<Document> {
     for (Source<Document> source : waiting) {
       Document next = source.poll();
       if (next != null) {
-        heads.add(new Head(next, keysOf(next, order), source));
+        heads.add(new Head(next, order.keysOf(next), source));
       }
     }
     waiting.clear();

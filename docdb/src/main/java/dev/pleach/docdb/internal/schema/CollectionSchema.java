@@ -298,4 +298,11 @@ public final class CollectionSchema {
         current ->
             current.schema().validateWrite(scope.name(), Optional::empty, inserted.toValue()));
   }
+
+  /** Returns true if a document satisfies the schema. */
+  public boolean accepts(Document document) {
+    return active
+        .map(current -> current.schema().validate(document.toValue()).isEmpty())
+        .orElse(true);
+  }
 }

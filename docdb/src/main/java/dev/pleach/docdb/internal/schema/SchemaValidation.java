@@ -65,5 +65,8 @@ public final class SchemaValidation {
    */
   public void validate() {
     checks.forEach(check -> check.validate(finalStates.get(check.name)));
+    // A request retains its edits until its end, and their states may not fit into memory.
+    checks.forEach(check -> check.before = null);
+    finalStates.clear();
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.update;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.SetLists;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -47,8 +49,9 @@ final class ListPatch {
         && target.current().filter(isList.negate()).isEmpty();
   }
 
-  private static List<Value> items(Optional<Value> list) {
-    return list.map(value -> ((Value.ListValue) value).values()).orElse(List.of());
+  /** Returns the elements, or an empty list if the value is no list. */
+  static List<Value> items(Optional<Value> value) {
+    return value.orElse(Value.NULL) instanceof Value.ListValue list ? list.values() : List.of();
   }
 
   /**
@@ -58,17 +61,20 @@ final class ListPatch {
    * preserves concurrent writes to the element.
    */
   static void apply(
+      ValuePatch patch,
       UpdateTarget target,
       Optional<Value> original,
       Optional<Value> changed,
       Optional<Value> mapped) {
-    List<Value> before = items(original);
-    List<Value> after = items(changed);
-    if (target.current().isEmpty() && !before.isEmpty()) {
-      create(target, after);
+    if (target.current().isEmpty() && !items(original).isEmpty()) {
+      create(target, items(original), items(changed));
       return;
     }
-    List<Value> current = mappedElements(target, mapped);
+    SetLists sets = patch.sets();
+    List<Value> read = new MappedValues(sets).ofList(items(target.current()), items(mapped));
+    List<Value> before = items(original).stream().map(sets::sorted).toList();
+    List<Value> after = items(changed).stream().map(sets::sorted).toList();
+    List<Value> current = read.stream().map(sets::sorted).toList();
     List<Value> from = identities(before);
     List<Value> to = identities(after);
     int[] currentIndexes = matchIndexes(from, identities(current));
@@ -88,18 +94,18 @@ final class ListPatch {
             isPresent ? currentIndexes[i] : element.equals(before.get(i)) ? REMOVED : NEW;
         if (isPresent) {
           UpdateTarget elementTarget = target.child(Integer.toString(currentIndexes[i]));
-          DocumentPatch.apply(
+          patch.apply(
               elementTarget,
-              Optional.of(before.get(i)),
-              Optional.of(element),
-              Optional.of(current.get(currentIndexes[i])));
+              Optional.of(items(original).get(i)),
+              Optional.of(items(changed).get(newIndexes[i])),
+              Optional.of(read.get(currentIndexes[i])));
         }
       } else if (isPresent && current.get(currentIndexes[i]).equals(before.get(i))) {
         isRemoved[currentIndexes[i]] = true;
       }
     }
     Map<Integer, List<Integer>> added = groupInsertions(elements, isMoved);
-    removeAndInsert(target, isRemoved, added, after);
+    removeAndInsert(target, isRemoved, added, items(changed));
     move(target, resultingOrder(isRemoved, added), elements, isMoved);
   }
 
@@ -107,53 +113,22 @@ final class ListPatch {
    * Creates a list whose original value was a default value that is not stored. If two devices both
    * write the default elements, the elements must not be duplicated.
    */
-  private static void create(UpdateTarget target, List<Value> elements) {
-    if (new HashSet<>(elements).size() == elements.size()) {
-      target.pushOnce(elements);
-    } else {
+  static void create(UpdateTarget target, List<Value> defaults, List<Value> elements) {
+    Set<Value> unwritten = new HashSet<>(defaults);
+    if (unwritten.size() < defaults.size()) {
       target.set(Value.of(elements));
+      return;
     }
-  }
-
-  /**
-   * Returns the stored elements as the application reads them. The application's class may have
-   * reordered the elements, so a mapped element replaces the stored element at the same index only
-   * if the two are consistent.
-   */
-  private static List<Value> mappedElements(UpdateTarget target, Optional<Value> mapped) {
-    List<Value> stored = items(target.current());
-    List<Value> mappedValue = items(mapped.filter(Value.ListValue.class::isInstance));
-    if (mappedValue.size() != stored.size()) {
-      return stored;
+    if (elements.isEmpty()) {
+      target.push(elements);
     }
-    return IntStream.range(0, stored.size())
-        .mapToObj(
-            i ->
-                isConsistent(stored.get(i), mappedValue.get(i))
-                    ? mappedValue.get(i)
-                    : stored.get(i))
-        .toList();
-  }
-
-  /**
-   * Returns true if a mapped value is consistent with a stored value. A stored null is consistent
-   * with any value, because a stored null is also read as a default value.
-   */
-  private static boolean isConsistent(Value stored, Value mappedValue) {
-    if (PathValues.isObject(stored) && PathValues.isObject(mappedValue)) {
-      Map<String, Value> fields = ((Value.MapValue) stored).entries();
-      return ((Value.MapValue) mappedValue)
-          .entries().entrySet().stream()
-              .allMatch(
-                  one ->
-                      isConsistent(fields.getOrDefault(one.getKey(), Value.NULL), one.getValue()));
+    for (Value element : elements) {
+      if (unwritten.remove(element)) {
+        target.pushOnce(List.of(element));
+      } else {
+        target.push(List.of(element));
+      }
     }
-    if (stored instanceof Value.ListValue one && mappedValue instanceof Value.ListValue other) {
-      return one.values().size() == other.values().size()
-          && IntStream.range(0, one.values().size())
-              .allMatch(i -> isConsistent(one.values().get(i), other.values().get(i)));
-    }
-    return stored.equals(Value.NULL) || stored.equals(mappedValue);
   }
 
   private static List<Value> identities(List<Value> elements) {
@@ -390,29 +365,5 @@ final class ListPatch {
         to = match + 1;
       }
     }
-  }
-
-  /**
-   * Applies the change of a list that represents a set. A member that several writers add occurs
-   * only once, and a removed member is removed at every index.
-   */
-  static void applyToSet(
-      UpdateTarget target,
-      Optional<Value> original,
-      Optional<Value> changed,
-      Optional<Value> mapped) {
-    if (!isListChange(target, changed, changed)) {
-      DocumentPatch.apply(target, original, changed, mapped);
-      return;
-    }
-    List<Value> before = items(original.filter(Value.ListValue.class::isInstance));
-    List<Value> after = items(changed);
-    List<Value> current = mappedElements(target, mapped);
-    for (int at = current.size() - 1; at >= 0; at--) {
-      if (before.contains(current.get(at)) && !after.contains(current.get(at))) {
-        target.remove(at, 1);
-      }
-    }
-    target.pushOnce(after.stream().filter(value -> !current.contains(value)).toList());
   }
 }

@@ -9,6 +9,7 @@ import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.SetLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ public record PipelineUpdate(List<StageExecutor.Transform> stages) {
         changed.forEach(
             (name, after) -> {
               UpdateTarget field = root.child(name);
-              DocumentPatch.apply(field, field.current(), after, field.current());
+              new ValuePatch(new SetLists()).apply(field, field.current(), after, field.current());
             });
   }
 }

@@ -82,6 +82,7 @@ public final class TreePatch {
     }
   }
 
+  private final ValuePatch values;
   private final UpdateTarget tree;
   private final NodeIndex original;
   private final NodeIndex changed;
@@ -94,10 +95,12 @@ public final class TreePatch {
   private final Set<String> addedOrMoved = new HashSet<>();
 
   private TreePatch(
+      ValuePatch values,
       UpdateTarget tree,
       Optional<Value> original,
       Optional<Value> changed,
       Optional<Value> mapped) {
+    this.values = values;
     this.tree = tree;
     this.original = new NodeIndex(original);
     this.changed = new NodeIndex(changed);
@@ -112,11 +115,12 @@ public final class TreePatch {
    *     DocumentPatch}
    */
   public static void apply(
+      ValuePatch values,
       UpdateTarget tree,
       Optional<Value> original,
       Optional<Value> changed,
       Optional<Value> mapped) {
-    TreePatch patch = new TreePatch(tree, original, changed, mapped);
+    TreePatch patch = new TreePatch(values, tree, original, changed, mapped);
     patch.findAddedOrMoved(ROOT);
     patch.applyToChildren(ROOT);
     patch.removeDeletedChildren(ROOT);
@@ -150,7 +154,7 @@ public final class TreePatch {
         }
         Optional<Value> before =
             original.fields(id).or(() -> Optional.of(Document.EMPTY.toValue()));
-        DocumentPatch.apply(tree.child(id), before, changed.fields(id), mapped.fields(id));
+        values.apply(tree.child(id), before, changed.fields(id), mapped.fields(id));
       } else if (isModified(id)) {
         tree.addNode(
             id,
@@ -166,7 +170,7 @@ public final class TreePatch {
 
   private boolean isModified(String id) {
     return addedOrMoved.contains(id)
-        || !original.fields(id).equals(changed.fields(id))
+        || !values.sets().areEqual(original.fields(id), changed.fields(id))
         || changed.childrenOf(id).stream().anyMatch(this::isNeeded);
   }
 
@@ -204,7 +208,7 @@ public final class TreePatch {
   private boolean shouldDelete(String id) {
     return original.has(id)
         && !changed.has(id)
-        && original.fields(id).equals(mapped.fields(id))
+        && values.sets().areEqual(original.fields(id), mapped.fields(id))
         && original.parent(id).equals(mapped.parent(id))
         && current.childrenOf(id).stream().allMatch(this::shouldDelete);
   }

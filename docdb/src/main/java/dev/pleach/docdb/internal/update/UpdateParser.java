@@ -64,14 +64,17 @@ public final class UpdateParser {
     for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
       FieldPath path = parseUpdatablePath(entry.getKey());
       UpdateAction action = factory.apply(entry.getValue());
-      steps.add(new UpdateStep(path, action, UpdateStep.Kind.of(operator, entry.getValue())));
+      steps.add(
+          new UpdateStep(
+              path, action, UpdateStep.Kind.of(operator, entry.getValue()), entry.getValue()));
       if (operator.equals("$rename")) {
         // This step does nothing. The step reserves the destination, so that no other step can
         // change it.
         FieldPath destination = parseUpdatablePath(((Value.Text) entry.getValue()).value());
         requireNoPositions(path);
         requireNoPositions(destination);
-        steps.add(new UpdateStep(destination, unused -> {}, UpdateStep.Kind.COMPUTATION));
+        steps.add(
+            new UpdateStep(destination, unused -> {}, UpdateStep.Kind.COMPUTATION, Value.NULL));
       }
     }
     return steps;

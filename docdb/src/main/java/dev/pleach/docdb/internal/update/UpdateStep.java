@@ -4,7 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 
 /** One validated operator of an update, together with the path that the operator applies to. */
-public record UpdateStep(FieldPath path, UpdateAction action, Kind kind) {
+public record UpdateStep(FieldPath path, UpdateAction action, Kind kind, Value operand) {
   /** How a step depends on the current value. */
   public enum Kind {
     /** The step applies only to a new document. */

@@ -101,6 +101,12 @@ public final class UpdateTarget {
     return at(new FieldPath(parts));
   }
 
+  boolean isWithin(UpdateTarget other) {
+    List<String> prefix = other.field.parts();
+    return field.parts().size() >= prefix.size()
+        && field.parts().subList(0, prefix.size()).equals(prefix);
+  }
+
   /** Returns the target for another path in the same document. */
   public UpdateTarget at(FieldPath other) {
     return new UpdateTarget(editor, snapshot, document, other);

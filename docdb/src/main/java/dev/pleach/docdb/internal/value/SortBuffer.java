@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
 import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.BufferedValue;
 import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
@@ -8,6 +9,7 @@ import dev.pleach.docdb.internal.limit.SizeCounter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,21 @@ public final class SortBuffer<T> implements SizeCounter.Measurable {
         limit == Long.MAX_VALUE
             ? BufferMemory.growing(use)
             : BufferMemory.recounting(use, elements);
+  }
+
+  /** Creates a buffer that encodes its elements, as {@link BufferMemory#encoding} describes. */
+  public static <T extends BufferedValue.Holder> SortBuffer<T> encoding(
+      Comparator<? super T> order, long limit, MemoryUse use, boolean mayShareValues) {
+    SortBuffer<T> buffer = new SortBuffer<>(order, limit, use);
+    buffer.memory = Objects.requireNonNull(buffer.memory).encoding(buffer.elements, mayShareValues);
+    return buffer;
+  }
+
+  /** Releases the reserved memory after the last use of the elements. */
+  public void close() {
+    if (memory != null) {
+      memory.close();
+    }
   }
 
   public void add(T element) {

@@ -156,7 +156,7 @@ public final class CollectionWriter {
 
   /** The outcome of one edit. Must be used only on the engine thread. */
   private static final class Outcome {
-    private final boolean retainsBefore;
+    private boolean retainsBefore;
     private boolean matched;
     private boolean modified;
     private Optional<Document> before = Optional.empty();
@@ -174,6 +174,14 @@ public final class CollectionWriter {
     void match(Document current) {
       matched = true;
       before = Optional.of(current).filter(any -> retainsBefore);
+    }
+
+    /** Releases the document, because a transaction retains this object, and repeats the edit. */
+    Optional<Document> takeBefore() {
+      Optional<Document> taken = before;
+      before = Optional.empty();
+      retainsBefore = false;
+      return taken;
     }
   }
 
@@ -254,6 +262,7 @@ public final class CollectionWriter {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
       ids.add(id);
+      retain(full.toValue());
       batches.add(insertion(id, full, writeDocument), bytes);
     }
     return submit(
@@ -310,6 +319,10 @@ public final class CollectionWriter {
               }
             });
     return commit(List.of(edit));
+  }
+
+  void retain(Value operand) {
+    access.retain(operand);
   }
 
   private Value newId() {
@@ -404,7 +417,7 @@ public final class CollectionWriter {
             ? Optional.of(DocumentIdMapper.materialize(id, done.after()))
             : Optional.empty();
     return new SingleResult(
-        true, outcome.modified, Optional.empty(), outcome.before, after, done.commits());
+        true, outcome.modified, Optional.empty(), outcome.takeBefore(), after, done.commits());
   }
 
   /** Changes every document that matches, in one atomic batch. */

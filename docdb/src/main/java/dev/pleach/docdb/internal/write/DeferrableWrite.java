@@ -61,8 +61,9 @@ final class DeferrableWrite<R> {
   private final CollectionAccess access;
   private final List<Edit> edits;
   private final Function<List<DocumentEdit>, CompletionStage<R>> commit;
-  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
-  private final CompletableFuture<R> result;
+
+  /** Has no result, because a transaction retains this object until its commit. */
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   // The steps of a write run one after another, so these fields need no synchronization.
   private Optional<CompletionStage<Void>> lockRequest = Optional.empty();
@@ -83,11 +84,12 @@ final class DeferrableWrite<R> {
     this.access = access;
     this.edits = edits.stream().map(edit -> new Edit(edit)).toList();
     this.commit = commit;
-    this.result = started.thenCompose(any -> retryIfDeferred(this::attempt));
   }
 
   CompletionStage<R> run() {
-    started.complete(true);
+    CompletionStage<R> result =
+        Tasks.start(() -> retryIfDeferred(this::attempt))
+            .whenComplete((done, failure) -> ended.complete(true));
     return engine.progress().trackCommit(edits.size(), result);
   }
 
@@ -121,7 +123,7 @@ final class DeferrableWrite<R> {
 
   private CompletionStage<Void> lock() {
     if (lockRequest.isEmpty()) {
-      lockRequest = Optional.of(locks.acquire(edits.stream().map(Edit::id).toList(), result));
+      lockRequest = Optional.of(locks.acquire(edits.stream().map(Edit::id).toList(), ended));
     }
     return lockRequest.orElseThrow();
   }
@@ -203,7 +205,7 @@ final class DeferrableWrite<R> {
 
     /** Returns true if the write has ended, and its transaction is repeating this edit. */
     private boolean isReplay() {
-      return result.isDone();
+      return ended.isDone();
     }
 
     private Optional<CollectionWriter.Change> evaluate(

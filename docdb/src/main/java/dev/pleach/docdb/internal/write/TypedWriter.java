@@ -16,13 +16,16 @@ import dev.pleach.docdb.internal.update.DocumentLimits;
 import dev.pleach.docdb.internal.update.DocumentPatch;
 import dev.pleach.docdb.internal.update.TreePatch;
 import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.docdb.internal.update.ValuePatch;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.SetLists;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Writes application objects into a collection. The parts of a document that the class does not map
@@ -84,13 +87,19 @@ public final class TypedWriter<T> {
     UpdateTarget root = new UpdateTarget(editor, state, plain.toValue());
     for (String tree : Set.copyOf(ApiBridge.trees(mapping))) {
       Optional<Value> nodes = Optional.ofNullable(document.fields().get(tree));
-      TreePatch.apply(root.child(tree), Optional.empty(), nodes, Optional.empty());
+      TreePatch.apply(
+          new ValuePatch(new SetLists()),
+          root.child(tree),
+          Optional.empty(),
+          nodes,
+          Optional.empty());
     }
   }
 
   public CompletionStage<UpdateResult> update(T original, T changed) {
     Document before = mapping.toDocument(original);
     Document after = toWritten(changed);
+    writer.retain(before.toValue());
     if (!id(before).equals(id(after))) {
       throw new InvalidDocumentException(
           "an _id cannot be changed, got "
@@ -99,32 +108,42 @@ public final class TypedWriter<T> {
               + JsonText.abbreviated(id(after))
               + "; insert the object under its new id and delete the old one");
     }
-    Set<String> sets = ApiBridge.setFieldNames(mapping, changed);
+
     return change(
         id(after),
         (editor, state, stored) -> {
           Document mapped =
-              hasList(before.toValue()) && !stored.equals(before)
+              (isNested(before) || isNested(after)) && !stored.equals(before)
                   ? ApiBridge.roundTrip(mapping, stored).orElse(stored)
                   : stored;
-          new DocumentPatch(before, after, sets, ApiBridge.trees(mapping))
-              .apply(editor, state, stored, mapped);
+          newPatch(before, after, mapped).apply(editor, state, stored, mapped);
         });
   }
 
-  /**
-   * Returns true if a value contains a list. Only lists and trees are searched for the elements
-   * that the caller has read.
-   */
-  private static boolean hasList(Value value) {
-    return value instanceof Value.ListValue
-        || (PathValues.isObject(value)
-            && ((Value.MapValue) value).entries().values().stream().anyMatch(TypedWriter::hasList));
+  /** Returns false if all fields are scalars, whose patch does not depend on the class. */
+  private static boolean isNested(Document document) {
+    return document.fields().values().stream()
+        .anyMatch(value -> value instanceof Value.ListValue || PathValues.isObject(value));
+  }
+
+  private DocumentPatch newPatch(Document before, Document after, Document mapped) {
+    SetLists sets = new SetLists();
+    Stream.of(before, after, mapped)
+        .filter(TypedWriter::isNested)
+        .forEach(document -> ApiBridge.findSets(mapping, document, sets));
+    return new DocumentPatch(
+        before,
+        after,
+        sets,
+        ApiBridge.trees(mapping),
+        other ->
+            schema.accepts(other)
+                && ApiBridge.roundTrip(mapping, other).equals(ApiBridge.roundTrip(mapping, after)));
   }
 
   public CompletionStage<UpdateResult> replace(T object) {
     Document replacement = toWritten(object);
-    Set<String> sets = ApiBridge.setFieldNames(mapping, object);
+
     return change(
         id(replacement),
         (editor, state, stored) -> {
@@ -135,8 +154,7 @@ public final class TypedWriter<T> {
               ApiBridge.mapsPlainDocuments(mapping)
                   ? schema.withUnknownFields(mapped, replacement)
                   : replacement;
-          new DocumentPatch(mapped, after, sets, ApiBridge.trees(mapping))
-              .apply(editor, state, stored, mapped);
+          newPatch(mapped, after, mapped).apply(editor, state, stored, mapped);
         });
   }
 
@@ -157,6 +175,7 @@ public final class TypedWriter<T> {
   private Document toWritten(T object) {
     Document document = ApiBridge.toDocumentForWrite(mapping, object);
     DocumentLimits.requireDocument(document);
+    writer.retain(document.toValue());
     return document;
   }
 

@@ -37,6 +37,7 @@ public final class UpdateRunner {
   }
 
   public UpdateCall newCall(Filter filter, Update update, UpdateOptions options) {
+    ApiBridge.steps(update).forEach(step -> writer.retain(step.operand()));
     return new UpdateCall(update, filter, options, clock, schema::withUnknownFields);
   }
 
@@ -114,6 +115,7 @@ public final class UpdateRunner {
    */
   public CollectionWriter.Change replacement(Document document) {
     CollectionWriter.Change fullReplacement = Replacement.of(document);
+    writer.retain(document.toValue());
     return schema.version() == 0
         ? fullReplacement
         : (editor, state, current) ->

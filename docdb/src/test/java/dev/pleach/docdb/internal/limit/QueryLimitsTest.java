@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Aggregation;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Find;
@@ -19,6 +21,7 @@ import dev.pleach.docdb.QueryTimeoutException;
 import dev.pleach.docdb.RequestMemory;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Stage;
+import dev.pleach.docdb.Update;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,7 +49,8 @@ class QueryLimitsTest {
               .clocks(this::readClock, () -> 0)
               .offline()
               .build());
-  private final Collection items = pleach.createDatabase().createCollection("c");
+  private final Database database = pleach.createDatabase();
+  private final Collection items = database.createCollection("c");
 
   record Item(int id) {}
 
@@ -134,6 +138,51 @@ class QueryLimitsTest {
   }
 
   @Test
+  void aggregate_fitsOnlyAsEncodedRows_returnsTheSameResults() {
+    items.updateMany(Filter.all(), Update.set("s", IntStream.range(100, 400).boxed().toList()));
+"""
+{'$sort':{'g':-1}}
+{'$project':{'z':'$g','s':1,'a':{'y':[[true]],'b':'$_id'}}},{'$sort':{'z':-1}}
+{'$sort':{'g':-1}},{'$group':{'_id':'$g','first':{'$first':'$_id'}}}
+{'$sample':{'size':100}},{'$sort':{'_id':1}}
+{'$limit':2},{'$lookup':{'from':'c','localField':'_id','foreignField':'g','as':'o'}}
+{'$bucketAuto':{'groupBy':'$_id','buckets':3}}
+{'$setWindowFields':{'partitionBy':{'$mod':['$_id',5]},'output':{'n':{'$sum':1}}}}
+"""
+        .lines()
+        .map(this::pipeline)
+        .forEach(
+            query ->
+                assertThat(inSmallBudget(query::toList))
+                    .isNotEmpty()
+                    .hasToString(query.toList().toString()));
+    assertThat(budget.used()).isZero();
+  }
+
+  @Test
+  void transaction_beyondBudget_writesNothingAndReleasesItsMemory() {
+
+    try (Reservation other = Reservation.root(MemoryBudget.PROCESS)) {
+      other.add(
+          Runtime.getRuntime().maxMemory() / 5 * 2 - (1 << 20),
+          new MemoryUse("another call", "wait"));
+      assertThatThrownBy(
+              () ->
+                  database.runInTransaction(
+                      tx -> {
+                        for (int i = 0; i < 100; i++) {
+                          tx.collection("c")
+                              .updateMany(Filter.all(), Update.push("t", "x".repeat(100_000)));
+                        }
+                      }))
+          .isInstanceOf(QueryMemoryException.class)
+          .hasMessageContaining("the transaction");
+    }
+    assertThat(items.countDocuments(Filter.eq("t", Value.NULL))).isEqualTo(100);
+    assertThat(MemoryBudget.PROCESS.used()).isZero();
+  }
+
+  @Test
   void query_otherCallUsesTheBudget_onlyLargeQueriesFail() {
     Supplier<List<Document>> sort = items.find().sort(Sort.ascending("g"))::toList;
     try (Reservation other = Reservation.root(budget)) {
@@ -141,6 +190,8 @@ class QueryLimitsTest {
       assertThatThrownBy(() -> inSmallBudget(sort))
           .isInstanceOfSatisfying(
               QueryMemoryException.class, e -> assertThat(e.isRetryable()).isTrue());
+      assertThat(inSmallBudget(items.find().sort(Sort.ascending("g"))::explain).isInOrder())
+          .isFalse();
       assertThatThrownBy(() -> inSmallBudget(() -> items.distinct("s")))
           .hasMessageContaining("distinct");
       assertThat(inSmallBudget(() -> items.distinct("g"))).hasSize(2);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Node;
@@ -230,16 +231,51 @@ class TypedRoundTripTest {
   }
 
   @Property(tries = 2000)
-  void objectField_anyValue_isReadBackEqualOrRejected(@ForAll("anything") Object value) {
+  void objectField_anyValue_keepsItsStoredValue(@ForAll("anything") Object value) {
     TypedCollection<Untyped> all = typed(Untyped.class);
     Untyped object = new Untyped(nextId++, value);
     try {
       all.insertOne(object);
     } catch (InvalidDocumentException e) {
+      assertThat(hasOnlyStringKeys(value)).as(e.getMessage()).isFalse();
       assertThat(documents.findById(object.id())).isEmpty();
       return;
     }
-    assertThat(all.findById(object.id())).hasValue(object);
+    assertThat(all.findById(object.id()).map(all.mapping()::toDocument))
+        .hasValue(all.mapping().toDocument(object));
+  }
+
+  private static boolean hasOnlyStringKeys(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return map.keySet().stream().allMatch(String.class::isInstance)
+          && hasOnlyStringKeys(map.values());
+    }
+    return !(value instanceof java.util.Collection<?> items)
+        || items.stream().allMatch(TypedRoundTripTest::hasOnlyStringKeys);
+  }
+
+  static class Post {
+    int id;
+    java.util.Collection<String> tags;
+    Map<String, Integer> votes;
+  }
+
+  static class Draft extends Post {}
+
+  @Example
+  void write_otherClassesWithTheSameValues_isAccepted() {
+    Draft draft = new Draft();
+    draft.tags = Set.of("b", "a");
+    typed(Post.class).insertOne(draft);
+    Post read = typed(Post.class).findById(0).orElseThrow();
+    assertThat(read.tags).containsExactly("a", "b");
+    assertThat(read.votes).isEmpty();
+    typed(Untyped.class)
+        .insertOne(
+            new Untyped(
+                1, List.of(DayOfWeek.MONDAY, new Sku(7), new int[] {1}, Document.of("a", 1))));
+    assertThat(typed(Untyped.class).findById(1).orElseThrow().value())
+        .isEqualTo(List.of("MONDAY", Map.of("number", 7), List.of(1), Map.of("a", 1)));
   }
 
   @Example
@@ -323,7 +359,7 @@ class TypedRoundTripTest {
         new Ranking(1, new TreeSet<>(Comparator.reverseOrder())),
         "use the natural order");
     assertRejected(Greeting.class, new Greeting(1, "Bob"), "the constructor keeps the value");
-    assertRejected(Untyped.class, new Untyped(1, DayOfWeek.MONDAY), "declare the exact type");
+
     assertRejected(Votes.class, new Votes(1, Map.of("%:%2E", 1)), "would be read as .");
     assertRejected(Votes.class, new Votes(1, Map.of("%:%2E", 1, ".", 2)), "two keys");
   }

@@ -8,9 +8,9 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DocumentArbitraries;
 import dev.pleach.docdb.SimulatedReplica;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.SetLists;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
@@ -29,7 +29,9 @@ class DocumentPatchTest {
   private final SimulatedReplica bob = new SimulatedReplica(2);
 
   private static void applyPatch(SimulatedReplica replica, Document original, Document changed) {
-    DocumentPatch patch = new DocumentPatch(original, changed, Set.of("set"), List.of());
+    SetLists sets = new SetLists();
+    changed.get("set").ifPresent(sets::add);
+    DocumentPatch patch = new DocumentPatch(original, changed, sets, List.of(), changed::equals);
     replica.write(json("{}"), (editor, now, stored) -> patch.apply(editor, now, stored, stored));
   }
 

@@ -146,6 +146,7 @@ public final class CachedDocument {
     copy.merged = merged.as(containerType()).copy(DocumentState::copy);
     copy.parents = parents.copy();
     copy.publishedState = copy.snapshot();
+    copy.weighContainers();
     return copy;
   }
 

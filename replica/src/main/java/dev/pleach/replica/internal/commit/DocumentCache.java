@@ -361,6 +361,10 @@ public final class DocumentCache {
     reservedBytes = Math.min(commitBytes, bytesMax - bytesMax / 16);
   }
 
+  long bytesMax() {
+    return bytesMax;
+  }
+
   Checkpoints checkpoints() {
     return checkpoints;
   }

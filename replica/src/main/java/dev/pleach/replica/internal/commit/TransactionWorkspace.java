@@ -32,7 +32,6 @@ import java.util.stream.Collectors;
 public final class TransactionWorkspace {
   private static final int PREPARED_PER_STEP = 256;
 
-  private final DocumentCache documents;
   private final LocalStore local;
   private final Scopes scopes;
   private final LocalAuthor author;
@@ -41,8 +40,7 @@ public final class TransactionWorkspace {
   private final LocalCommitQueue commits;
   private final Entropy entropy;
   private final List<RecordedEdit> recordedEdits = new ArrayList<>();
-  private final Map<DocumentName, CachedDocument> copies = new HashMap<>();
-  private final Set<DocumentName> edited = new HashSet<>();
+  private final WorkingCopies copies;
 
   /**
    * An edit, the name of its document at the time of the edit, and whether the edit created a
@@ -85,7 +83,7 @@ public final class TransactionWorkspace {
       Committer committer,
       LocalCommitQueue commits,
       Entropy entropy) {
-    this.documents = documents;
+    this.copies = new WorkingCopies(documents, committer);
     this.local = local;
     this.scopes = scopes;
     this.author = author;
@@ -102,66 +100,59 @@ public final class TransactionWorkspace {
   public final class EditCall {
     private final List<DocumentEdit> edits;
     private final List<RecordedEdit> created = new ArrayList<>();
-    private final List<EditResult> results = new ArrayList<>();
+    private final Listener listener;
 
-    private EditCall(List<DocumentEdit> edits) {
+    private EditCall(List<DocumentEdit> edits, Listener listener) {
       this.edits = edits;
+      this.listener = listener;
     }
 
-    /** Applies some edits, and returns all results after the last edit. */
-    public Optional<List<EditResult>> step(BooleanSupplier isTimeUp) {
+    /** Applies some edits, and returns true after the last edit. */
+    public boolean step(BooleanSupplier isTimeUp) {
       try {
         committer.recoverInDoubtCommits();
         for (int i = 0;
-            i < local.thresholds().editsPerStep() && results.size() < edits.size();
+            i < local.thresholds().editsPerStep() && created.size() < edits.size();
             i++) {
-          apply(edits.get(results.size()));
+          apply(edits.get(created.size()));
           if (isTimeUp.getAsBoolean()) {
             break;
           }
         }
       } catch (RuntimeException e) {
-        created.forEach(recorded -> copies.remove(recorded.name()));
-        edits.forEach(edit -> copies.remove(local.tombstones().current(edit.name())));
+        created.forEach(recorded -> copies.discardLast(recorded.name()));
         throw e;
       }
-      if (results.size() < edits.size()) {
-        return Optional.empty();
+      if (created.size() < edits.size()) {
+        return false;
       }
       recordedEdits.addAll(created);
-      created.forEach(recorded -> edited.add(recorded.name()));
-      return Optional.of(results);
+      return true;
     }
 
     private void apply(DocumentEdit edit) {
       scopes.require(edit.name().scope());
       scopes.access(edit.name().scope()).requireWrite();
       DocumentName name = local.tombstones().current(edit.name());
-      CachedDocument copy = workingCopy(name);
-      created.add(new RecordedEdit(edit, name, !copy.edit(edit.edit()).isEmpty()));
-      results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
+      WorkingCopies.Result result = copies.apply(name, edit.edit());
+      created.add(new RecordedEdit(edit, name, !result.created().isEmpty()));
+      listener.onApplied(
+          new EditResult(result.document().id(), List.of(), result.document().snapshot()),
+          result.created().stream().mapToLong(block -> block.payload().length).sum(),
+          result.otherBytes());
     }
   }
 
-  public EditCall newEditCall(List<DocumentEdit> edits) {
-    return new EditCall(edits);
+  /**
+   * Receives the result of each edit, the size of its ops, and the memory of the other working
+   * copies.
+   */
+  public interface Listener {
+    void onApplied(EditResult result, long payloadBytes, long copiesBytes);
   }
 
-  private CachedDocument workingCopy(DocumentName name) {
-    CachedDocument existing = copies.get(name);
-    if (existing != null) {
-      return existing;
-    }
-    committer.prepareEdit(name.documentId());
-    CachedDocument copy = documents.open(name).copy();
-    documents.trim();
-    if (edited.contains(name)) { // A failed edit invalidated the previous copy.
-      recordedEdits.stream()
-          .filter(recorded -> recorded.name().equals(name))
-          .forEach(recorded -> copy.edit(recorded.edit().edit()));
-    }
-    copies.put(name, copy);
-    return copy;
+  public EditCall newEditCall(List<DocumentEdit> edits, Listener listener) {
+    return new EditCall(edits, listener);
   }
 
   /**

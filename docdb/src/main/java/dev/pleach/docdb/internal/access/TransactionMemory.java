@@ -1,0 +1,125 @@
+package dev.pleach.docdb.internal.access;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.limit.BufferedValue;
+import dev.pleach.docdb.internal.limit.MemoryBudget;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.Reservation;
+import dev.pleach.docdb.internal.limit.SizeCounter;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.port.IndexRow;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reserves the memory that one run of a transaction needs until the end of its commit. A method
+ * throws {@link QueryMemoryException} if the budget is exhausted. Thread-safe.
+ */
+final class TransactionMemory {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse(
+          "the transaction",
+          "change fewer documents in each transaction, for example by ranges of _id");
+
+  /** The memory of the ids, heads and rows of a document, without its content. */
+  private static final int DOCUMENT_BYTES = 1_536;
+
+  /** The memory of an edit and its block, without the operands and ops. */
+  private static final int EDIT_BYTES = 2_560;
+
+  /** The document cache shrinks by this size for each document of a large commit. */
+  private static final int CACHE_BYTES_PER_DOCUMENT = 4_096;
+
+  private static final int SMALL_DOCUMENT_BYTES = 4_096;
+
+  /** An undo step retains two merged states, which are larger than their values. */
+  private static final int UNDO_COPIES = 3;
+
+  private final Reservation root = Reservation.root(MemoryBudget.PROCESS);
+  private final Reservation copies = root.child();
+  private final Reservation edits = root.child();
+  private final SizeCounter operands = new SizeCounter();
+
+  /** The latest operand with each {@code _id}, which is usually the result of its edit. */
+  private final Map<Value, Value> wholeDocuments = new HashMap<>();
+
+  private long decodedBytes;
+
+  /** The state of a document after the writes of the transaction, with its reserved memory. */
+  record Written(Optional<BufferedValue> value, long bytes) {
+    Optional<Document> document() {
+      return value.map(one -> ApiBridge.mergedDocument((Value.MapValue) one.get()));
+    }
+
+    private long decodedBytes() {
+      return value.filter(BufferedValue::isEncoded).isPresent() ? 0 : bytes;
+    }
+  }
+
+  /** Reserves the memory of a value that an edit retains, because the commit repeats the edit. */
+  synchronized void retain(Value operand) {
+    root.add(operands.count(operand), MEMORY_USE);
+    FieldPath.child(operand, Document.ID).ifPresent(id -> wholeDocuments.put(id, operand));
+  }
+
+  /**
+   * Reserves the memory of an edit and its result, and encodes the result in a large transaction.
+   */
+  synchronized Written addEdit(
+      Optional<Written> former, Optional<Document> result, long payloadBytes) {
+    decodedBytes -= former.map(Written::decodedBytes).orElse(0L);
+    Written written = result.map(this::toWritten).orElse(new Written(Optional.empty(), 0));
+    long commitBytes = 2 * payloadBytes;
+    if (former.isEmpty()) {
+      long rowBytes =
+          written.value().map(one -> one.encodedBytes(IndexRow.VALUE_BYTES_MAX)).orElse(0L);
+      // The commit also reads the former rows of a small document, and writes its blocks again.
+      commitBytes += 2 * Math.max(0, Math.min(rowBytes, SMALL_DOCUMENT_BYTES) - payloadBytes);
+      commitBytes = DOCUMENT_BYTES + Math.max(0, commitBytes + rowBytes - CACHE_BYTES_PER_DOCUMENT);
+    }
+    edits.add(
+        EDIT_BYTES + commitBytes + written.bytes() - former.map(Written::bytes).orElse(0L),
+        MEMORY_USE);
+    decodedBytes += written.decodedBytes();
+    return written;
+  }
+
+  private Written toWritten(Document result) {
+    Value operand = wholeDocuments.remove(result.id().orElseThrow());
+    if (operand != null && operand.equals(result.toValue())) {
+      return new Written(Optional.of(BufferedValue.inStoredOrder(operand)), 0);
+    }
+    BufferedValue value = new BufferedValue(result.toValue());
+    if (decodedBytes > root.decodedBytesMax() / 2) {
+      value.encode();
+    }
+    return new Written(Optional.of(value), new SizeCounter().count(value));
+  }
+
+  synchronized void setWorkingCopies(long bytes) {
+    copies.add(bytes - copies.bytes(), MEMORY_USE);
+  }
+
+  synchronized void addUndoStates(Document document) {
+    edits.add(UNDO_COPIES * new SizeCounter().count(document.toValue()), MEMORY_USE);
+  }
+
+  /**
+   * Returns an action that releases the memory of all later edits, after those edits have failed.
+   */
+  synchronized Runnable savepoint() {
+    long bytes = edits.bytes();
+    return () -> shrinkTo(bytes);
+  }
+
+  private synchronized void shrinkTo(long bytes) {
+    edits.shrinkTo(bytes);
+  }
+
+  synchronized void close() {
+    root.close();
+  }
+}
