@@ -52,6 +52,8 @@ public final class DocumentEditor {
 
   private Predicate<DeleteOverride> overrideWriter = override -> false;
 
+  private Runnable restartListener = () -> {};
+
   private boolean isClosed;
 
   private DocumentEditor(DocumentState state, Optional<Consumer<DocumentEditor>> onBlockFull) {
@@ -264,20 +266,16 @@ public final class DocumentEditor {
     }
   }
 
-  /**
-   * Discards the ops of the current block, and writes a separate block without a time. That block
-   * loses against each concurrent write that is later than the previous edit of the document.
-   *
-   * @return the document after the separate block
-   * @hidden
-   */
-  @InternalApi
-  public DocumentSnapshot restartAfterUntimedBlock(Runnable writes) {
+  /** Replaces the current ops with a separate block without a time, and starts the edit again. */
+  void restartAfterUntimedBlock(Runnable writes) {
     block = new BlockDraft(state, isScalar, 0, usesCurrentRules, isPassive);
     writes.run();
     startNextBlock();
-    block = null;
-    return state.snapshot();
+    restartListener.run();
+  }
+
+  void onRestart(Runnable listener) {
+    restartListener = listener;
   }
 
   /** Returns true if the edit has no ops yet. */

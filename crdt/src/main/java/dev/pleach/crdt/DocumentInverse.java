@@ -69,7 +69,7 @@ record DocumentInverse(
   private void revertInsert() {
     EditedValue root = root(after);
     boolean deletes =
-        root.isUnchanged()
+        (root.isUnchanged() || inverse.others.preservesOnlyDefaults())
             && current().conflicts().equals(after.conflicts())
             && current().conflicts(Path.of("_id")).size()
                 <= Math.max(1, after.conflicts(Path.of("_id")).size());

@@ -6,6 +6,7 @@ import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.block.Block;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -207,6 +208,17 @@ final class OtherEdits {
     return causality.excludesNoEvents()
         && IntStream.range(0, pairs.length)
             .allMatch(i -> pairs[i] != 0 && events.chain(from + i) == chain);
+  }
+
+  /** Returns true if there are preserved edits, and each is a {@link DefaultsBlock}. */
+  boolean preservesOnlyDefaults() {
+    int[] preserved =
+        IntStream.range(from, from + pairs.length)
+            .filter(event -> isPreserved(Causality.op(event, 0)))
+            .toArray();
+    return preserved.length > 0
+        && Arrays.stream(preserved)
+            .allMatch(event -> DefaultsBlock.matches((Payload) causality.events().op(event)));
   }
 
   /** Returns the ops that have inserted a list element, or one of its copies, again. */

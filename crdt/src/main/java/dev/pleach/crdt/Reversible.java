@@ -57,14 +57,19 @@ public final class Reversible {
 
   /** The state of a document before an edit. */
   public static final class Start {
-    private final DocumentSnapshot before;
-    private final int eventCount;
+    private DocumentSnapshot before;
+    private int eventCount;
     private Consumer<AuthorId> onWritten = any -> {};
 
     private Start(DocumentEditor editor) {
       editor.sealEarlierEdits();
       before = editor.state().snapshot();
       eventCount = editor.state().eventCount();
+      editor.onRestart(
+          () -> {
+            before = editor.state().snapshot();
+            eventCount = editor.state().eventCount();
+          });
     }
 
     /**

@@ -621,7 +621,7 @@ public final class Database implements JsonConvertible {
    * for the initial sync.
    *
    * <p>If this instance has read the change feed of a collection that is now erased, the collection
-   * is returned until the feed's reset is read. Its queries and writes throw {@link
+   * is returned until each follower has read the reset. Its queries and writes throw {@link
    * UnknownCollectionException}.
    *
    * @throws UnknownCollectionException if the name is not in {@link #collectionNames}

@@ -132,6 +132,7 @@ class ChangeFeedTest {
   void changes_peerErasesTheCollection_resetsOnceAlsoAfterARestart() {
     insert("a");
     read();
+    String ofSecond = orders().changes(FeedEntry.START, 9).get(0).position();
     Collection orders = orders();
     TestDevice bob = network.device("bob");
     Database ofBob = bob.pleach().join(database(ann).invite());
@@ -143,6 +144,7 @@ class ChangeFeedTest {
     assertThatThrownBy(() -> erased.insertOne(Document.of("_id", "b")))
         .isInstanceOf(UnknownCollectionException.class);
     List<FeedEntry> last = erased.changes(position, 9);
+    assertThat(database(ann).collection("orders").changes(ofSecond, 9)).isEqualTo(last);
     assertThatThrownBy(() -> database(ann).collection("orders"))
         .isInstanceOf(UnknownCollectionException.class);
     assertThat(orders.changes(position, 9)).isEqualTo(last);

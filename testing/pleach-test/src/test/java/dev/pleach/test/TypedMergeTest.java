@@ -7,8 +7,10 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.TypedCollection;
+import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateResult;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +149,60 @@ class TypedMergeTest {
     typed.updateOne(stale, new Settings(1, null, Map.of(), Set.of()));
     typed.updateOne(stale, new Settings(1, null, Map.of(), Set.of("a", "b")));
     assertThat(typed.findById(1).orElseThrow().tags()).containsExactly("b");
+  }
+
+  @Example
+  void undoAndRevert_writeHasStoredADefault_keepTheDefault() {
+    UndoManager undo = team.database(team.ann).undoManager();
+    TypedCollection<Settings> typed = settings("votes", Map.of("a", 1));
+    team.network.pass(Duration.ofMinutes(1));
+    typed.replaceOne(new Settings(1, null, Map.of("a", 1, "b", 2), Set.of()));
+    undo.undo();
+    assertThat(typed.documents().findById(1))
+        .hasValue(Document.of("_id", 1, "votes", Map.of("a", 1)));
+    undo.undo();
+    assertThat(typed.findById(1)).isEmpty();
+
+    typed.documents().insertOne(Document.of("_id", 2));
+    UpdateResult first = typed.replaceOne(new Settings(2, null, Map.of("a", 1, "b", 2), Set.of()));
+    typed.updateOne(Filter.eq("_id", 2), Update.set("votes.c", 3));
+    team.database(team.ann).revert(first.commits());
+    assertThat(typed.findById(2).orElseThrow().votes()).isEqualTo(Map.of("a", 1, "c", 3));
+  }
+
+  record Person(String id, String name, int age) {}
+
+  record Club(int id, Set<Person> people, Set<BigDecimal> fees) {}
+
+  @Example
+  void updateOne_changedMembersOfASet_keepOtherFieldsAndOccurOnce() {
+    notes(team.ann)
+        .insertOne(
+            Document.of(
+                "_id",
+                1,
+                "fees",
+                List.of(1.5),
+                "people",
+                List.of(new Person("p", "Ada", 1), Map.of("name", "Bo", "age", 1, "phone", 5))));
+    TypedCollection<Club> clubs = notes(team.ann).as(Mapping.of(Club.class));
+    Club seen = clubs.findById(1).orElseThrow();
+    clubs.updateOne(Filter.eq("_id", 1), Update.set("people.0.name", "Eve"));
+    clubs.updateOne(
+        seen,
+        new Club(
+            1,
+            Set.of(new Person("p", "Ada", 2), new Person(null, "Bo", 2)),
+            Set.of(new BigDecimal("1.5"), BigDecimal.TEN)));
+    assertThat(clubs.documents().findById(1))
+        .hasValue(
+            Document.of(
+                "_id",
+                1,
+                "fees",
+                List.of(1.5, BigDecimal.TEN),
+                "people",
+                List.of(new Person("p", "Eve", 2), Map.of("name", "Bo", "age", 2, "phone", 5))));
   }
 
   private TypedCollection<Settings> settings(String field, Object defaultValue) {

@@ -20,15 +20,13 @@ import java.util.Optional;
  */
 final class TransactionMemory {
   private static final MemoryUse MEMORY_USE =
-      new MemoryUse(
-          "the transaction",
-          "change fewer documents in each transaction, for example by ranges of _id");
+      new MemoryUse("the transaction", "make fewer or smaller writes in each transaction");
 
   /** The memory of the ids, heads and rows of a document, without its content. */
-  private static final int DOCUMENT_BYTES = 1_536;
+  private static final int DOCUMENT_BYTES = 2_560;
 
   /** The memory of an edit and its block, without the operands and ops. */
-  private static final int EDIT_BYTES = 2_560;
+  private static final int EDIT_BYTES = 1_536;
 
   /** The document cache shrinks by this size for each document of a large commit. */
   private static final int CACHE_BYTES_PER_DOCUMENT = 4_096;
@@ -100,7 +98,8 @@ final class TransactionMemory {
   }
 
   synchronized void setWorkingCopies(long bytes) {
-    copies.add(bytes - copies.bytes(), MEMORY_USE);
+    // The commit releases the copies before it creates the blocks and rows of the edits.
+    copies.add(Math.max(0, bytes - edits.bytes() / 2) - copies.bytes(), MEMORY_USE);
   }
 
   synchronized void addUndoStates(Document document) {

@@ -24,6 +24,7 @@ import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.CollectionObservers;
+import dev.pleach.docdb.internal.watch.FeedFollowers;
 import dev.pleach.docdb.internal.watch.FeedPage;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.DocumentLocks;
@@ -62,8 +63,7 @@ public final class LocalCollection {
   private final DirectAccess access;
   private final DocumentLocks locks = new DocumentLocks();
 
-  /** True from the first entry of the change feed until the reset after an erasure. */
-  private volatile boolean isFollowed;
+  private final FeedFollowers followers = new FeedFollowers();
 
   LocalCollection(
       CollectionScope scope,
@@ -176,18 +176,12 @@ public final class LocalCollection {
   public CompletionStage<List<FeedEntry>> changes(String position, int limit, Duration timeout) {
     return resources
         .keepLoadedDuring(FeedPage.read(scope, replica, position, limit, timeout))
-        .thenApply(
-            entries -> {
-              isFollowed =
-                  !entries.equals(FeedPage.FINAL_RESET)
-                      && (isFollowed || !entries.isEmpty() || !position.equals(FeedEntry.START));
-              return entries;
-            });
+        .thenApply(page -> followers.onRead(position, page));
   }
 
   /** Returns true if the collection is erased, and a follower has not read its reset yet. */
   boolean hasUnreadReset() {
-    return isFollowed && scope.isErased();
+    return !followers.isEmpty() && scope.isErased();
   }
 
   public DocumentArchiver archiver() {

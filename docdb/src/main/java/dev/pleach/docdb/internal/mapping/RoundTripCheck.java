@@ -162,6 +162,13 @@ public final class RoundTripCheck {
     for (Map.Entry<?, ?> entry : written.entrySet()) {
       String name = MapKeys.toFieldName(entry.getKey(), toValue);
       Object key = readKeys.get(name);
+      if (key instanceof String && !(toValue.apply(entry.getKey()) instanceof Value.Text)) {
+        throw failure(
+            path,
+            "the key "
+                + name
+                + " would be read as a string; use string keys, or declare the type of the keys");
+      }
       compare(entry.getKey(), key, path + "." + name);
       compare(entry.getValue(), read.get(key), path + "." + name);
     }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.revert;
 
+import dev.pleach.crdt.DefaultsBlock;
 import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentSnapshot;
@@ -172,11 +173,15 @@ public final class WriteReverter {
     List<Reversible> changes = new ArrayList<>();
     for (int from = 0, to = 1; to <= edits.size(); to++) {
       if (to == edits.size()
+          || DefaultsBlock.matches(edits.get(from))
+          || DefaultsBlock.matches(edits.get(to))
           || isDelete(edits.get(to - 1))
           || (before.exists() && isDelete(edits.get(to)))
           || (to == from + 2 && DeleteOverride.isOverride(edits.get(from)))) {
         DocumentSnapshot after = merge.apply(edits.subList(from, to));
-        changes.add(0, Reversible.of(before, after, edits.get(from), edits.get(to - 1)));
+        if (!DefaultsBlock.matches(edits.get(from))) {
+          changes.add(0, Reversible.of(before, after, edits.get(from), edits.get(to - 1)));
+        }
         before = after;
         from = to;
       }

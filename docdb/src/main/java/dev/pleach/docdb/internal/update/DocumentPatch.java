@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.update;
 
+import dev.pleach.crdt.DefaultsBlock;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Value;
@@ -44,7 +45,7 @@ public record DocumentPatch(
         new UpdateTarget(editor, snapshot, stored.toValue()),
         mapped);
     if (defaults.mustBeStored()) {
-      DocumentSnapshot complete = editor.restartAfterUntimedBlock(defaults::store);
+      DocumentSnapshot complete = DefaultsBlock.write(editor, defaults::store);
       apply(new ValuePatch(sets), new UpdateTarget(editor, complete, complete.toValue()), mapped);
     }
   }

@@ -3,11 +3,13 @@ package dev.pleach.docdb.internal.update;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.SetLists;
+import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -71,6 +73,10 @@ record MappedValues(SetLists sets) {
           ? new HashSet<>(ofSet(one.values(), other.values())).equals(new HashSet<>(other.values()))
           : ofList(one.values(), other.values()).equals(other.values());
     }
-    return stored.equals(Value.NULL) || stored.equals(mapped);
+    return stored.equals(Value.NULL)
+        || stored.equals(mapped)
+        || TypedValue.printedNumber(stored)
+            .flatMap(one -> TypedValue.printedNumber(mapped).map(one::compareTo))
+            .equals(Optional.of(0));
   }
 }

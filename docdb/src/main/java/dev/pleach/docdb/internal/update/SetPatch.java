@@ -1,44 +1,115 @@
 package dev.pleach.docdb.internal.update;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.SetLists;
-import java.util.HashSet;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.ToLongFunction;
 
 /**
  * Applies the change of a list that represents a set. A member that several writers add occurs only
- * once, and a removed member is removed at every index.
+ * once, and a removed member is removed at every index. A member that has an id, or fields that the
+ * application does not know, is changed in place.
  */
-record SetPatch(SetLists sets) {
+final class SetPatch {
+  private final ValuePatch patch;
+  private final SetLists sets;
+
+  SetPatch(ValuePatch patch) {
+    this.patch = patch;
+    this.sets = patch.sets();
+  }
+
   void apply(
       UpdateTarget target,
       Optional<Value> original,
       Optional<Value> changed,
       Optional<Value> mapped) {
-    Set<Value> before = members(ListPatch.items(original));
-    Set<Value> after = members(ListPatch.items(changed));
-    List<Value> current =
-        new MappedValues(sets).ofSet(ListPatch.items(target.current()), ListPatch.items(mapped));
-    for (int at = current.size() - 1; at >= 0; at--) {
-      Value member = sets.sorted(current.get(at));
-      if (before.contains(member) && !after.contains(member)) {
-        target.remove(at, 1);
+    Map<Value, Value> before = members(original);
+    Map<Value, Value> added = members(changed);
+    Map<Value, Value> removed = new HashMap<>(before);
+    removed.keySet().removeIf(added::containsKey);
+    Set<Value> visible = members(mapped).keySet();
+    // A member that others have removed stays removed, but the members of a default are written.
+    boolean isStored = target.current().isPresent();
+    added
+        .keySet()
+        .removeIf(member -> visible.contains(member) ? isStored : before.containsKey(member));
+
+    List<Value> stored = ListPatch.items(target.current());
+    List<Value> current = new MappedValues(sets).ofSet(stored, ListPatch.items(mapped));
+    Map<Optional<Value>, Value> removedById = byId(removed.values());
+    Map<Optional<Value>, Value> addedById = byId(added.values());
+    Deque<Integer> removals = new ArrayDeque<>();
+    for (int at = 0; at < current.size(); at++) {
+      Value member = current.get(at);
+      Value key = sets.sorted(member);
+      Optional<Value> id = ElementIds.of(member);
+      // Others may have changed a member with an id since the copy was read.
+      Value seen = before.containsKey(key) ? removed.get(key) : removedById.get(id);
+      if (seen == null) {
+        continue;
+      }
+      Optional<Value> successor =
+          id.isEmpty() && hasUnknownFields(stored.get(at), member)
+              ? mostSimilar(seen, added.values())
+              : Optional.ofNullable(addedById.remove(id));
+      if (successor.isPresent()) {
+        added.remove(sets.sorted(successor.get()));
+        patch.apply(
+            target.child(Integer.toString(at)), Optional.of(seen), successor, Optional.of(member));
+      } else if (removed.containsKey(key)) {
+        removals.push(at);
       }
     }
-    // A member that others have removed stays removed, but the members of a default are written.
-    Set<Value> skipped = members(current);
-    Set<Value> visible = members(ListPatch.items(mapped));
-    before.stream().filter(member -> !visible.contains(member)).forEach(skipped::add);
-    target.pushOnce(
-        ListPatch.items(changed).stream()
-            .filter(member -> !skipped.contains(sets.sorted(member)))
-            .toList());
+    removals.forEach(at -> target.remove(at, 1));
+    target.pushOnce(List.copyOf(added.values()));
   }
 
-  private Set<Value> members(List<Value> elements) {
-    return elements.stream().map(sets::sorted).collect(Collectors.toCollection(HashSet::new));
+  /** Returns the members in their order, each under a key in which the nested sets are sorted. */
+  private Map<Value, Value> members(Optional<Value> set) {
+    Map<Value, Value> members = new LinkedHashMap<>();
+    ListPatch.items(set).forEach(member -> members.put(sets.sorted(member), member));
+    return members;
+  }
+
+  private static Map<Optional<Value>, Value> byId(Collection<Value> members) {
+    Map<Optional<Value>, Value> byId = new HashMap<>();
+    members.forEach(member -> byId.put(ElementIds.of(member), member));
+    byId.remove(Optional.<Value>empty());
+    return byId;
+  }
+
+  private static boolean hasUnknownFields(Value stored, Value mapped) {
+    return fields(stored).entrySet().stream()
+        .anyMatch(
+            field ->
+                FieldPath.child(mapped, field.getKey())
+                    .map(known -> hasUnknownFields(field.getValue(), known))
+                    .orElse(true));
+  }
+
+  /** Returns the candidate with the most equal fields, if at least half of the fields are equal. */
+  private static Optional<Value> mostSimilar(Value member, Collection<Value> candidates) {
+    ToLongFunction<Value> equalFields =
+        other ->
+            fields(other).entrySet().stream().filter(fields(member).entrySet()::contains).count();
+    return candidates.stream()
+        .max(Comparator.comparingLong(equalFields))
+        .filter(best -> 2 * equalFields.applyAsLong(best) >= fields(member).size());
+  }
+
+  private static Map<String, Value> fields(Value value) {
+    return PathValues.isObject(value) ? ((Value.MapValue) value).entries() : Map.of();
   }
 }

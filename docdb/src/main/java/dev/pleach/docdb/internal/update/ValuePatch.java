@@ -47,7 +47,7 @@ public record ValuePatch(SetLists sets, DefaultListener defaults) {
       applyToObject(
           target, (Value.MapValue) original.orElseThrow(), (Value.MapValue) changed.get(), mapped);
     } else if (sets.contains(changed.get()) && ListPatch.isListChange(target, changed, changed)) {
-      new SetPatch(sets).apply(target, original, changed, mapped);
+      new SetPatch(this).apply(target, original, changed, mapped);
     } else if (ListPatch.isListChange(target, original, changed)) {
       ListPatch.apply(this, target, original, changed, mapped);
     } else {

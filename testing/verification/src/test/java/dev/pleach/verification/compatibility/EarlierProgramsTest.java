@@ -90,7 +90,8 @@ class EarlierProgramsTest {
   private static String classPathOf(String module) {
     List<String> omitted =
         switch (module) {
-          case "ports" -> List.of("adapters-", "storage");
+          case "ports" ->
+              List.of("adapters-", "storage", "node", "extensions", "packaging/starter");
           case "docdb" -> List.of("packaging/starter");
           default -> List.of();
         };

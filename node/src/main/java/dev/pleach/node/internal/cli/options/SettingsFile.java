@@ -197,7 +197,7 @@ public final class SettingsFile {
 
   /** Describes a probable mistake in a line. The result omits the value, which may be a secret. */
   static Optional<String> warning(String line) {
-    if (line.matches("[^=]*=\\s*([\"']).*\\1")) {
+    if (line.matches("[^=]*=\\s*(\"[^\"]*\"|'[^']*')")) {
       return Optional.empty();
     }
     if (line.matches(".*[\\u00a0\\u2007\\u202f].*")) {
