@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
@@ -13,14 +14,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the blocks of one document in memory with their merged state, and finds the blocks that a
@@ -30,30 +28,30 @@ import org.jspecify.annotations.Nullable;
  * LocalWriter} uses the graph then.
  */
 final class BlockGraph {
+  /** A version of this length is parsed, instead of being compared with all local tips. */
+  private static final int SHORT_VERSION_BYTES = EncodedVersion.offsetOf(16);
+
   private final DocumentName name;
   private final DocumentId documentId;
   private final EventGraph<Payload> events;
   private final DocumentState state;
-  private final BlockPages pages;
+  private final BlockHistory history;
   private final BlockSignatures signatures;
   private final SignatureProofs proofs = new SignatureProofs();
-  private final Map<Cid, Block> heads = new TreeMap<>();
-
-  /**
-   * The last block of each chain. An author has several chains if the author has undone a delete,
-   * or if two replicas used its key.
-   */
-  private final Map<AuthorId, List<Block>> tips = new HashMap<>();
-
-  /** Null until a version is needed, and after a block that may change the order of the tips. */
-  private @Nullable VersionCache versionCache;
+  private final ChainTips tips;
+  private final RecentSnapshots snapshots = new RecentSnapshots();
 
   BlockGraph(DocumentName name) {
+    this(name, BlockHistory::new);
+  }
+
+  private BlockGraph(DocumentName name, Function<DocumentId, BlockHistory> blocks) {
     this.name = name;
     documentId = name.documentId();
-    events = new EventGraph<>(this::loadPayload);
+    events = EventGraph.withEventLoader(this::loadPayload);
     state = DocumentCrdt.MAP.empty();
-    pages = new BlockPages();
+    history = blocks.apply(documentId);
+    tips = new ChainTips();
     signatures = new BlockSignatures();
   }
 
@@ -62,20 +60,58 @@ final class BlockGraph {
     documentId = original.documentId;
     events = original.events.copy(this::loadPayload);
     state = original.state.copy();
-    pages = original.pages.copy();
+    history = original.history.copy();
     signatures = original.signatures.copy();
     proofs.addAll(original.proofs);
-    heads.putAll(original.heads);
-    original.tips.forEach((author, own) -> tips.put(author, new ArrayList<>(own)));
+    tips = original.tips.copy();
     state.advance(events, events.size());
+  }
+
+  /** Restores a trusted checkpoint that has a state. */
+  BlockGraph(CheckpointFile file) {
+    this(file.name(), document -> new BlockHistory(document, file.segments()));
+    signatures.byEvent().putAll(file.signatures());
+    file.proofs().forEach(proofs::add);
+    state.advance(events, 0);
+    StatePages pages = new StatePages(file.statePages());
+    transfer(
+        StateCodec.reader(pages.read(pages.pages.size() - 1L), StatePages.PAGE_LENGTH, pages),
+        file.segments());
+  }
+
+  /**
+   * Returns the history and the state. Only the segments and pages since the last call are encoded.
+   */
+  CheckpointFile toCheckpoint() {
+    List<HistorySegment> segments = history.segments();
+    StatePages pages = new StatePages(List.of());
+    StateCodec codec = StateCodec.writer(StatePages.PAGE_LENGTH, pages);
+    transfer(codec, segments);
+    long unused = pages.write(codec.toBytes());
+    return new CheckpointFile(name, segments, signatures.byEvent(), proofs.all(), pages.pages);
+  }
+
+  private void transfer(StateCodec codec, List<HistorySegment> segments) {
+    state.transfer(codec);
+    state.causality().transferOpenHashes(codec);
+    events.transfer(
+        codec,
+        event -> BlockHistory.segmentOf(segments, event).cidOf(event),
+        cid -> BlockHistory.eventOf(segments, cid));
+    tips.transfer(codec, events);
+    signatures.transfer(codec);
+  }
+
+  DocumentName name() {
+    return name;
   }
 
   BlockGraph copy() {
     return new BlockGraph(this);
   }
 
-  private Payload loadPayload(Cid cid) {
-    return Payload.of(block(events.find(cid).orElseThrow()));
+  private Payload loadPayload(int event) {
+    return Payload.of(history.get(event));
   }
 
   DocumentId documentId() {
@@ -88,24 +124,51 @@ final class BlockGraph {
 
   /** Merges valid blocks whose links are all present. */
   void merge(DocumentUpdates updates) {
-    for (SignedBlock received : updates.blocks()) {
-      if (!contains(received.block())) {
-        int event = events.append(received.block(), Payload.of(received.block()));
-        store(event, received.block());
-        proofs.take(received).signature().ifPresent(signature -> addSignature(event, signature));
-      }
+    retainExistingSnapshot();
+    updates.blocks().forEach(this::append);
+    updates.proofs().forEach(this::addProof);
+    advance();
+  }
+
+  /**
+   * Adds a valid block unless the block is known, and returns its event. {@link #advance} must
+   * follow.
+   */
+  int append(SignedBlock received) {
+    int next = events.size();
+    int event = events.append(received.block(), Payload.of(received.block()));
+    if (event == next) {
+      store(event, received.block());
+      proofs.take(received).signature().ifPresent(signature -> addSignature(event, signature));
     }
-    for (SignedBlock proof : updates.proofs()) {
-      if (!contains(proof.block())) {
-        proofs.add(proof);
-      }
+    return event;
+  }
+
+  void addProof(SignedBlock proof) {
+    if (!contains(proof.block())) {
+      proofs.add(proof);
     }
+  }
+
+  /** Merges the appended blocks. */
+  void advance() {
     state.advance(events, state.eventCount());
     events.releaseOps();
   }
 
+  void retainSnapshot() {
+    snapshots.add(state);
+  }
+
+  private void retainExistingSnapshot() {
+    if (state.hasSnapshot()) {
+      retainSnapshot();
+    }
+  }
+
   /** Merges the first ops of a local block. */
   void open(Block placeholder, Payload payload) {
+    retainExistingSnapshot();
     int event = events.append(placeholder, payload);
     events.replaceLast(placeholder.cid(), payload.opCount(), payload);
     state.causality().setOpenEvent(event);
@@ -129,20 +192,9 @@ final class BlockGraph {
   }
 
   private void store(int event, Block block) {
-    pages.add(block);
+    history.add(block);
     signatures.addBlock(events.chain(event), event, block);
-    block.links().forEach(heads::remove);
-    heads.put(block.cid(), block);
-    List<Block> own = tips.computeIfAbsent(block.author(), any -> new ArrayList<>(1));
-    if (versionCache != null
-        && own.size() == 1
-        && block.back().equals(Optional.of(own.get(0).cid()))) {
-      versionCache.replace(own.get(0).tip(), block.tip(), event);
-    } else {
-      versionCache = null;
-    }
-    block.back().ifPresent(back -> own.removeIf(tip -> tip.cid().equals(back)));
-    own.add(block);
+    tips.add(events.chain(event), event, block);
   }
 
   /** Adds the signature of the last event of a chain. */
@@ -155,47 +207,80 @@ final class BlockGraph {
   }
 
   boolean contains(Block block) {
-    return events.contains(block);
+    return tips.mayContain(block.author(), block.seq()) && events.contains(block);
   }
 
   Optional<Block> find(Cid cid) {
-    Block head = heads.get(cid);
-    int event = head == null ? events.find(cid).orElse(-1) : -1;
-    return Optional.ofNullable(event < 0 ? head : block(event));
+    int event = eventOf(cid);
+    return event < 0 ? Optional.empty() : Optional.of(block(event));
+  }
+
+  private int eventOf(Cid cid) {
+    Optional<ChainTips.End> head = tips.findHead(cid);
+    return head.isPresent() ? head.get().event() : events.findLink(cid);
+  }
+
+  private int eventOf(Tip tip) {
+    return tips.mayContain(tip.author(), tip.seq()) ? eventOf(tip.cid()) : -1;
+  }
+
+  Cid cid(int event) {
+    return events.id(event);
   }
 
   Block block(int event) {
-    return pages.get(documentId, events, event);
+    int chain = events.chain(event);
+    return tips.ofChain(chain).event() == event ? tips.blockOf(chain, history) : history.get(event);
   }
 
   List<Block> heads() {
-    return List.copyOf(heads.values());
+    // Reading in the order of the events decodes each segment at most once.
+    if (tips.heads().size() > Block.LINKS_MAX) {
+      tips.heads().stream().mapToInt(ChainTips.End::event).sorted().forEach(this::block);
+    }
+    List<Block> heads = new ArrayList<>();
+    tips.heads().forEach(head -> heads.add(block(head.event())));
+    return heads;
+  }
+
+  int headCount() {
+    return tips.heads().size();
   }
 
   /** Returns true if an author has several chains besides those that only undo deletes. */
   private boolean isForked(AuthorId author) {
-    List<Block> own = tips.getOrDefault(author, List.of());
+    List<ChainTips.End> own = tips.of(author);
     return own.size() > 1
-        && own.stream().filter(tip -> !DeleteOverride.isOverride(tip)).count() > 1;
+        && own.stream().filter(tip -> !DeleteOverride.isOverride(block(tip.event()))).count() > 1;
   }
 
   /** Returns the end of the longest chain of an author. */
   Optional<Block> lastOf(AuthorId author) {
-    return tips.getOrDefault(author, List.of()).stream().max(Comparator.comparingLong(Block::seq));
+    return tips.lastOf(author).map(last -> block(last.event()));
   }
 
   /** Returns the {@linkplain EncodedVersion encoded version} of this graph. */
   byte[] version(boolean isWaiting) {
-    return versionCache().toBytes(isWaiting);
+    prepareDiff();
+    return tips.versionCache().toBytes(isWaiting);
   }
 
-  private VersionCache versionCache() {
-    if (versionCache == null) {
-      List<Tip> all = new ArrayList<>();
-      tips.values().forEach(own -> own.forEach(block -> all.add(block.tip())));
-      versionCache = new VersionCache(all, events);
+  /** Returns a version that lists only the heads. */
+  byte[] headsVersion(boolean isWaiting) {
+    prepareDiff();
+    return new EncodedVersion(
+            tips.heads().stream().map(ChainTips.End::tip).sorted().toList(), isWaiting)
+        .toBytes();
+  }
+
+  private void prepareDiff() {
+    if (events.size() > RecentSnapshots.LONG_HISTORY_EVENTS) {
+      retainSnapshot();
     }
-    return versionCache;
+  }
+
+  private int[] outsidePastOf(List<Integer> known) {
+    return events.outsidePastOf(known, tips.heads().stream().map(ChainTips.End::event).toList());
   }
 
   DocumentUpdates all() {
@@ -216,16 +301,26 @@ final class BlockGraph {
    * so it is not made for a peer that waits for blocks.
    */
   DocumentUpdates missingIn(byte[] encoded) {
-    int[] shared = versionCache().findSharedTips(encoded);
-    EncodedVersion version = EncodedVersion.parse(encoded, index -> shared[index] < 0);
+    int[] shared =
+        encoded.length <= SHORT_VERSION_BYTES
+            ? new int[0]
+            : tips.versionCache().findSharedTips(encoded);
+    EncodedVersion version =
+        EncodedVersion.parse(encoded, index -> shared.length == 0 || shared[index] < 0);
     List<Integer> known = new ArrayList<>();
     for (Tip tip : version.tips()) {
-      Optional<Block> passed =
-          lastOf(tip.author())
+      int event =
+          tips.lastOf(tip.author())
               .filter(
                   last ->
-                      !version.isWaiting() && last.seq() < tip.seq() && !isForked(tip.author()));
-      events.find(passed.map(Block::cid).orElse(tip.cid())).ifPresent(known::add);
+                      !version.isWaiting()
+                          && last.tip().seq() < tip.seq()
+                          && !isForked(tip.author()))
+              .map(ChainTips.End::event)
+              .orElseGet(() -> eventOf(tip));
+      if (event >= 0) {
+        known.add(event);
+      }
     }
     // The newest known event usually has the tips of all former authors in its past.
     int newest = known.isEmpty() ? -1 : Collections.max(known);
@@ -237,29 +332,38 @@ final class BlockGraph {
         known.add(event);
       }
     }
-    return updatesOf(events.outsidePastOf(known));
+    return updatesOf(outsidePastOf(known));
   }
 
-  /**
-   * Returns a new graph with the blocks of an earlier version.
-   *
-   * @param needsProofs true if the blocks of the result may be exported
-   */
-  BlockGraph at(EncodedVersion version, boolean needsProofs) {
-    int[] later =
-        events.outsidePastOf(
-            version.tips().stream()
-                .map(
-                    tip ->
-                        events
-                            .find(tip.cid())
-                            .orElseThrow(
-                                () ->
-                                    new IllegalArgumentException(
-                                        "this replica lacks the commit "
-                                            + tip.cid()
-                                            + " of the version: apply the updates of that version first")))
-                .toList());
+  /** Returns the events that are not in a version, in ascending order. */
+  private int[] eventsAfter(EncodedVersion version) {
+    List<Integer> known = new ArrayList<>();
+    for (Tip tip : version.tips()) {
+      int event = eventOf(tip);
+      if (event < 0) {
+        throw new IllegalArgumentException(
+            "this replica lacks the commit "
+                + tip.cid()
+                + " of the version: apply the updates of that version first");
+      }
+      known.add(event);
+    }
+    return outsidePastOf(known);
+  }
+
+  /** Returns the content at a version, if this graph has recently had exactly that version. */
+  Optional<DocumentSnapshot> findRecent(EncodedVersion version) {
+    int[] later = eventsAfter(version);
+    int count = events.size() - later.length;
+    retainSnapshot();
+    return count > 0 && (later.length == 0 || later[0] == count)
+        ? snapshots.find(count)
+        : Optional.empty();
+  }
+
+  /** Returns a new graph with the blocks of an earlier version. */
+  BlockGraph at(EncodedVersion version) {
+    int[] later = eventsAfter(version);
     List<SignedBlock> blocks =
         updatesOf(
                 IntStream.range(0, events.size())
@@ -268,11 +372,23 @@ final class BlockGraph {
             .blocks();
     BlockGraph earlier = new BlockGraph(name);
     earlier.merge(
-        new DocumentUpdates(
-            name,
-            blocks,
-            needsProofs ? SignatureProofs.select(all().withProofs(), blocks) : List.of()));
+        new DocumentUpdates(name, blocks, SignatureProofs.select(all().withProofs(), blocks)));
     return earlier;
+  }
+
+  /**
+   * Merges the history of each version again, but continues from the smaller version if the other
+   * version includes it.
+   */
+  List<DocumentSnapshot> replay(List<EncodedVersion> versions) {
+    List<int[]> later = versions.stream().map(this::eventsAfter).toList();
+    DocumentSnapshot[] results = new DocumentSnapshot[versions.size()];
+    HistoryReplay replay = new HistoryReplay(history, events.size());
+    IntStream.range(0, results.length)
+        .boxed()
+        .sorted(Comparator.comparingInt(i -> -later.get(i).length))
+        .forEach(i -> results[i] = replay.without(later.get(i)));
+    return List.of(results);
   }
 
   List<DocumentCommit> commits() {

@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -20,6 +21,10 @@ final class BlockSignatures {
    */
   private record Position(int event, int blocks, long bytes) {
     static final Position START = new Position(-1, 0, 0);
+
+    Position transfer(StateCodec codec) {
+      return new Position(codec.transfer(event), codec.transfer(blocks), codec.transfer(bytes));
+    }
 
     Position plus(int next, Block block) {
       return new Position(next, blocks + 1, bytes + block.length());
@@ -82,5 +87,22 @@ final class BlockSignatures {
 
   Optional<Signature> of(int event) {
     return Optional.ofNullable(signatures.get(event));
+  }
+
+  /** Returns the retained signatures by their events, as a modifiable view. */
+  Map<Integer, Signature> byEvent() {
+    return signatures;
+  }
+
+  /** Transfers the positions, but not the signatures, which belong to the history. */
+  void transfer(StateCodec codec) {
+    codec.each(
+        chains,
+        () -> Chain.NEW,
+        chain ->
+            new Chain(
+                chain.end.transfer(codec),
+                chain.lastSigned.transfer(codec),
+                chain.lastKept.transfer(codec)));
   }
 }

@@ -18,7 +18,10 @@ import java.util.List;
 @InternalApi
 public record Checkpoint(EventGraph<Payload> events, DocumentState state) {
 
-  /** The version of the layout. Increase the version when any {@code transfer} method changes. */
+  /**
+   * The version of the layout. Increase the version when any {@code transfer} method changes, or
+   * when the same blocks merge to another state.
+   */
   public static final int VERSION = 2;
 
   /**
@@ -82,7 +85,7 @@ public record Checkpoint(EventGraph<Payload> events, DocumentState state) {
 
   private void transfer(StateCodec codec, Storage storage) {
     state.transfer(codec);
-    events.transfer(codec, storage);
+    events.transfer(codec, storage::cidOf, storage::eventOf);
   }
 
   /** Returns the last block of each chain. These blocks determine all events. */

@@ -145,6 +145,10 @@ public final class DocumentState {
         .flatMap(field -> new DocumentSnapshot(field.visible(), true).get(rest));
   }
 
+  boolean hasSnapshot() {
+    return root.hasNode();
+  }
+
   ContainerType rootType() {
     return rootType;
   }

@@ -14,13 +14,18 @@ import dev.pleach.dag.block.Block;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +94,11 @@ public final class EventGraph<O> implements Events<O> {
   private @Nullable BitSet skipped;
 
   /** Loads the content of a block again, or null if the content always stays in memory. */
-  private final @Nullable Function<Cid, O> loader;
+  private @Nullable Loader<O> loader;
+
+  private interface Loader<O> {
+    O load(EventGraph<O> graph, int event);
+  }
 
   private int releasedEnd;
   private int loadedEvent = -1;
@@ -106,7 +115,14 @@ public final class EventGraph<O> implements Events<O> {
    * @param loader returns the content of a block when a merge needs released content again
    */
   public EventGraph(Function<Cid, O> loader) {
-    this.loader = loader;
+    this.loader = (graph, event) -> loader.apply(graph.id(event));
+  }
+
+  /** Creates an empty graph whose loader needs no CIDs. */
+  static <O> EventGraph<O> withEventLoader(IntFunction<O> loader) {
+    EventGraph<O> created = new EventGraph<>();
+    created.loader = (graph, event) -> loader.apply(event);
+    return created;
   }
 
   /**
@@ -310,8 +326,13 @@ public final class EventGraph<O> implements Events<O> {
     return found;
   }
 
+  /** Returns the event of a block that is probably recent, or -1. */
+  int findLink(Cid link) {
+    return withRestored(cids.findLink(link), link);
+  }
+
   private int require(Cid link) {
-    int event = withRestored(cids.findLink(link), link);
+    int event = findLink(link);
     if (event < 0) {
       throw new IllegalStateException("block " + link + " is not in the graph");
     }
@@ -350,10 +371,10 @@ public final class EventGraph<O> implements Events<O> {
     return op != null ? op : loader == null ? ops.get(event) : load(event, loader);
   }
 
-  private O load(int event, Function<Cid, O> from) {
+  private O load(int event, Loader<O> from) {
     O op = loadedOp;
     if (op == null || loadedEvent != event) {
-      op = from.apply(id(event));
+      op = from.load(this, event);
       loadedOp = op;
       loadedEvent = event;
     }
@@ -446,11 +467,16 @@ public final class EventGraph<O> implements Events<O> {
 
   /** Returns an independent graph with the same events. The two graphs share the op objects. */
   public EventGraph<O> copy() {
-    return copy(loader);
+    EventGraph<O> copy = new EventGraph<>();
+    copy.loader = loader;
+    return copyInto(copy);
   }
 
-  EventGraph<O> copy(@Nullable Function<Cid, O> newLoader) {
-    EventGraph<O> copy = newLoader == null ? new EventGraph<>() : new EventGraph<>(newLoader);
+  EventGraph<O> copy(IntFunction<O> newLoader) {
+    return copyInto(withEventLoader(newLoader));
+  }
+
+  private EventGraph<O> copyInto(EventGraph<O> copy) {
     copy.releasedEnd = releasedEnd;
     copy.authors.putAll(authors);
     copy.cids = cids.copy();
@@ -498,20 +524,26 @@ public final class EventGraph<O> implements Events<O> {
 
   /**
    * Returns, in ascending order, the events that are neither among some events nor their ancestors.
+   * The search starts at the heads, so the number of former authors does not matter.
    */
-  int[] outsidePastOf(List<Integer> known) {
+  int[] outsidePastOf(List<Integer> known, List<Integer> heads) {
     VersionVector past = computeVector(-1, -1, known.stream().mapToInt(event -> event).toArray());
+    Queue<Integer> pending = new PriorityQueue<>(heads.size() + 1, Comparator.reverseOrder());
+    pending.addAll(heads);
     IntList outside = new IntList();
-    for (int chain = 0; chain < chainEnds.size(); chain++) {
-      int event = chainEnds.get(chain);
-      for (int left = chainPosition(event) + 1 - past.get(chain); left > 0; left--) {
+    while (!pending.isEmpty()) {
+      int event = pending.remove();
+      if ((outside.size() == 0 || outside.last() != event)
+          && chainPosition(event) >= past.get(chain(event))) {
         outside.add(event);
-        event = left > 1 ? parent(event, parentCount(event) - 1) : event;
+        for (int i = 0; i < parentCount(event); i++) {
+          pending.add(parent(event, i));
+        }
       }
     }
-    int[] sorted = outside.toArray();
-    Arrays.sort(sorted);
-    return sorted;
+    int[] ascending = new int[outside.size()];
+    Arrays.setAll(ascending, i -> outside.get(ascending.length - 1 - i));
+    return ascending;
   }
 
   private int indexOf(Cid cid) {
@@ -543,7 +575,7 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   /** Transfers a graph in which each block is an event. The state must be transferred first. */
-  void transfer(StateCodec codec, Checkpoint.Storage storage) {
+  void transfer(StateCodec codec, IntFunction<Cid> cidOf, ToIntFunction<Cid> eventOf) {
     size = codec.transfer(size);
     events.transfer(codec, WIDTH);
     segments.transfer(codec);
@@ -558,8 +590,8 @@ public final class EventGraph<O> implements Events<O> {
       codec.markLive(ends[chain]);
     }
     // A peer that is slightly behind links to recent events.
-    IntStream.range(Math.max(0, size - storage.pageLength() / 64), size).forEach(codec::markLive);
-    CheckpointCids known = CheckpointCids.transfer(codec, storage, this);
+    IntStream.range(Math.max(0, size - codec.pageLength / 64), size).forEach(codec::markLive);
+    CheckpointCids known = CheckpointCids.transfer(codec, cidOf, eventOf, this);
     if (codec.isReading()) {
       restored = size;
       restoredCids = known;

@@ -21,6 +21,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,21 +134,27 @@ public final class LocalDocument {
   }
 
   /**
-   * Verifies and loads the result of {@link #save}.
+   * Verifies and loads the result of {@link #save} or {@link #saveCheckpoint}, or a document that a
+   * collection of a public database has exported.
    *
    * @throws IllegalArgumentException if the bytes are corrupt, or are not a whole document
    */
   public static LocalDocument load(byte[] saved, Consumer<byte[]> random) {
-    DocumentUpdates updates = UpdateValidator.decode(saved);
-    return Optional.of(updates.name())
-        .filter(
-            name -> !updates.blocks().isEmpty() && name.rootType() == ContainerType.MAP.number())
-        .map(name -> new LocalDocument(name, new BlockGraph(name), random))
-        .filter(document -> document.receiver.receive(updates, document.writer.sealedGraph()))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the bytes are not a whole document: load the result of save(), and apply later updates to it"));
+    BlockGraph graph = HistoryLoader.load(saved);
+    return new LocalDocument(graph.name(), graph, random);
+  }
+
+  /**
+   * Loads this device's own {@linkplain #saveCheckpoint checkpoint} without verifying or merging
+   * its history. A checksum detects damage, but no forgery, so pass the bytes of other devices to
+   * {@link #load}. Other formats, and checkpoints of a release with another layout of the state,
+   * are verified and merged.
+   *
+   * @throws IllegalArgumentException if the bytes are damaged
+   */
+  public static LocalDocument loadTrusted(byte[] checkpoint, Consumer<byte[]> random) {
+    BlockGraph graph = HistoryLoader.loadTrusted(checkpoint);
+    return new LocalDocument(graph.name(), graph, random);
   }
 
   /**
@@ -263,12 +271,12 @@ public final class LocalDocument {
 
   /** Returns an immutable snapshot of the merged content. */
   public DocumentSnapshot read() {
-    return snapshotOf(writer.state());
+    return isEmpty() ? initialContent() : writer.state().snapshot();
   }
 
-  private DocumentSnapshot snapshotOf(DocumentState state) {
-    if (state.eventCount() > 0 || createdId.isEmpty()) {
-      return state.snapshot();
+  private DocumentSnapshot initialContent() {
+    if (createdId.isEmpty()) {
+      return DocumentCrdt.MAP.empty().snapshot();
     }
     LocalDocument preview = new LocalDocument(name, new BlockGraph(name), bytes -> {});
     preview.createdId = createdId;
@@ -388,6 +396,16 @@ public final class LocalDocument {
   }
 
   /**
+   * Returns a short {@linkplain #version version}, whose size does not depend on the number of
+   * former authors. Use the result with this replica, for example to remember what was sent. A
+   * replica that lacks these commits may answer with its whole history.
+   */
+  public byte[] heads() {
+    requireNotEditing();
+    return writer.sealedGraph().headsVersion(hasPendingUpdates());
+  }
+
+  /**
    * Returns the updates that a replica with a version lacks. If two replicas have written
    * concurrently with the same {@linkplain #signWith key}, repeat the exchange in both directions
    * until neither version changes.
@@ -407,6 +425,17 @@ public final class LocalDocument {
     requireNotEditing();
     writeIdIfEmpty();
     return writer.signedGraph().all().encode();
+  }
+
+  /**
+   * Returns the content of {@link #save} together with the merged state, for {@link #loadTrusted}.
+   * The result is larger, but old history is not encoded again, so the method suits an autosave.
+   * Releases without this method cannot read the result.
+   */
+  public byte[] saveCheckpoint() {
+    requireNotEditing();
+    writeIdIfEmpty();
+    return writer.signedGraph().toCheckpoint().encode();
   }
 
   /**
@@ -433,14 +462,31 @@ public final class LocalDocument {
   }
 
   /**
-   * Returns the content at an earlier version. The method merges that version's history again.
+   * Returns the content at an earlier version. The method merges that version's history again,
+   * unless the version is among the latest versions of this instance.
    *
    * @param version a result of {@link #version} or {@link DocumentCommit#version}, from any replica
    * @throws IllegalArgumentException if this replica lacks a commit of the version
    */
   public DocumentSnapshot readAt(byte[] version) {
+    return readAll(version).get(0);
+  }
+
+  /**
+   * A cached and a replayed snapshot are never combined, because their list elements may have
+   * different ids.
+   */
+  private List<DocumentSnapshot> readAll(byte[]... encoded) {
     requireNotEditing();
-    return snapshotOf(writer.sealedGraph().at(EncodedVersion.parse(version), false).state());
+    BlockGraph graph = writer.sealedGraph();
+    List<EncodedVersion> versions = Stream.of(encoded).map(EncodedVersion::parse).toList();
+    List<DocumentSnapshot> recent =
+        versions.stream().flatMap(version -> graph.findRecent(version).stream()).toList();
+    List<DocumentSnapshot> found =
+        recent.size() == versions.size() ? recent : graph.replay(versions);
+    return IntStream.range(0, found.size())
+        .mapToObj(i -> versions.get(i).tips().isEmpty() ? initialContent() : found.get(i))
+        .toList();
   }
 
   /**
@@ -448,7 +494,8 @@ public final class LocalDocument {
    * at another, earlier or later version.
    */
   public List<Patch> diff(byte[] from, byte[] to) {
-    return SnapshotPatches.between(readAt(from), readAt(to), unit);
+    List<DocumentSnapshot> both = readAll(from, to);
+    return SnapshotPatches.between(both.get(0), both.get(1), unit);
   }
 
   /**
@@ -466,13 +513,13 @@ public final class LocalDocument {
         graph.at(
             wanted.tips().isEmpty()
                 ? new EncodedVersion(List.of(graph.block(0).tip()), false)
-                : wanted,
-            true));
+                : wanted));
   }
 
   /**
-   * Verifies and merges a result of {@link #updatesSince} or {@link #save}. Updates may be applied
-   * repeatedly and in any order. If the updates are refused, the document is unchanged.
+   * Verifies and merges a result of {@link #updatesSince}, or anything that {@link #load} accepts.
+   * Updates may be applied repeatedly and in any order. If the updates are refused, the document is
+   * unchanged.
    *
    * @return false if earlier updates are missing; these updates then wait in memory for them
    * @throws IllegalArgumentException if the bytes are corrupt or forged, or belong to another

@@ -145,7 +145,7 @@ final class LocalWriter {
     }
     sealedGraph();
     List<Op> ops = Op.mapReferences(edit, resolvePlaceholder);
-    if (mayJoin && graph.heads().size() <= Block.LINKS_MAX) {
+    if (mayJoin && graph.headCount() <= Block.LINKS_MAX) {
       OpenBlock next = new OpenBlock(nextBlock(graph.heads(), Payload.unencoded(List.of(), 1)));
       if (!next.tryAppend(ops).isEmpty()) {
         open = next;
@@ -155,8 +155,13 @@ final class LocalWriter {
     }
     Payload payload = encode(ops);
     // The positions in the ops refer to all heads, so empty blocks first join the surplus heads.
-    while (graph.heads().size() > Block.LINKS_MAX) {
-      append(graph.heads().subList(0, Block.LINKS_MAX), Payload.EMPTY);
+    while (graph.headCount() > Block.LINKS_MAX) {
+      List<Block> heads = graph.heads();
+      for (int at = 0;
+          at + Block.LINKS_MAX <= heads.size() && graph.headCount() > Block.LINKS_MAX;
+          at += Block.LINKS_MAX) {
+        append(heads.subList(at, at + Block.LINKS_MAX), Payload.EMPTY);
+      }
     }
     append(graph.heads(), payload);
   }

@@ -78,13 +78,17 @@ final class SignatureProofs {
     Set<Cid> included = new HashSet<>();
     blocks.forEach(signed -> included.add(signed.block().cid()));
     List<SignedBlock> selected = new ArrayList<>();
-    for (SignedBlock proof :
-        proofs.values().stream().sorted(Comparator.comparing(one -> one.block().tip())).toList()) {
+    for (SignedBlock proof : all()) {
       if (proof.block().back().filter(included::contains).isPresent()) {
         included.add(proof.block().cid());
         selected.add(proof);
       }
     }
     return selected;
+  }
+
+  /** Returns all proofs, each after the earlier proofs of its chain. */
+  List<SignedBlock> all() {
+    return proofs.values().stream().sorted(Comparator.comparing(one -> one.block().tip())).toList();
   }
 }

@@ -5,13 +5,15 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.dag.history.DocumentUpdates;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Validates the updates that a {@link LocalDocument} receives. */
 final class UpdateValidator {
@@ -19,28 +21,31 @@ final class UpdateValidator {
 
   /** Decodes untrusted bytes, and verifies that the authors have signed all blocks. */
   static DocumentUpdates decode(byte[] bytes) {
-    Decoded<DocumentUpdates> decoded = DocumentUpdates.decode(bytes);
-    DocumentUpdates updates =
-        decoded.value().orElseThrow(() -> invalid(decoded.refusal().orElseThrow()));
-    // Each signature is verified, because each may be passed on to another peer.
-    Map<Tip, Integer> distances = new HashMap<>();
-    List<SignedBlock> blocks = updates.withProofs();
-    for (int i = blocks.size() - 1; i >= 0; i--) {
-      SignedBlock signed = blocks.get(i);
-      Block block = signed.block();
-      Integer known = distances.remove(block.tip());
-      int distance = signed.signature().isPresent() ? 0 : known == null ? Integer.MAX_VALUE : known;
-      if (distance > SignedBlock.UNSIGNED_MAX || (distance == 0 && !signed.isVerified())) {
-        throw invalid("block " + block.cid() + " has no valid signature");
-      }
-      block
-          .back()
-          .ifPresent(
-              back ->
-                  distances.merge(
-                      new Tip(block.author(), block.seq() - 1, back), distance + 1, Math::min));
+    List<SignedBlock> all = new ArrayList<>();
+    try {
+      DocumentUpdates.Header header = read(bytes, any -> BlockColumns.Receiver.into(all));
+      SignatureVerifier verifier = new SignatureVerifier();
+      all.forEach(verifier::add);
+      verifier.finish();
+      int end = Math.min(header.blockCount(), all.size());
+      return new DocumentUpdates(header.name(), all.subList(0, end), all.subList(end, all.size()));
+    } catch (MalformedException e) {
+      throw invalid(String.valueOf(e.getMessage()));
     }
-    return updates;
+  }
+
+  /**
+   * Reads updates, the history of a checkpoint, or the export of a collection, without verifying
+   * the blocks.
+   */
+  static DocumentUpdates.Header read(
+      byte[] bytes, Function<DocumentUpdates.Header, BlockColumns.Receiver> target) {
+    if (DocumentUpdates.isEncoded(bytes)) {
+      return DocumentUpdates.read(bytes, target);
+    }
+    return CheckpointFile.isEncoded(bytes)
+        ? CheckpointFile.decode(bytes).readHistory(target)
+        : ExportReader.read(bytes, target);
   }
 
   /**

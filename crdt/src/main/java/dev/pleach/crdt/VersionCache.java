@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.dag.block.Tip;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -14,10 +15,11 @@ final class VersionCache {
   private final int[] events;
   private final byte[] bytes;
 
-  VersionCache(List<Tip> unsorted, Events<?> graph) {
-    tips = new ArrayList<>(unsorted);
-    Collections.sort(tips);
-    events = tips.stream().mapToInt(tip -> graph.find(tip.cid()).orElseThrow()).toArray();
+  VersionCache(List<ChainTips.End> ends) {
+    List<ChainTips.End> sorted =
+        ends.stream().sorted(Comparator.comparing(ChainTips.End::tip)).toList();
+    tips = new ArrayList<>(sorted.stream().map(ChainTips.End::tip).toList());
+    events = sorted.stream().mapToInt(ChainTips.End::event).toArray();
     bytes = new EncodedVersion(tips, false).toBytes();
   }
 

@@ -84,7 +84,7 @@ class LocalDocumentLawsTest {
       }
       assertThat(model[0]).isEqualTo(observed.read().toValue());
     }
-    assertThat(observed.readAt(observed.version()).contentHash())
+    assertThat(LocalDocument.load(observed.save(), bytes -> {}).read().contentHash())
         .isEqualTo(observed.read().contentHash());
   }
 
@@ -125,7 +125,8 @@ class LocalDocumentLawsTest {
       one.edit(editor -> new RandomEdits(random).edit(editor, text, node));
       if (random.nextInt(5) == 0) {
         pull(one, all.get(random.nextInt(3)));
-        Node.OfText replayed = observed.readAt(observed.version()).textNode(text).orElseThrow();
+        Node.OfText replayed =
+            LocalDocument.load(observed.save(), bytes -> {}).read().textNode(text).orElseThrow();
         assertThat(model).isEqualTo(TextMerge.marks(replayed, replayed.rope().length()));
         assertThat(observed.read().textNode(text).orElseThrow().marks().all())
             .isEqualTo(replayed.marks().all());

@@ -1,5 +1,6 @@
 package dev.pleach.dag.history;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Signature;
@@ -10,6 +11,7 @@ import dev.pleach.dag.history.internal.bytes.RawDeflate;
 import dev.pleach.dag.history.internal.bytes.RepeatCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
+import dev.pleach.dag.history.internal.columns.EarlierBlocks;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.zip.Deflater;
 
 /**
@@ -64,6 +67,15 @@ public final class BlockColumns {
    *     total more than about 1 GiB
    */
   public static byte[] write(List<SignedBlock> blocks) {
+    return write(blocks, false);
+  }
+
+  /** Encodes blocks like {@link #write}, with a faster and weaker compression. */
+  public static byte[] writeQuickly(List<SignedBlock> blocks) {
+    return write(blocks, true);
+  }
+
+  private static byte[] write(List<SignedBlock> blocks, boolean isQuick) {
     byte[] columns = ColumnsWriter.write(blocks.stream().map(SignedBlock::block).toList());
     if (columns.length > RAW_BYTES_MAX) {
       throw new IllegalArgumentException(
@@ -73,7 +85,7 @@ public final class BlockColumns {
               + RAW_BYTES_MAX
               + " can be encoded together");
     }
-    byte[] deflated = deflate(columns, blocks.size());
+    byte[] deflated = deflate(columns, blocks.size(), isQuick);
     int signed = (int) blocks.stream().filter(block -> block.signature().isPresent()).count();
     int length = CHECKSUM_BYTES + 4 + signed * SIGNATURE_ENTRY_BYTES + deflated.length;
     ByteBuffer out = ByteBuffer.allocate(length).put(checksum(blocks)).putInt(signed);
@@ -87,12 +99,15 @@ public final class BlockColumns {
   }
 
   /** Returns the deflated columns, preceded by their inflated length. */
-  private static byte[] deflate(byte[] columns, int blocks) {
-    Optional<byte[]> deduplicated = RepeatCodec.removeRepeats(columns);
+  private static byte[] deflate(byte[] columns, int blocks, boolean isQuick) {
+    Optional<byte[]> deduplicated = isQuick ? Optional.empty() : RepeatCodec.removeRepeats(columns);
     byte[] raw = deduplicated.orElse(columns);
     // For large amounts of pasted text, the best level saves 1% more but takes three times as long.
     boolean isLargeText = raw.length > (256 << 10) + 64L * blocks;
-    int level = isLargeText ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
+    int level =
+        isQuick
+            ? Deflater.BEST_SPEED
+            : isLargeText ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
     // One keystroke consists mostly of digests, and starting a deflater takes longer than encoding.
     boolean isTiny = blocks == 1 && raw.length <= 160;
     byte[] deflated =
@@ -122,17 +137,61 @@ public final class BlockColumns {
    * @throws MalformedException if the bytes are corrupt, or the blocks belong to another document
    */
   public static List<SignedBlock> read(DocumentId document, byte[] columns) {
+    List<SignedBlock> blocks = new ArrayList<>();
+    read(document, columns, count -> Receiver.into(blocks));
+    return blocks;
+  }
+
+  /**
+   * Stores decoded blocks in any form, so that a long history need not be in memory as objects.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public interface Receiver {
+    /** Receives the next block, before the checksum of the input is known to be right. */
+    void add(SignedBlock block);
+
+    /** Returns a received block. */
+    Block get(int index);
+
+    /** Returns the CID of a received block. */
+    default Cid cid(int index) {
+      return get(index).cid();
+    }
+
+    /** Returns a receiver that fills an empty list. */
+    static Receiver into(List<SignedBlock> blocks) {
+      return new Receiver() {
+        @Override
+        public void add(SignedBlock block) {
+          blocks.add(block);
+        }
+
+        @Override
+        public Block get(int index) {
+          return blocks.get(index).block();
+        }
+      };
+    }
+  }
+
+  /** Decodes like {@link #read(DocumentId, byte[])}. The function gets the number of blocks. */
+  static void read(DocumentId document, byte[] columns, IntFunction<Receiver> receiver) {
     ByteBuffer in = ByteBuffer.wrap(columns);
     byte[] storedChecksum = readBytes(in, CHECKSUM_BYTES);
     int signed = readInt(in, (in.remaining() - 4) / SIGNATURE_ENTRY_BYTES);
     ByteBuffer signatures = ByteBuffer.wrap(readBytes(in, signed * SIGNATURE_ENTRY_BYTES));
     byte[] raw = inflate(in);
-    List<SignedBlock> blocks =
-        attachSignatures(ColumnsReader.read(document, raw, Integer.MAX_VALUE), signatures);
-    if (!Arrays.equals(storedChecksum, checksum(blocks))) {
+    MessageDigest hash = newHash();
+    ColumnsReader.read(
+        document, raw, count -> withSignatures(receiver.apply(count), signatures, hash));
+    if (signatures.hasRemaining()) {
+      throw new MalformedException("a signature of block " + signatures.getInt() + " is misplaced");
+    }
+    if (!Arrays.equals(storedChecksum, Arrays.copyOf(hash.digest(), CHECKSUM_BYTES))) {
       throw new MalformedException("the blocks are not those that were written");
     }
-    return blocks;
   }
 
   private static byte[] readBytes(ByteBuffer in, int length) {
@@ -155,33 +214,51 @@ public final class BlockColumns {
     return number;
   }
 
-  private static List<SignedBlock> attachSignatures(List<Block> blocks, ByteBuffer signatures) {
-    List<SignedBlock> signed = new ArrayList<>(blocks.size());
-    int next = signatures.hasRemaining() ? signatures.getInt() : -1;
-    for (int i = 0; i < blocks.size(); i++) {
-      Optional<Signature> signature = Optional.empty();
-      if (i == next) {
-        signature = Optional.of(Signature.of(readBytes(signatures, Signature.BYTES)));
-        next = signatures.hasRemaining() ? signatures.getInt() : -1;
+  private static EarlierBlocks withSignatures(
+      Receiver receiver, ByteBuffer signatures, MessageDigest hash) {
+    return new EarlierBlocks() {
+      private int count;
+
+      @Override
+      public void add(Block block) {
+        Optional<Signature> signature = Optional.empty();
+        if (signatures.hasRemaining() && signatures.getInt(signatures.position()) == count) {
+          int unused = signatures.getInt();
+          signature = Optional.of(Signature.of(readBytes(signatures, Signature.BYTES)));
+        }
+        count++;
+        SignedBlock signed = new SignedBlock(block, signature);
+        update(hash, signed);
+        receiver.add(signed);
       }
-      signed.add(new SignedBlock(blocks.get(i), signature));
-    }
-    if (next >= 0) {
-      throw new MalformedException("a signature of block " + next + " of " + blocks.size());
-    }
-    return signed;
+
+      @Override
+      public Block get(int index) {
+        return receiver.get(index);
+      }
+
+      @Override
+      public Cid cid(int index) {
+        return receiver.cid(index);
+      }
+    };
   }
 
   private static byte[] checksum(List<SignedBlock> blocks) {
+    MessageDigest hash = newHash();
+    blocks.forEach(signed -> update(hash, signed));
+    return Arrays.copyOf(hash.digest(), CHECKSUM_BYTES);
+  }
+
+  private static void update(
+      MessageDigest hash, SignedBlock signed) { // The CID of a stub does not cover its header.
+    hash.update(signed.block().isStub() ? signed.block().bytes() : signed.block().cid().bytes());
+    signed.signature().ifPresent(signature -> hash.update(signature.bytes()));
+  }
+
+  private static MessageDigest newHash() {
     try {
-      MessageDigest hash = MessageDigest.getInstance("SHA-256");
-      for (SignedBlock signed : blocks) {
-        // The CID of a stub does not cover its header.
-        hash.update(
-            signed.block().isStub() ? signed.block().bytes() : signed.block().cid().bytes());
-        signed.signature().ifPresent(signature -> hash.update(signature.bytes()));
-      }
-      return Arrays.copyOf(hash.digest(), CHECKSUM_BYTES);
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform must provide SHA-256", e);
     }

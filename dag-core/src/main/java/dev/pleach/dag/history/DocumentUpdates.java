@@ -12,7 +12,9 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -80,12 +82,67 @@ public record DocumentUpdates(
 
   /** Decodes untrusted bytes. Only plain edits are accepted, and no encrypted or purged blocks. */
   public static Decoded<DocumentUpdates> decode(byte[] bytes) {
-    return isEncoded(bytes)
-        ? DagCbor.decodeOpen(bytes, bytes.length, 2, DocumentUpdates::read)
-        : new Decoded.Bad<>("the bytes have another format");
+    List<SignedBlock> all = new ArrayList<>();
+    try {
+      Header header = read(bytes, any -> BlockColumns.Receiver.into(all));
+      all.forEach(signed -> requirePlain(signed.block()));
+      return new Decoded.Ok<>(
+          new DocumentUpdates(
+              header.name(),
+              all.subList(0, header.blockCount()),
+              all.subList(header.blockCount(), all.size())));
+    } catch (MalformedException e) {
+      return new Decoded.Bad<>(String.valueOf(e.getMessage()));
+    }
   }
 
-  private static DocumentUpdates read(CborReader in) {
+  /** Throws a {@link MalformedException} for an encrypted or purged block. */
+  public static void requirePlain(Block block) {
+    if (block.isStub() || block.payloadType() != Block.TYPE_OPS) {
+      throw new MalformedException("block " + block.cid() + " is not a plain edit of the document");
+    }
+  }
+
+  /**
+   * Describes encoded updates.
+   *
+   * @param name the document
+   * @param blockCount the number of blocks before the proofs
+   * @hidden
+   */
+  @InternalApi
+  public record Header(DocumentName name, int blockCount) {}
+
+  private record Envelope(DocumentName name, byte[] columns, int proofCount) {}
+
+  /**
+   * Passes the blocks and proofs of untrusted bytes to a receiver, one at a time.
+   *
+   * @throws MalformedException if the bytes are corrupt
+   */
+  public static Header read(byte[] bytes, Function<Header, BlockColumns.Receiver> receiver) {
+    Decoded<Envelope> decoded =
+        isEncoded(bytes)
+            ? DagCbor.decodeOpen(bytes, bytes.length, 2, DocumentUpdates::readEnvelope)
+            : new Decoded.Bad<>("the bytes have another format");
+    Envelope envelope =
+        decoded.value().orElseThrow(() -> new MalformedException(decoded.refusal().orElseThrow()));
+    Header[] header = new Header[1];
+    BlockColumns.read(
+        envelope.name().documentId(),
+        envelope.columns(),
+        count -> {
+          if (envelope.proofCount() >= Math.max(1, count)) {
+            throw new MalformedException(
+                envelope.proofCount() + " proofs among " + count + " blocks");
+          }
+          header[0] = new Header(envelope.name(), count - envelope.proofCount());
+          return receiver.apply(header[0]);
+        });
+    return header[0];
+  }
+
+  private static Envelope readEnvelope(CborReader in) {
     in.startList();
     if (!in.text("format", FORMAT.length()).equals(FORMAT)) {
       throw new MalformedException("the bytes have another format");
@@ -93,19 +150,9 @@ public record DocumentUpdates(
     ScopeId scope = ScopeId.of(in.bytesOf("scope", ID_BYTES));
     Digest idHash = Digest.of(in.bytesOf("idHash", ID_BYTES));
     DocumentName name = new DocumentName(scope, (int) in.int64("root type", 0, 255), idHash);
-    List<SignedBlock> blocks =
-        BlockColumns.read(name.documentId(), in.bytes("columns", Integer.MAX_VALUE));
-    for (SignedBlock signed : blocks) {
-      Block block = signed.block();
-      if (block.isStub() || block.payloadType() != Block.TYPE_OPS) {
-        throw new MalformedException(
-            "block " + block.cid() + " is not a plain edit of the document");
-      }
-    }
-    int end =
-        blocks.size()
-            - (in.atEnd() ? 0 : (int) in.int64("number of proofs", 1, blocks.size() - 1L));
+    byte[] columns = in.bytes("columns", Integer.MAX_VALUE);
+    int proofCount = in.atEnd() ? 0 : (int) in.int64("number of proofs", 1, Integer.MAX_VALUE);
     in.endList();
-    return new DocumentUpdates(name, blocks.subList(0, end), blocks.subList(end, blocks.size()));
+    return new Envelope(name, columns, proofCount);
   }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first items of a list, in immutable pages that are stored once and are read on first use.
- * Copies of the list share the prefix. Not thread-safe.
+ * Copies of the list share the prefix. Thread-safe if the pages are.
  *
  * @param <P> the type of one page
  */
@@ -17,7 +17,11 @@ public final class PagedPrefix<P> {
   private final long[] ids;
   private final int pageLength;
   private final LongFunction<P> loader;
-  private final List<@Nullable P> loaded;
+  private final StateCodec.Pages source;
+  private final List<@Nullable Loaded<P>> loaded;
+
+  /** The final field publishes a page safely to the threads of other copies. */
+  private record Loaded<P>(P items) {}
 
   /** Copies a range of a list into a page. */
   public interface Slicer<P> {
@@ -27,7 +31,8 @@ public final class PagedPrefix<P> {
   /** A list after a transfer. The tail contains at least the last item. */
   public record Split<P>(@Nullable PagedPrefix<P> prefix, int prefixLength, P tail) {}
 
-  private PagedPrefix(long[] ids, int pageLength, LongFunction<P> loader) {
+  private PagedPrefix(long[] ids, int pageLength, StateCodec.Pages source, LongFunction<P> loader) {
+    this.source = source;
     this.ids = ids;
     this.pageLength = pageLength;
     this.loader = loader;
@@ -52,7 +57,7 @@ public final class PagedPrefix<P> {
     long[] ids = new long[Math.max(0, size - 1) / length];
     for (int page = 0; page < ids.length; page++) {
       if (stored != null && page * length < storedLength) {
-        ids[page] = stored.ids[page];
+        ids[page] = pages.keep(stored.source, stored.ids[page]);
       } else {
         StateCodec out = StateCodec.writer(length, pages);
         P unused = format.apply(out, slicer.slice(page * length, (page + 1) * length));
@@ -68,6 +73,7 @@ public final class PagedPrefix<P> {
             : new PagedPrefix<>(
                 all,
                 length,
+                pages,
                 id -> format.apply(StateCodec.reader(pages.read(id), length, pages), blank)),
         all.length * length,
         tail);
@@ -75,12 +81,12 @@ public final class PagedPrefix<P> {
 
   /** Returns the page that contains an item. */
   public P pageOf(int index) {
-    P page = loaded.get(index / pageLength);
+    Loaded<P> page = loaded.get(index / pageLength);
     if (page == null) {
-      page = loader.apply(ids[index / pageLength]);
+      page = new Loaded<>(loader.apply(ids[index / pageLength]));
       loaded.set(index / pageLength, page);
     }
-    return page;
+    return page.items();
   }
 
   /** Returns the index of an item in its page. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateCodec {
   private final Column bytes;
   private final boolean isReading;
-  final int pageLength;
+  public final int pageLength;
   private final Pages pages;
   private final SortedSet<Integer> liveEvents = new TreeSet<>();
 
@@ -39,6 +39,18 @@ public final class StateCodec {
     long write(byte[] page);
 
     byte[] read(long id);
+
+    /** Returns the id under which an unchanged page of an earlier checkpoint remains readable. */
+    default long keep(Pages earlier, long id) {
+      return id;
+    }
+
+    /**
+     * Returns true if a list may release the items that it has written, and read them from here.
+     */
+    default boolean replacesLists() {
+      return false;
+    }
   }
 
   private StateCodec(Column bytes, boolean isReading, int pageLength, Pages pages) {
@@ -63,6 +75,11 @@ public final class StateCodec {
 
   public boolean isReading() {
     return isReading;
+  }
+
+  /** Returns true if a list must continue with the result of {@link PagedPrefix#transfer}. */
+  public boolean replacesLists() {
+    return isReading || pages.replacesLists();
   }
 
   public byte[] toBytes() {

@@ -226,6 +226,11 @@ public abstract class Container {
     return current;
   }
 
+  /** Returns true if {@link #node} needs no work. */
+  public final boolean hasNode() {
+    return node != null;
+  }
+
   /** Invalidates the cached results of this container and all its ancestors. */
   final void invalidate() {
     for (Container at = this; at != null; at = at.parent) {

@@ -381,6 +381,17 @@ public final class Causality {
     incarnations = codec.optional(incarnations, Incarnations::new, known -> known.transfer(codec));
   }
 
+  /** Transfers the hashes that the stored fingerprints of a local document may contain. */
+  public void transferOpenHashes(StateCodec codec) {
+    openHashes = new HashMap<>(openHashes);
+    codec.entries(
+        openHashes,
+        0,
+        event -> codec.transfer((int) event),
+        event -> 0,
+        hash -> codec.transfer((int) hash));
+  }
+
   public void onContainerCreated() {
     containersCreated++;
   }

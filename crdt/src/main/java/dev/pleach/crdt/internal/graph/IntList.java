@@ -158,7 +158,7 @@ public final class IntList {
             size,
             this::slice,
             (page, ints) -> page.transfer(ints, width));
-    if (codec.isReading()) {
+    if (codec.replacesLists()) {
       stored = split.prefix();
       storedLength = split.prefixLength();
       values = split.tail();

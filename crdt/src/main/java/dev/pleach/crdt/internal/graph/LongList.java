@@ -58,7 +58,7 @@ public final class LongList {
             size,
             (from, to) -> IntStream.range(from, to).mapToLong(this::get).toArray(),
             StateCodec::transfer);
-    if (codec.isReading()) {
+    if (codec.replacesLists()) {
       stored = split.prefix();
       storedLength = split.prefixLength();
       values = split.tail();

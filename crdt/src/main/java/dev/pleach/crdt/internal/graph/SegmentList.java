@@ -61,7 +61,7 @@ public final class SegmentList {
             size,
             (from, to) -> IntStream.range(from, to).mapToObj(this::get).toArray(Segment[]::new),
             SegmentList::transferPage);
-    if (codec.isReading()) {
+    if (codec.replacesLists()) {
       stored = split.prefix();
       storedLength = split.prefixLength();
       segments = split.tail();

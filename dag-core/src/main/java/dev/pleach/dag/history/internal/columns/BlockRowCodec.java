@@ -6,6 +6,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
 import dev.pleach.dag.history.internal.columns.ColumnsReader.AuthorState;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -43,7 +44,7 @@ public final class BlockRowCodec {
 
   public BlockRowCodec() {
     Columns columns = Columns.rowLayout(records);
-    links = new LinkCodec(columns, true);
+    links = new LinkCodec(columns, EarlierBlocks.in(new ArrayList<>()));
     fields = new FieldWriter(columns, links);
   }
 
@@ -64,8 +65,7 @@ public final class BlockRowCodec {
     records.mark();
     fields.write(block, true);
     boolean isNewAuthor = fields.author(block).isEmpty();
-    if (!links.blocks().isEmpty()
-        && length() + (isNewAuthor ? LinkCodec.DIGEST_BYTES : 0) > bytesMax) {
+    if (links.size() > 0 && length() + (isNewAuthor ? LinkCodec.DIGEST_BYTES : 0) > bytesMax) {
       records.resetToMark();
       return false;
     }
@@ -105,7 +105,8 @@ public final class BlockRowCodec {
    */
   public static List<Block> read(DocumentId document, byte[] bytes, int blocksMax) {
     Column row = new Column(bytes, 0, bytes.length);
-    ColumnsReader reader = ColumnsReader.forRowLayout(document, Columns.rowLayout(row));
+    List<Block> blocks = new ArrayList<>();
+    ColumnsReader reader = ColumnsReader.forRowLayout(document, Columns.rowLayout(row), blocks);
     int count = row.count(blocksMax);
     if (count == 0) {
       throw new MalformedException("blocks without authors");
@@ -113,6 +114,7 @@ public final class BlockRowCodec {
     for (int i = 0; i < count; i++) {
       reader.registerAuthor(AuthorId.of(row.take(LinkCodec.DIGEST_BYTES)));
     }
-    return reader.readAll(blocksMax);
+    reader.readAll(blocksMax);
+    return blocks;
   }
 }

@@ -7,9 +7,11 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.codec.MalformedException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -84,19 +86,30 @@ public final class ColumnsReader {
    * @throws MalformedException if the bytes are not columns of well-formed blocks
    */
   public static List<Block> read(DocumentId document, byte[] bytes, int blocksMax) {
+    List<Block> blocks = new ArrayList<>();
+    read(
+        document,
+        bytes,
+        count -> {
+          if (count > blocksMax) {
+            throw new MalformedException(count + " blocks, at most " + blocksMax);
+          }
+          return EarlierBlocks.in(blocks);
+        });
+    return blocks;
+  }
+
+  /** Decodes blocks into a target, which is created from the number of blocks. */
+  public static void read(DocumentId document, byte[] bytes, IntFunction<EarlierBlocks> target) {
     Columns columns = Columns.of(bytes);
-    if (columns.flags.remaining() > blocksMax) {
-      throw new MalformedException(columns.flags.remaining() + " blocks, at most " + blocksMax);
-    }
-    LinkCodec links = new LinkCodec(columns, false);
-    ColumnsReader reader =
-        new ColumnsReader(document, columns, links, new PayloadColumns(columns, links));
-    return reader.readAll(blocksMax);
+    LinkCodec links = new LinkCodec(columns, target.apply(columns.flags.remaining()));
+    new ColumnsReader(document, columns, links, new PayloadColumns(columns, links))
+        .readAll(Integer.MAX_VALUE);
   }
 
   /** Returns a reader for the row layout, in which payloads are stored verbatim. */
-  static ColumnsReader forRowLayout(DocumentId document, Columns row) {
-    return new ColumnsReader(document, row, new LinkCodec(row, false), null);
+  static ColumnsReader forRowLayout(DocumentId document, Columns row, List<Block> blocks) {
+    return new ColumnsReader(document, row, new LinkCodec(row, EarlierBlocks.in(blocks)), null);
   }
 
   /**
@@ -108,24 +121,25 @@ public final class ColumnsReader {
     lastAuthor = authors.get(0);
   }
 
-  List<Block> readAll(int blocksMax) {
+  void readAll(int blocksMax) {
     while (!columns.flags.isFullyRead()) {
-      if (links.blocks().size() == blocksMax) {
+      if (links.size() == blocksMax) {
         throw new MalformedException("more than " + blocksMax + " records");
       }
-      accept(read());
+      accept(read(null));
     }
     if (!columns.isFullyRead()) {
       throw new MalformedException("unread bytes in the columns after the last block");
     }
-    return links.blocks();
   }
 
   /**
    * Reads a block. Later blocks cannot refer to the block until it is {@linkplain #accept
    * accepted}.
+   *
+   * @param expected a block that is returned without hashing if it has the decoded fields
    */
-  Block read() {
+  Block read(@Nullable Block expected) {
     int flags = columns.flags.next();
     if (columns.isRowLayout && flags > FLAGS_IN_ROW) {
       throw new MalformedException("flags " + flags);
@@ -147,7 +161,30 @@ public final class ColumnsReader {
           "a block continues the chain of an author who has no previous block");
     }
     List<Cid> parents = (flags & PARENTS) != 0 ? readLinks(this::readParent) : List.of();
-    return build(flags, blockAuthor, seq, back, parents);
+    try {
+      BlockFields fields = readFields(flags, blockAuthor, seq, back, parents);
+      return expected != null && hasFields(expected, fields)
+          ? expected
+          : Block.of(fields).resolveStub();
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("invalid block: " + e.getMessage());
+    }
+  }
+
+  private static boolean hasFields(Block block, BlockFields fields) {
+    return !block.isOpened()
+        && block.payloadType() != Block.TYPE_STUB
+        && block.payloadType() == fields.payloadType()
+        && block.author().equals(fields.author())
+        && block.document().equals(fields.document())
+        && block.seq() == fields.seq()
+        && block.height() == fields.height()
+        && block.lamport() == fields.lamport()
+        && block.opCount() == fields.opCount()
+        && block.back().equals(fields.back())
+        && block.parents().equals(fields.parents())
+        && block.fields().authority().equals(fields.authority())
+        && Arrays.equals(block.payload(), fields.payload());
   }
 
   /**
@@ -179,7 +216,7 @@ public final class ColumnsReader {
         : new AuthorState(AuthorId.of(columns.ids.take(LinkCodec.DIGEST_BYTES)), row);
   }
 
-  private Block build(
+  private BlockFields readFields(
       int flags, AuthorState blockAuthor, long seq, Optional<Cid> back, List<Cid> parents) {
     List<Cid> authority =
         (flags & AUTHORITY) == 0
@@ -199,24 +236,18 @@ public final class ColumnsReader {
       position = payloads.read(ops, blockAuthor.position);
       payload = payloads.payload();
     }
-    try {
-      return Block.of(
-              new BlockFields(
-                  blockAuthor.id,
-                  back,
-                  authority,
-                  document,
-                  height,
-                  lamport,
-                  ops,
-                  payload,
-                  parents,
-                  seq,
-                  type))
-          .resolveStub();
-    } catch (IllegalArgumentException e) {
-      throw new MalformedException("invalid block: " + e.getMessage());
-    }
+    return new BlockFields(
+        blockAuthor.id,
+        back,
+        authority,
+        document,
+        height,
+        lamport,
+        ops,
+        payload,
+        parents,
+        seq,
+        type);
   }
 
   private List<Cid> readLinks(Supplier<Cid> link) {

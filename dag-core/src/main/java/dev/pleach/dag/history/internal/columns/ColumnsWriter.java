@@ -3,6 +3,7 @@ package dev.pleach.dag.history.internal.columns;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,7 +21,7 @@ public final class ColumnsWriter {
   private ColumnsWriter(DocumentId document, Columns columns) {
     this.document = document;
     this.columns = columns;
-    links = new LinkCodec(columns, true);
+    links = new LinkCodec(columns, EarlierBlocks.in(new ArrayList<>()));
     payloads = new PayloadColumns(columns, links);
     reader = new ColumnsReader(document, columns, links, payloads);
     fields = new FieldWriter(columns, links);
@@ -62,7 +63,7 @@ public final class ColumnsWriter {
         payloads.write(
             block.payload(), fields.author(block).map(author -> author.position).orElse(0L));
       }
-      Block decoded = reader.read();
+      Block decoded = reader.read(block);
       boolean isSame = decoded.equals(block) && columns.isFullyRead();
       if (isSame) {
         fields.accept(reader.accept(decoded));

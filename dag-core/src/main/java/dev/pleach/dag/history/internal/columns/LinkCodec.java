@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes links to blocks in columns. A link is the distance back to an earlier block
@@ -19,27 +20,46 @@ import java.util.Optional;
 final class LinkCodec {
   static final int DIGEST_BYTES = 32;
 
+  /** Most links lead to one of the last blocks, and need no index. */
+  private static final int SCANNED_BLOCKS = 4;
+
   private final Columns columns;
-  private final List<Block> blocks = new ArrayList<>();
+  private final EarlierBlocks blocks;
+  private int size;
   private final List<Cid> external = new ArrayList<>();
 
   /**
    * The index of each block, counting up from 0 for blocks in the sequence and down from -1 for
    * external blocks. Only the writer uses this map.
    */
-  private final Map<Cid, Integer> indexes;
+  private final Map<Cid, Integer> indexes = new HashMap<>();
 
-  private final boolean isWriting;
+  private int indexedBlocks;
+  private int indexedExternal;
   private int externalCountBefore;
 
-  LinkCodec(Columns columns, boolean isWriting) {
+  LinkCodec(Columns columns, EarlierBlocks blocks) {
     this.columns = columns;
-    this.isWriting = isWriting;
-    this.indexes = isWriting ? new HashMap<>() : Map.of();
+    this.blocks = blocks;
   }
 
-  List<Block> blocks() {
-    return blocks;
+  int size() {
+    return size;
+  }
+
+  private @Nullable Integer indexOf(Cid cid) {
+    for (int i = size - 1; i >= Math.max(indexedBlocks, size - SCANNED_BLOCKS); i--) {
+      if (blocks.cid(i).equals(cid)) {
+        return i;
+      }
+    }
+    for (; indexedExternal < externalCountBefore; indexedExternal++) {
+      indexes.putIfAbsent(external.get(indexedExternal), -1 - indexedExternal);
+    }
+    for (; indexedBlocks < size; indexedBlocks++) {
+      indexes.put(blocks.cid(indexedBlocks), indexedBlocks);
+    }
+    return indexes.get(cid);
   }
 
   /**
@@ -47,14 +67,10 @@ final class LinkCodec {
    * referenced.
    */
   void add(Block block) {
-    if (isWriting) {
-      for (int i = externalCountBefore; i < external.size(); i++) {
-        indexes.putIfAbsent(external.get(i), -1 - i);
-      }
-      indexes.put(block.cid(), blocks.size());
-    }
+
     externalCountBefore = external.size();
     blocks.add(block);
+    size++;
   }
 
   /**
@@ -66,14 +82,14 @@ final class LinkCodec {
 
   /** Returns the block with this CID, or empty if it is not in the sequence. */
   Optional<Block> find(Cid cid) {
-    Integer index = indexes.get(cid);
+    Integer index = indexOf(cid);
     return index == null || index < 0 ? Optional.empty() : Optional.of(blocks.get(index));
   }
 
   void write(Cid cid) {
-    Integer index = indexes.get(cid);
+    Integer index = indexOf(cid);
     if (index != null) {
-      columns.numbers.putNumber((long) blocks.size() - index);
+      columns.numbers.putNumber((long) size - index);
     } else {
       columns.numbers.putNumber(0);
       writeDigest(cid);
@@ -90,11 +106,11 @@ final class LinkCodec {
 
   Cid read() {
     int distance = readDistance();
-    return isInternal(distance) ? internalBlock(distance).cid() : externalCid(distance);
+    return isInternal(distance) ? blocks.cid(size - distance) : externalCid(distance);
   }
 
   int readDistance() {
-    return columns.numbers.count(blocks.size() + (columns.isRowLayout ? 0 : external.size()));
+    return columns.numbers.count(size + (columns.isRowLayout ? 0 : external.size()));
   }
 
   /** Returns true if the block that is being read introduced an external block. */
@@ -103,11 +119,11 @@ final class LinkCodec {
   }
 
   boolean isInternal(int distance) {
-    return distance > 0 && distance <= blocks.size();
+    return distance > 0 && distance <= size;
   }
 
   Block internalBlock(int distance) {
-    return blocks.get(blocks.size() - distance);
+    return blocks.get(size - distance);
   }
 
   Cid externalCid(int distance) {
@@ -115,7 +131,7 @@ final class LinkCodec {
       external.add(readDigest());
       return external.get(external.size() - 1);
     }
-    return external.get(distance - blocks.size() - 1);
+    return external.get(distance - size - 1);
   }
 
   static Cid digest(Column column) {

@@ -1,0 +1,142 @@
+package dev.pleach.crdt;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Signature;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.history.BlockColumns;
+import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.bytes.Column;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The content of {@link LocalDocument#saveCheckpoint}, whose layout docs/spec/data.md specifies.
+ *
+ * @param statePages the pages of the merged state, with the root last; empty if another release has
+ *     written a state that this release cannot use
+ */
+record CheckpointFile(
+    DocumentName name,
+    List<HistorySegment> segments,
+    Map<Integer, Signature> signatures,
+    List<SignedBlock> proofs,
+    List<byte[]> statePages) {
+  private static final byte[] MAGIC = "plc1".getBytes(StandardCharsets.US_ASCII);
+  private static final int DIGEST_BYTES = 32;
+
+  static boolean isEncoded(byte[] bytes) {
+    return Arrays.equals(Arrays.copyOf(bytes, MAGIC.length), MAGIC);
+  }
+
+  byte[] encode() {
+    Column out = new Column();
+    out.put(MAGIC);
+    out.putNumber(Checkpoint.VERSION);
+    out.put(name.scope().bytes());
+    out.put(name.idHash().bytes());
+    out.putNumber(segments.size());
+    for (HistorySegment segment : segments) {
+      out.putNumber(segment.count);
+      putSized(out, segment.pack());
+    }
+    out.putNumber(signatures.size());
+    new TreeMap<>(signatures)
+        .forEach(
+            (event, signature) -> {
+              out.putNumber(event);
+              out.put(signature.bytes());
+            });
+    putSized(out, proofs.isEmpty() ? new byte[0] : BlockColumns.writeQuickly(proofs));
+    statePages.forEach(page -> putSized(out, page));
+    out.put(Digest.sha256(out.toBytes()).bytes());
+    return out.toBytes();
+  }
+
+  private static void putSized(Column out, byte[] bytes) {
+    out.putNumber(bytes.length);
+    out.put(bytes);
+  }
+
+  /**
+   * Decodes the layout, but no segment or page. Throws a {@link MalformedException} for damaged
+   * bytes.
+   */
+  static CheckpointFile decode(byte[] bytes) {
+    int end = bytes.length - DIGEST_BYTES;
+    if (end < MAGIC.length
+        || !Arrays.equals(
+            Digest.sha256(Arrays.copyOf(bytes, end)).bytes(),
+            Arrays.copyOfRange(bytes, end, bytes.length))) {
+      throw new MalformedException("the checksum of the checkpoint is wrong");
+    }
+    Column in = new Column(bytes, MAGIC.length, end);
+    boolean hasUsableState = in.number(Long.MAX_VALUE) == Checkpoint.VERSION;
+    DocumentName name =
+        new DocumentName(
+            ScopeId.of(in.take(DIGEST_BYTES)),
+            ContainerType.MAP.number(),
+            Digest.of(in.take(DIGEST_BYTES)));
+    DocumentId document = name.documentId();
+    List<HistorySegment> segments = new ArrayList<>();
+    int events = 0;
+    for (int left = in.count(in.remaining()); left > 0; left--) {
+      int count = in.count(Integer.MAX_VALUE - events);
+      segments.add(new HistorySegment(document, events, count, takeSized(in)));
+      events += count;
+    }
+    Map<Integer, Signature> signatures = new HashMap<>();
+    for (int left = in.count(in.remaining()); left > 0; left--) {
+      signatures.put(in.count(events), Signature.of(in.take(Signature.BYTES)));
+    }
+    byte[] proofs = takeSized(in);
+    List<byte[]> pages = new ArrayList<>();
+    while (hasUsableState && !in.isFullyRead()) {
+      pages.add(takeSized(in));
+    }
+    return new CheckpointFile(
+        name,
+        segments,
+        signatures,
+        proofs.length == 0 ? List.of() : BlockColumns.read(document, proofs),
+        pages);
+  }
+
+  private static byte[] takeSized(Column in) {
+    return in.take(in.count(in.remaining()));
+  }
+
+  /** Passes the blocks and proofs to a receiver, like {@link DocumentUpdates#read}. */
+  DocumentUpdates.Header readHistory(
+      Function<DocumentUpdates.Header, BlockColumns.Receiver> target) {
+    DocumentUpdates.Header header =
+        new DocumentUpdates.Header(
+            name, segments.stream().mapToInt(segment -> segment.count).sum());
+    BlockColumns.Receiver receiver = target.apply(header);
+    for (HistorySegment segment : segments) {
+      List<Block> blocks = segment.blocks();
+      if (blocks.size() != segment.count) {
+        throw new MalformedException(
+            "a segment has " + blocks.size() + " blocks instead of " + segment.count);
+      }
+      for (int i = 0; i < blocks.size(); i++) {
+        receiver.add(
+            new SignedBlock(
+                blocks.get(i), Optional.ofNullable(signatures.get(segment.firstEvent + i))));
+      }
+    }
+    proofs.forEach(receiver::add);
+    return header;
+  }
+}
