@@ -445,7 +445,8 @@ public final class DocumentEditor {
 
   /**
    * Adds to a number. A missing number is treated as 0. The result is a decimal if the number or
-   * the delta is a decimal.
+   * the delta is a decimal. A decimal that {@link #set} has stored as a map is first replaced with
+   * a register.
    *
    * @param delta an integer, a float or, except at the root, a decimal in the form of
    *     docs/spec/documents.md
@@ -455,26 +456,43 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Adds to a counter, and creates the counter if it is missing. */
+  /**
+   * Adds to a counter, and creates the counter if it is missing. If the path has a number, such as
+   * a number that a database has written, the method works like {@link #increment}. Read such a
+   * number with {@link DocumentSnapshot#get}.
+   */
   public DocumentEditor addToCounter(Path path, long delta) {
-    block().addToCounter(path, Value.of(delta));
+    new NumberEdit(block(), path).addToCounter(Value.of(delta));
     return this;
   }
 
-  /** Adds a member to a set, and creates the set if it is missing. */
+  /**
+   * Adds a member to a set, and creates the set if it is missing. If the path has a list, such as a
+   * list that a database has written, a missing member is appended as by {@link #pushOnce}. Read
+   * such a list with {@link DocumentSnapshot#get}.
+   */
   public DocumentEditor addToSet(Path path, Value member) {
-    block().setMember(path, member, true);
+    new SetEdit(block(), path).add(member);
     return this;
   }
 
-  /** Removes a member from a set. */
+  /** Removes a member from a set, or all equal elements from a list. */
   public DocumentEditor removeFromSet(Path path, Value member) {
-    block().setMember(path, member, false);
+    new SetEdit(block(), path).remove(member);
     return this;
   }
 
-  /** Appends values to a list, and creates the list if it is missing. */
+  /**
+   * Appends values to a list, and creates the list if it is missing. If the path has a set, the
+   * values become members, and a value that is already a member is refused.
+   */
   public DocumentEditor push(Path path, List<Value> values) {
+    SetEdit members = new SetEdit(block(), path);
+    Draft.OfSet set = members.findSet();
+    if (set != null) {
+      members.push(set, values);
+      return this;
+    }
     Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insert);
     return this;
@@ -483,9 +501,16 @@ public final class DocumentEditor {
   /**
    * Appends values that should occur only once in the list. If an equal value is added
    * concurrently, with this method or any other, only one of the equal elements is visible. The
-   * caller must filter out the values that the list already contains.
+   * caller must filter out the values that the list already contains. If the path has a set, the
+   * values become members.
    */
   public DocumentEditor pushOnce(Path path, List<Value> values) {
+    SetEdit members = new SetEdit(block(), path);
+    Draft.OfSet set = members.findSet();
+    if (set != null) {
+      values.forEach(members::add);
+      return this;
+    }
     Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insertOnce);
     return this;
@@ -493,11 +518,13 @@ public final class DocumentEditor {
 
   /**
    * Moves a list element. The element keeps its identity, so concurrent writes to the element are
-   * preserved. An element that is moved concurrently ends up at one of the target positions.
+   * preserved. An element that is moved concurrently ends up at one of the target positions. A set
+   * is refused, because a set has no positions.
    *
    * @param to the index of the element after the move
    */
   public DocumentEditor move(Path path, int from, int to) {
+    new SetEdit(block(), path).requireNoSet();
     Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     block().requireRange(path, from, 1, list.size());
     block().requireRange(path, to, 1, list.size());
@@ -509,8 +536,12 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Inserts values into a list, and creates the list if it is missing. */
+  /**
+   * Inserts values into a list, and creates the list if it is missing. A set is refused, because a
+   * set has no positions.
+   */
   public DocumentEditor insertAt(Path path, int index, List<Value> values) {
+    new SetEdit(block(), path).requireNoSet();
     Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     block().requireRange(path, index, 0, list.size());
     valueEdit().insert(path, list, index, values, Op::insert);
@@ -527,8 +558,17 @@ public final class DocumentEditor {
     return valueEdit().padLists(path, nullsMax);
   }
 
-  /** Deletes elements from a list. */
+  /**
+   * Deletes elements from a list, or members from a set by their indexes in {@link #get}. A set
+   * that this method empties stays visible, like a list.
+   */
   public DocumentEditor removeAt(Path path, int index, int count) {
+    SetEdit members = new SetEdit(block(), path);
+    Draft.OfSet set = members.findSet();
+    if (set != null) {
+      members.removeAt(set, index, count);
+      return this;
+    }
     Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     block().requireRange(path, index, count, list.size());
     if (count > 0) {

@@ -396,6 +396,18 @@ abstract sealed class Draft
       members = node;
     }
 
+    int size() {
+      return members.entries().size();
+    }
+
+    Value member(int index) {
+      return members.entries().get(index).value();
+    }
+
+    boolean contains(Value value) {
+      return members.contains(value);
+    }
+
     void set(Value value, boolean isMember) {
       members = members.with(value, isMember);
     }

@@ -14,6 +14,18 @@ final class NumberEdit {
     this.path = path;
   }
 
+  /** Adds to the number at the path if there is a number, and otherwise to a counter. */
+  void addToCounter(Value delta) {
+    Draft visible = block.find(path).orElse(null);
+    if (visible != null
+        && visible.type != ContainerType.COUNTER
+        && Decimals.isNumber(visible.read())) {
+      increment(delta);
+    } else {
+      block.addToCounter(path, delta);
+    }
+  }
+
   void increment(Value delta) {
     if (!Decimals.isNumber(block.normalize(path, delta))) {
       throw block.fail(path, "the increment is not a number");
@@ -28,6 +40,10 @@ final class NumberEdit {
       return;
     }
     Draft.Location place = block.resolve(path);
+    if (place.winner() instanceof Draft.OfMap map && Decimals.isDecimal(map.read())) {
+      // An editor without treatAsScalar stores a decimal as a map, which cannot have increments.
+      new ValueEdit(block).replaceWithRegister(path, place, map.read());
+    }
     Draft visible = place.winner();
     if (Decimals.isDecimal(delta)
         || (visible instanceof Draft.OfLeaf leaf && Decimals.isDecimal(leaf.value))) {
@@ -71,6 +87,11 @@ final class NumberEdit {
    * until the first increment.
    */
   private void convertToNumber(Draft.Location place, Draft visible) {
+    if (visible.type == ContainerType.COUNTER) {
+      throw block.fail(
+          path,
+          "a COUNTER cannot be incremented by a float: add an integer, or set the field to the sum");
+    }
     if (!(visible instanceof Draft.OfLeaf leaf)
         || visible.type != ContainerType.REGISTER
         || Numbers.exact(leaf.value).isEmpty()) {

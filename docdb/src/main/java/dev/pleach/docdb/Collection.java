@@ -904,7 +904,8 @@ public final class Collection {
    * export contains the references to attachments, but not their content.
    *
    * <p>An export from a private database is encrypted. An export from a public database can be read
-   * by anyone, but grants no access to the database.
+   * by anyone, but grants no access to the database. A {@link dev.pleach.crdt.LocalDocument} can
+   * load or apply an export from a public database, unless the history was purged.
    *
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
@@ -925,12 +926,13 @@ public final class Collection {
 
   /**
    * Imports an {@linkplain #exportDocument exported} document, and merges it durably as if a peer
-   * had sent it. Exports can be imported repeatedly and in any order. The bytes of a {@link
-   * dev.pleach.crdt.LocalDocument} are accepted too.
+   * had sent it. Exports can be imported repeatedly and in any order. A public database also
+   * accepts the results of {@link dev.pleach.crdt.LocalDocument#save} and {@link
+   * dev.pleach.crdt.LocalDocument#updatesSince}.
    *
    * @return false if this device already had all commits of the export
-   * @throws InvalidArchiveException if the bytes are corrupt, or belong to another collection or
-   *     database
+   * @throws InvalidArchiveException if the bytes are corrupt, are a checkpoint, or belong to
+   *     another collection or database
    */
   public boolean importDocument(byte[] bytes) {
     return savedDocuments().importDocument(bytes);

@@ -16,7 +16,9 @@ import dev.pleach.replica.StoreImport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +29,9 @@ import java.util.Optional;
  * must not be called on the engine thread.
  */
 public final class DocumentArchiver {
+  /** The first bytes of a result of {@code LocalDocument.saveCheckpoint}. */
+  private static final byte[] CHECKPOINT_MAGIC = "plc1".getBytes(StandardCharsets.US_ASCII);
+
   private final CollectionScope scope;
   private final Replica replica;
   private final EngineInvoker executor;
@@ -70,6 +75,10 @@ public final class DocumentArchiver {
 
   public boolean importDocument(byte[] archive) {
     byte[] bytes = archive.clone();
+    if (Arrays.equals(Arrays.copyOf(bytes, CHECKPOINT_MAGIC.length), CHECKPOINT_MAGIC)) {
+      throw ApiBridge.newInvalidArchiveException(
+          "a database cannot import the result of LocalDocument.saveCheckpoint(): pass the result of LocalDocument.save()");
+    }
     if (DocumentUpdates.isEncoded(bytes)) {
       DocumentUpdates updates = requireValid(DocumentUpdates.decode(bytes));
       if (!updates.proofs().isEmpty()) {

@@ -5,6 +5,7 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.SetLists;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -19,7 +20,8 @@ import java.util.function.ToLongFunction;
 /**
  * Applies the change of a list that represents a set. A member that several writers add occurs only
  * once, and a removed member is removed at every index. A member that has an id, or fields that the
- * application does not know, is changed in place.
+ * application does not know, is changed in place. The members of a set container are immutable, so
+ * such a member is replaced with a changed copy.
  */
 final class SetPatch {
   private final ValuePatch patch;
@@ -37,6 +39,10 @@ final class SetPatch {
       Optional<Value> mapped) {
     Map<Value, Value> before = members(original);
     Map<Value, Value> added = members(changed);
+    if (!sets.contains(changed.orElseThrow())
+        && (added.size() < ListPatch.items(changed).size() || isReordered(before, added))) {
+      throw target.invalidSetUpdate("a set cannot store an order or contain a value twice");
+    }
     Map<Value, Value> removed = new HashMap<>(before);
     removed.keySet().removeIf(added::containsKey);
     Set<Value> visible = members(mapped).keySet();
@@ -51,6 +57,7 @@ final class SetPatch {
     Map<Optional<Value>, Value> removedById = byId(removed.values());
     Map<Optional<Value>, Value> addedById = byId(added.values());
     Deque<Integer> removals = new ArrayDeque<>();
+    List<Value> additions = new ArrayList<>();
     for (int at = 0; at < current.size(); at++) {
       Value member = current.get(at);
       Value key = sets.sorted(member);
@@ -66,14 +73,52 @@ final class SetPatch {
               : Optional.ofNullable(addedById.remove(id));
       if (successor.isPresent()) {
         added.remove(sets.sorted(successor.get()));
-        patch.apply(
-            target.child(Integer.toString(at)), Optional.of(seen), successor, Optional.of(member));
+        if (target.isSet()) {
+          removals.push(at);
+          additions.add(withChanges(stored.get(at), seen, successor.get()));
+        } else {
+          patch.apply(
+              target.child(Integer.toString(at)),
+              Optional.of(seen),
+              successor,
+              Optional.of(member));
+        }
       } else if (removed.containsKey(key)) {
         removals.push(at);
       }
     }
     removals.forEach(at -> target.remove(at, 1));
-    target.pushOnce(List.copyOf(added.values()));
+    additions.addAll(added.values());
+    target.pushOnce(additions);
+  }
+
+  private static boolean isReordered(Map<Value, Value> before, Map<Value, Value> after) {
+    return !before.keySet().stream()
+        .filter(after::containsKey)
+        .toList()
+        .equals(after.keySet().stream().filter(before::containsKey).toList());
+  }
+
+  /** Returns a stored value with the changed fields, and retains all other stored fields. */
+  private Value withChanges(Value stored, Value seen, Value changed) {
+    if (!ValuePatch.areObjects(Optional.of(seen), Optional.of(changed), Optional.of(stored))
+        || !ValuePatch.hasSameSubtype(seen, changed)) {
+      return changed;
+    }
+    Map<String, Value> result = new HashMap<>(fields(stored));
+    for (String name : ValuePatch.fieldNames((Value.MapValue) seen, (Value.MapValue) changed)) {
+      Optional<Value> before = FieldPath.child(seen, name);
+      Optional<Value> after = FieldPath.child(changed, name);
+      if (after.isEmpty()) {
+        result.remove(name);
+      } else if (!sets.areEqual(before, after)) {
+        result.put(
+            name,
+            withChanges(
+                result.getOrDefault(name, Value.NULL), before.orElse(Value.NULL), after.get()));
+      }
+    }
+    return Value.of(result);
   }
 
   /** Returns the members in their order, each under a key in which the nested sets are sorted. */

@@ -83,6 +83,26 @@ public final class UpdateTarget {
     editor.moveNode(path, id, place);
   }
 
+  /** Returns true if the path has a set container, which only the editor of the core creates. */
+  boolean isSet() {
+    return snapshot.type(path).equals(Optional.of(ContainerType.SET));
+  }
+
+  /** Throws if the path leads into a set container, whose members are immutable values. */
+  private void requireOutsideSet() {
+    for (int i = 1; i < path.steps().size(); i++) {
+      Path ancestor = new Path(path.steps().subList(0, i));
+      if (snapshot.type(ancestor).equals(Optional.of(ContainerType.SET))) {
+        throw invalidSetUpdate("a member of a set cannot be changed in place");
+      }
+    }
+  }
+
+  InvalidQueryException invalidSetUpdate(String reason) {
+    return invalidUpdate(
+        reason + ": add and remove whole members, or set the field to the changed list");
+  }
+
   boolean isTree() {
     return snapshot.type(path).equals(Optional.of(ContainerType.TREE));
   }
@@ -129,6 +149,7 @@ public final class UpdateTarget {
    * ends at a new list element.
    */
   private boolean padLists() {
+    requireOutsideSet();
     return current().isEmpty() && editor.padLists(path, PADDING_NULLS_MAX);
   }
 
@@ -177,6 +198,7 @@ public final class UpdateTarget {
 
   public void unset() {
     if (current().isPresent()) {
+      requireOutsideSet();
       editor.unset(path);
     }
   }

@@ -46,7 +46,9 @@ public record ValuePatch(SetLists sets, DefaultListener defaults) {
         && hasSameSubtype(original.orElseThrow(), changed.get())) {
       applyToObject(
           target, (Value.MapValue) original.orElseThrow(), (Value.MapValue) changed.get(), mapped);
-    } else if (sets.contains(changed.get()) && ListPatch.isListChange(target, changed, changed)) {
+    } else if ((sets.contains(changed.get())
+            || (target.isSet() && ListPatch.isListChange(target, original, changed)))
+        && ListPatch.isListChange(target, changed, changed)) {
       new SetPatch(this).apply(target, original, changed, mapped);
     } else if (ListPatch.isListChange(target, original, changed)) {
       ListPatch.apply(this, target, original, changed, mapped);
