@@ -27,11 +27,48 @@ public final class StringDifference {
     if (before.isEmpty() || after.isEmpty()) {
       return List.of(trimmed(0, before, after));
     }
+    int shorter = Math.min(before.length(), after.length());
+    int prefix = 0;
+    while (prefix < shorter && before.charAt(prefix) == after.charAt(prefix)) {
+      prefix++;
+    }
+    int suffix = 0;
+    while (prefix + suffix < shorter
+        && before.charAt(before.length() - 1 - suffix)
+            == after.charAt(after.length() - 1 - suffix)) {
+      suffix++;
+    }
+    // Splitting a long text into words takes much longer than comparing its characters.
+    int start = Math.max(0, prefix - 1);
+    while (start > 0 && !startsWord(before, start)) {
+      start--;
+    }
+    int rest = Math.max(0, suffix - 1);
+    while (rest > 0 && !startsWord(before, before.length() - rest)) {
+      rest--;
+    }
+    return compareWords(
+        start,
+        before.substring(start, before.length() - rest),
+        after.substring(start, after.length() - rest));
+  }
+
+  /**
+   * Returns true for those starts of {@link Alignment#words} that depend only on two characters.
+   */
+  private static boolean startsWord(String text, int index) {
+    char previous = text.charAt(index - 1);
+    return previous == '\n'
+        || Character.isIdeographic(previous)
+        || (previous != ' ' && text.charAt(index) == ' ');
+  }
+
+  private static List<Patch.SpliceText> compareWords(int offset, String before, String after) {
     List<String> left = Alignment.words(before);
     List<String> right = Alignment.words(after);
     int[] matches = Alignment.partners(left, right);
     List<Patch.SpliceText> changes = new ArrayList<>();
-    int at = before.length();
+    int at = offset + before.length();
     int leftEnd = left.size();
     int rightEnd = right.size();
     for (int i = left.size() - 1; i >= -1; i--) {

@@ -2,7 +2,6 @@ package dev.pleach.dag.history.internal.columns;
 
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -41,7 +40,7 @@ final class Columns {
   /** Author ids and digests. */
   final Column ids;
 
-  private final List<Column> all;
+  private final Column[] all;
 
   /** True if all columns share one buffer, so that the fields of each block are stored together. */
   final boolean isRowLayout;
@@ -72,32 +71,37 @@ final class Columns {
     ids = column.get();
     all =
         isRowLayout
-            ? List.of(flags)
-            : List.of(
-                flags,
-                numbers,
-                runs,
-                kinds,
-                containers,
-                positions,
-                lengths,
-                sizes,
-                references,
-                values,
-                tables,
-                text,
-                payloads,
-                ids);
+            ? new Column[] {flags}
+            : new Column[] {
+              flags,
+              numbers,
+              runs,
+              kinds,
+              containers,
+              positions,
+              lengths,
+              sizes,
+              references,
+              values,
+              tables,
+              text,
+              payloads,
+              ids
+            };
   }
 
   /** Marks the write position of all columns for {@link #resetToMark}. */
   void mark() {
-    all.forEach(Column::mark);
+    for (Column column : all) {
+      column.mark();
+    }
   }
 
   /** Discards the bytes written since the mark. */
   void resetToMark() {
-    all.forEach(Column::resetToMark);
+    for (Column column : all) {
+      column.resetToMark();
+    }
   }
 
   boolean isFullyRead() {
@@ -126,7 +130,9 @@ final class Columns {
   static Columns of(byte[] bytes) {
     Column in = new Column(bytes, 0, bytes.length);
     Columns columns = new Columns();
-    columns.all.forEach(column -> column.take(in.slice(in.count(in.remaining()))));
+    for (Column column : columns.all) {
+      column.take(in.slice(in.count(in.remaining())));
+    }
     if (!in.isFullyRead()) {
       throw new MalformedException("trailing bytes after the last column");
     }

@@ -23,6 +23,7 @@ final class PayloadColumns {
   private final LinkCodec links;
   private final OpRuns runs = new OpRuns();
   private final Column payload = new Column();
+  private final Column blocks = new Column();
   private final Column[] runColumns = {new Column(), new Column(), new Column(), new Column()};
 
   PayloadColumns(Columns columns, LinkCodec links) {
@@ -128,7 +129,7 @@ final class PayloadColumns {
   }
 
   private Column readBlocks(int count) {
-    Column blocks = new Column();
+    blocks.clear();
     for (int i = 0; i < count; i++) {
       blocks.put(links.read().digest().bytes());
     }
