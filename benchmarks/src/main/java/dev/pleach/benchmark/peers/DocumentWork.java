@@ -35,6 +35,7 @@ final class DocumentWork implements Work {
   private final MeasuredDocument empty;
   private final List<Transaction> transactions;
   private final Path savedFile;
+  private final boolean isStreamed;
   private final List<MeasuredDocument> openDocuments = new ArrayList<>();
   private final Setup setup;
 
@@ -48,12 +49,14 @@ final class DocumentWork implements Work {
    * Creates the input of the task.
    *
    * @param empty a new document, which this object closes
-   * @param savedFile caches the library's saved document for all tasks on this history
+   * @param savedFile caches the library's saved document for the tasks that start from the same
+   *     document
    */
   DocumentWork(MeasuredDocument empty, Task task, History history, Path savedFile) {
     this.empty = empty;
     this.transactions = history.transactions();
     this.savedFile = savedFile;
+    this.isStreamed = task.isStreamed();
     openDocuments.add(empty);
     this.setup = createSetup(task);
     this.sharedCount = openDocuments.size();
@@ -65,9 +68,11 @@ final class DocumentWork implements Work {
           commitAndSave(
               empty, transactions, MeasuredDocument::edit, saved -> load(cache(saved)).text());
       case UPDATE -> encodeUpdates();
-      case SAVE -> save(load(savedDocument()));
-      case OPEN -> open(savedDocument());
-      case RESUME -> resume(savedDocument());
+      case SAVE -> save(load(savedDocument()), MeasuredDocument::save);
+      case AUTOSAVE -> save(load(savedDocument()), MeasuredDocument::saveOwn);
+      case OPEN, RECEIVE -> open(savedDocument());
+      case RESUME -> resume(savedDocument(), empty::load);
+      case REOPEN -> resume(load(savedDocument()).saveOwn(), empty::loadOwn);
       case FORK -> forkAndRead(load(savedDocument()));
       case STREAM -> applyUpdates(HistoryUpdates.replay(empty, transactions).single());
       case MERGE -> applyUpdates(List.of(HistoryUpdates.replay(empty, transactions).combined()));
@@ -140,13 +145,13 @@ final class DocumentWork implements Work {
     };
   }
 
-  private Setup save(MeasuredDocument document) {
+  private Setup save(MeasuredDocument document, Function<MeasuredDocument, byte[]> encode) {
     return () -> {
       document.edit(INSERT_CHARACTER);
       document.edit(DELETE_CHARACTER);
       return () -> {
-        byte[] saved = document.save();
-        return new Outcome(List.of(saved), () -> load(saved).text());
+        byte[] saved = encode.apply(document);
+        return new Outcome(List.of(saved), () -> closeLater(empty.loadOwn(saved)).text());
       };
     };
   }
@@ -159,10 +164,10 @@ final class DocumentWork implements Work {
         };
   }
 
-  private Setup resume(byte[] saved) {
+  private Setup resume(byte[] saved, Function<byte[], MeasuredDocument> decode) {
     return () ->
         () -> {
-          MeasuredDocument document = load(saved);
+          MeasuredDocument document = closeLater(decode.apply(saved));
           document.edit(INSERT_CHARACTER);
           String text = document.text();
           return new Outcome(List.of(saved), () -> text.substring(1));
@@ -226,9 +231,15 @@ final class DocumentWork implements Work {
 
   private byte[] savedDocument() {
     try (MeasuredDocument document = empty.fork()) {
-      return Files.exists(savedFile)
-          ? Files.readAllBytes(savedFile)
-          : cache(type(document, transactions).save());
+      if (Files.exists(savedFile)) {
+        return Files.readAllBytes(savedFile);
+      }
+      if (isStreamed) {
+        transactions.forEach(transaction -> editAndEncode(document, transaction.patches()));
+      } else {
+        type(document, transactions);
+      }
+      return cache(document.save());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -34,7 +34,8 @@ public final class JavaPeer {
     PeerLibrary library = PeerLibrary.valueOf(arguments[0]);
     Task task = Task.valueOf(arguments[1].toUpperCase(Locale.ROOT));
     History history = History.read(Path.of(arguments[2]));
-    Path savedFile = Path.of(arguments[2] + "." + library.id());
+    Path savedFile =
+        Path.of(arguments[2] + (task.isStreamed() ? ".streamed." : ".") + library.id());
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try (Work work = work(library, task, history, savedFile)) {

@@ -27,7 +27,19 @@ public class LocalDocumentBenchmark extends SteadyBenchmark {
 
   /** The row of the {@code peers} command. */
   @Param({
-    "typed", "saved", "resumed", "forked", "told", "live", "whole", "apart", "fields", "list",
+    "typed",
+    "saved",
+    "resumed",
+    "forked",
+    "reopened",
+    "autosaved",
+    "received",
+    "told",
+    "live",
+    "whole",
+    "apart",
+    "fields",
+    "list",
     "marks"
   })
   public String row;

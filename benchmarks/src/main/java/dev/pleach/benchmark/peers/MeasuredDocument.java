@@ -30,6 +30,16 @@ interface MeasuredDocument extends AutoCloseable {
 
   byte[] save();
 
+  /** Returns the bytes that a device stores for itself. */
+  default byte[] saveOwn() {
+    return save();
+  }
+
+  /** Loads a result of {@link #saveOwn}, like {@link #load}. */
+  default MeasuredDocument loadOwn(byte[] saved) {
+    return load(saved);
+  }
+
   String text();
 
   /** Returns the text with its bold characters in upper case. */

@@ -48,7 +48,8 @@ record PeersOptions(
             "--trace FILE",
             "",
             "uses a recording from josephg/editing-traces instead of a generated history: a"
-                + " sequential history for typed, saved, opened, resumed, forked, told and apart;"
+                + " sequential history for typed, saved, opened, resumed, forked, reopened,"
+                + " autosaved, received, told and apart;"
                 + " a concurrent history for live, whole and repeated. May be given twice. FILE "
                 + "may also name a generated history, of which only the last is concurrent: "
                 + HistoryShape.ids())
@@ -91,6 +92,8 @@ record PeersOptions(
           opened, resumed      load saved bytes, and read the text; resumed inserts a
                                character before reading
           forked               fork the loaded text, and read the text
+          reopened, autosaved  resumed and saved, with the device's own file of a text whose edits were sent one by one
+          received             opened, with a peer's file of that text
           live, crowd          apply one encoded update per edit, and read the text once
           whole, repeated      apply all edits as one encoded update, and read the text
           apart                apply a branch as bytes to the other branch, and read the text

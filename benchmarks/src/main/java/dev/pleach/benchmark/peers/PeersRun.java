@@ -90,7 +90,7 @@ public final class PeersRun {
                 + "; choose "
                 + (trace.isConcurrent()
                     ? "live, whole or repeated"
-                    : "typed, saved, opened, resumed, forked, told or apart"));
+                    : "typed, saved, opened, resumed, forked, reopened, autosaved, received, told or apart"));
       }
     }
   }

@@ -21,7 +21,7 @@ final class PleachDocument implements MeasuredDocument {
 
   private final LocalDocument document;
 
-  private PleachDocument(LocalDocument document) {
+  PleachDocument(LocalDocument document) {
     this.document = document;
   }
 
@@ -73,7 +73,7 @@ final class PleachDocument implements MeasuredDocument {
 
   @Override
   public Supplier<byte[]> trackUpdates() {
-    byte[] version = document.version();
+    byte[] version = document.heads();
     return () -> document.updatesSince(version);
   }
 
@@ -85,6 +85,16 @@ final class PleachDocument implements MeasuredDocument {
   @Override
   public byte[] save() {
     return document.save();
+  }
+
+  @Override
+  public byte[] saveOwn() {
+    return document.saveCheckpoint();
+  }
+
+  @Override
+  public MeasuredDocument loadOwn(byte[] saved) {
+    return new PleachDocument(LocalDocument.loadTrusted(saved, RANDOM::nextBytes));
   }
 
   @Override

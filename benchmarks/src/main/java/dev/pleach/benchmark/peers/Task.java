@@ -18,6 +18,14 @@ enum Task {
   RESUME,
   /** Creates an independent replica of an open document, and reads the text. */
   FORK,
+  /**
+   * Like {@link #RESUME}, with the device's own file of a text whose commits were sent one by one.
+   */
+  REOPEN,
+  /** Like {@link #SAVE}, and writes the file of {@link #REOPEN}. */
+  AUTOSAVE,
+  /** Like {@link #OPEN}, with a peer's file of a text whose commits were sent one by one. */
+  RECEIVE,
   /** Applies one encoded update per transaction to an empty document, and reads the text. */
   STREAM,
   /** Applies the whole history as one encoded update to an empty document, and reads the text. */
@@ -50,8 +58,13 @@ enum Task {
     return this == FILL || this == FOLLOW;
   }
 
-  /** Returns true if the task starts with the document that {@link #EDIT} saves. */
+  /** Returns true if the task starts with a saved document that has the whole history. */
   boolean usesSavedDocument() {
-    return this == SAVE || this == OPEN || this == RESUME || this == FORK;
+    return this == SAVE || this == OPEN || this == RESUME || this == FORK || isStreamed();
+  }
+
+  /** Returns true if each commit of the saved document was encoded for peers. */
+  boolean isStreamed() {
+    return this == REOPEN || this == AUTOSAVE || this == RECEIVE;
   }
 }

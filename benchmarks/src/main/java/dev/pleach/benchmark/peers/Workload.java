@@ -12,6 +12,9 @@ enum Workload {
   OPENED(Task.OPEN, "load the long text", Workload::singleWriter),
   RESUMED(Task.RESUME, "load the long text, and make one edit", Workload::singleWriter),
   FORKED(Task.FORK, "fork the long text", Workload::singleWriter),
+  REOPENED(Task.REOPEN, "open one's own streamed text, and edit", Workload::singleWriter),
+  AUTOSAVED(Task.AUTOSAVE, "save the streamed text after a change", Workload::singleWriter),
+  RECEIVED(Task.RECEIVE, "load a peer's streamed text", Workload::singleWriter),
   TOLD(
       Task.UPDATE,
       "type, and encode each edit for peers",

@@ -13,7 +13,9 @@ const DELETE_CHARACTER = [[0, 1, '']];
 
 const [name, task, file] = process.argv.slice(2);
 const transactions = JSON.parse(fs.readFileSync(file, 'utf8')).txns;
-const savedFile = `${file}.${name}`;
+// These libraries use one format for the device's own file and for the file of a peer.
+const streamedTask = { reopen: 'resume', autosave: 'save', receive: 'open' }[task];
+const savedFile = `${file}.${streamedTask ? 'streamed.' : ''}${name}`;
 const empty = libraries[name]();
 const openDocuments = [];
 
@@ -49,10 +51,12 @@ function cache(saved) {
   return saved;
 }
 
-const savedDocument = () =>
-  fs.existsSync(savedFile)
-    ? new Uint8Array(fs.readFileSync(savedFile))
-    : cache(type(fork(empty), transactions).save());
+function savedDocument() {
+  if (fs.existsSync(savedFile)) return new Uint8Array(fs.readFileSync(savedFile));
+  const document = fork(empty);
+  for (const { patches } of transactions) (streamedTask ? editAndEncode : edit)(document, patches);
+  return cache(document.save());
+}
 
 // Replays the history with a separate replica for each writer, as HistoryUpdates.java does.
 function replay() {
@@ -206,7 +210,7 @@ const allMillis = () => {
   return (all.user + all.system) / 1000;
 };
 
-const prepare = tasks[task]();
+const prepare = tasks[streamedTask ?? task]();
 const sharedCount = openDocuments.length;
 printLine({});
 for await (const _ of readline.createInterface({ input: process.stdin })) {

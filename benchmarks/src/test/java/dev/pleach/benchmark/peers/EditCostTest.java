@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,11 +126,41 @@ class EditCostTest {
   /** A version has 68 bytes per author. */
   @Test
   void sentKeystroke_perFormerAuthor_allocatesLittleMoreThanTheVersion() {
-    assertThat(bytesOfSentKeystroke(2 * SMALL) - bytesOfSentKeystroke(SMALL))
+    assertThat(
+            bytesOfSentKeystroke(2 * SMALL, LocalDocument::version)
+                - bytesOfSentKeystroke(SMALL, LocalDocument::version))
         .isLessThan(2L * 68 * SMALL);
   }
 
-  private static long bytesOfSentKeystroke(int authors) {
+  @Test
+  void sentKeystroke_sinceTheHeads_doesNotDependOnFormerAuthors() {
+    assertThat(bytesOfSentKeystroke(10 * SMALL, LocalDocument::heads))
+        .isLessThan(2 * bytesOfSentKeystroke(1, LocalDocument::heads));
+  }
+
+  @Test
+  void openEditDiffAndSave_ofALongerHistory_allocateLittleMore() {
+    assertThat(bytesOfAutosave(50 << 10)).isLessThan(2 * bytesOfAutosave(10 << 10));
+  }
+
+  private static long bytesOfAutosave(int commits) {
+    LocalDocument typed = LocalDocument.create("measured", new Random(1)::nextBytes);
+    for (int i = 0; i < commits + 500; i++) {
+      typed.edit(editor -> editor.insertText(AT, 0, "xy").deleteText(AT, 0, 2));
+      typed.heads();
+    }
+    byte[] checkpoint = typed.saveCheckpoint();
+    return medianBytes(
+        i -> {
+          LocalDocument document = LocalDocument.loadTrusted(checkpoint, new Random(2)::nextBytes);
+          byte[] before = document.heads();
+          document.edit(editor -> editor.insertText(AT, 0, "x"));
+          assertThat(document.diff(before, document.heads())).hasSize(1);
+          document.saveCheckpoint();
+        });
+  }
+
+  private static long bytesOfSentKeystroke(int authors, Function<LocalDocument, byte[]> version) {
     LocalDocument former = LocalDocument.create("measured", new Random(1)::nextBytes);
     for (int i = 0; i < authors; i++) {
       former.edit(editor -> editor.insertText(AT, 0, "x"));
@@ -138,7 +169,7 @@ class EditCostTest {
     LocalDocument document = former;
     return medianBytes(
         i -> {
-          byte[] sent = document.version();
+          byte[] sent = version.apply(document);
           document.edit(editor -> editor.insertText(AT, 0, "x"));
           assertThat(document.updatesSince(sent)).hasSizeLessThan(500);
         });
