@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 /** Checks the laws of local documents in random histories with containers of all types. */
 class LocalDocumentLawsTest {
 
-  private static void edit(LocalDocument document, Random random) {
+  static void edit(LocalDocument document, Random random) {
     Node root = document.read().root();
     try {
       document.edit(

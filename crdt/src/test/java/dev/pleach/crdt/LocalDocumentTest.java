@@ -359,10 +359,14 @@ class LocalDocumentTest {
     ann.save();
     LocalDocument bob = LocalDocument.create("note", random::nextBytes);
     byte[] sent = bob.version();
-    for (String word : List.of("row", "hedge")) {
-      ann.edit(doc -> doc.insertText(Path.of("text"), 0, word));
+    int caret = 0;
+    for (String typedSinceLastTick : List.of("hedge", "row")) {
+      for (char key : typedSinceLastTick.toCharArray()) {
+        int index = caret++;
+        ann.edit(doc -> doc.insertText(Path.of("text"), index, String.valueOf(key)));
+      }
       byte[] updates = ann.updatesSince(sent);
-      sent = ann.version();
+      sent = ann.heads();
       bob.apply(updates);
     }
     assertThat(bob.read().string(TEXT)).contains("hedgerow");

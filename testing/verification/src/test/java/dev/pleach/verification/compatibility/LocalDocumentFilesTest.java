@@ -1,0 +1,103 @@
+package dev.pleach.verification.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.crdt.LocalDocument;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Exchanges the files of a local document with other processes. */
+@Tag("integration")
+class LocalDocumentFilesTest {
+  private static final dev.pleach.crdt.Path TEXT = dev.pleach.crdt.Path.of("text");
+
+  /**
+   * Loads the first file and applies the second, types a character, and writes the new updates to
+   * the second file.
+   */
+  private static final String PROGRAM =
+      """
+      import dev.pleach.crdt.*;
+      import java.nio.file.Files;
+      import java.nio.file.Paths;
+
+      public class Peer {
+        public static void main(String[] files) throws Exception {
+          var document = LocalDocument.load(Files.readAllBytes(Paths.get(files[0])), bytes -> {});
+          document.apply(Files.readAllBytes(Paths.get(files[1])));
+          int length = document.read().string(Path.of("text")).orElseThrow().length();
+          byte[] version = document.version();
+          document.edit(editor -> editor.insertText(Path.of("text"), length, "!" + length));
+          Files.write(Paths.get(files[1]), document.updatesSince(version));
+        }
+      }
+      """;
+
+  @TempDir private Path folder;
+
+  @Test
+  void saveAndUpdates_afterACheckpoint_areReadByAnEarlierBuild() throws Exception {
+    assertExchange(Build.RECENT, 6_000, "-Xmx256m");
+  }
+
+  @Test
+  @Tag("long")
+  void load_longStreamedText_fitsInto48Megabytes() throws Exception {
+    assertExchange(Build.CURRENT, 260_000, "-Xmx48m");
+  }
+
+  private void assertExchange(Build build, int keystrokes, String heap) throws Exception {
+    String classPath = build.classPath();
+    Random random = new Random(1);
+    LocalDocument typed = LocalDocument.create("note", random::nextBytes);
+    for (int i = 0; i < keystrokes; i++) {
+      int index = i;
+      typed.edit(editor -> editor.insertText(TEXT, index, "x"));
+      typed.heads();
+    }
+    LocalDocument document = LocalDocument.loadTrusted(typed.saveCheckpoint(), random::nextBytes);
+    Files.write(folder.resolve("saved"), document.save());
+    byte[] sent = document.heads();
+    document.edit(editor -> editor.insertText(TEXT, 0, "y"));
+    Path updates = Files.write(folder.resolve("updates"), document.updatesSince(sent));
+    Path source = Files.writeString(folder.resolve("Peer.java"), PROGRAM);
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(
+                    null,
+                    null,
+                    null,
+                    "-proc:none",
+                    "-cp",
+                    Build.CURRENT.classPath(),
+                    source.toString()))
+        .isZero();
+
+    Process peer =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                heap,
+                "-XX:+UseSerialGC",
+                "-cp",
+                folder + File.pathSeparator + classPath,
+                "Peer",
+                "saved",
+                "updates")
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .start();
+
+    String output = new String(peer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(peer.waitFor()).as("%s", output).isZero();
+    document.apply(Files.readAllBytes(updates));
+    assertThat(document.read().string(TEXT))
+        .contains("y" + "x".repeat(keystrokes) + "!" + (keystrokes + 1));
+  }
+}
