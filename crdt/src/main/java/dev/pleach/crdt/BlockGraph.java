@@ -156,6 +156,11 @@ final class BlockGraph {
     events.releaseOps();
   }
 
+  /** Releases the old blocks that were decoded for links. */
+  void clearCache() {
+    history.clearCache();
+  }
+
   void retainSnapshot() {
     snapshots.add(state);
   }

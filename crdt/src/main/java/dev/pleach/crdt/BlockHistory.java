@@ -4,7 +4,11 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Stores the blocks of a local document in segments, by event number. Not thread-safe. */
 final class BlockHistory {
@@ -16,12 +20,15 @@ final class BlockHistory {
    */
   private static final int DECODED_SEGMENTS = 4;
 
-  private record Cached(HistorySegment segment, List<Block> blocks) {}
-
   private final DocumentId document;
   private final List<HistorySegment> segments = new ArrayList<>();
   private final List<Block> recent = new ArrayList<>();
-  private final List<Cached> cache = new ArrayList<>();
+
+  /** The decoded segments, with the least recently used segment first. */
+  private final Map<HistorySegment, List<Block>> cache = new LinkedHashMap<>(1, 1, true);
+
+  private final Set<HistorySegment> decodedBefore = new HashSet<>();
+  private long hitsSinceMiss;
   private int firstRecent;
   private int recentBytes;
 
@@ -55,6 +62,7 @@ final class BlockHistory {
       firstRecent += recent.size();
       recent.clear();
       recentBytes = 0;
+      evictOne();
       if (segments.size() > DECODED_SEGMENTS) {
         segments.get(segments.size() - 1 - DECODED_SEGMENTS).release();
       }
@@ -67,19 +75,30 @@ final class BlockHistory {
     if (event >= firstRecent) {
       return recent.get(event - firstRecent);
     }
-    for (int i = 0; i < cache.size(); i++) {
-      Cached cached = cache.get(i);
-      if (cached.segment().contains(event)) {
-        cache.add(0, cache.remove(i));
-        return cached.blocks().get(event - cached.segment().firstEvent);
-      }
-    }
     HistorySegment segment = segmentOf(segments, event);
-    cache.add(0, new Cached(segment, segment.blocks()));
-    if (cache.size() > DECODED_SEGMENTS) {
-      cache.remove(DECODED_SEGMENTS);
+    List<Block> blocks = cache.get(segment);
+    hitsSinceMiss++;
+    if (blocks == null) {
+      blocks = segment.blocks();
+      cache.put(segment, blocks);
+      // The cache grows while links alternate between more segments than the cache holds.
+      if (decodedBefore.add(segment) || hitsSinceMiss >= segment.count / 2) {
+        evictOne();
+      }
+      hitsSinceMiss = 0;
     }
-    return get(event);
+    return blocks.get(event - segment.firstEvent);
+  }
+
+  private void evictOne() {
+    if (cache.size() > DECODED_SEGMENTS) {
+      cache.remove(cache.keySet().iterator().next());
+    }
+  }
+
+  void clearCache() {
+    cache.clear();
+    decodedBefore.clear();
   }
 
   static HistorySegment segmentOf(List<HistorySegment> segments, int event) {

@@ -48,6 +48,7 @@ final class HistoryLoader implements BlockColumns.Receiver {
       throw UpdateValidator.invalid(String.valueOf(e.getMessage()));
     }
     loader[0].graph.advance();
+    loader[0].graph.clearCache();
     return loader[0].graph;
   }
 

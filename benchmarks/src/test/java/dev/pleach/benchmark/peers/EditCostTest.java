@@ -143,6 +143,34 @@ class EditCostTest {
     assertThat(bytesOfAutosave(50 << 10)).isLessThan(2 * bytesOfAutosave(10 << 10));
   }
 
+  @Test
+  void load_linksAlternateBetweenOldSegments_allocatesLittleMore() {
+    LocalDocument interleaved = LocalDocument.create("measured", new Random(1)::nextBytes);
+    LocalDocument sequential = interleaved.fork();
+    List<LocalDocument> writers = IntStream.range(0, 10).mapToObj(i -> interleaved.fork()).toList();
+    for (int round = 0; round < 40; round++) {
+      for (LocalDocument writer : writers) {
+        byte[] sent = writer.heads();
+        for (int i = 0; i < 26; i++) {
+          writer.edit(editor -> editor.addToCounter(AT, 1));
+          writer.heads();
+        }
+        interleaved.apply(writer.updatesSince(sent));
+        interleaved.edit(editor -> editor.addToCounter(AT, 1));
+      }
+    }
+    writers.forEach(writer -> sequential.apply(writer.save()));
+    sequential.apply(interleaved.save());
+    assertThat(bytesOfLoad(sequential.save())).isLessThan(3 * bytesOfLoad(interleaved.save()));
+  }
+
+  private static long bytesOfLoad(byte[] saved) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    LocalDocument.load(saved, bytes -> {});
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
   private static long bytesOfAutosave(int commits) {
     LocalDocument typed = LocalDocument.create("measured", new Random(1)::nextBytes);
     for (int i = 0; i < commits + 500; i++) {
