@@ -445,8 +445,7 @@ public final class DocumentEditor {
 
   /**
    * Adds to a number. A missing number is treated as 0. The result is a decimal if the number or
-   * the delta is a decimal. A decimal that {@link #set} has stored as a map is first replaced with
-   * a register.
+   * the delta is a decimal.
    *
    * @param delta an integer, a float or, except at the root, a decimal in the form of
    *     docs/spec/documents.md

@@ -371,6 +371,7 @@ public final class LocalDocument {
   DocumentEditor newEditor() {
     return DocumentEditor.on(writer.state(), this::writeFullBlock)
         .useCurrentRules()
+        .treatAsScalar(Decimals::isDecimal)
         .onDeleteOverride(this::writeOverride)
         .with(unit, writer::sealedGraph);
   }
@@ -463,7 +464,7 @@ public final class LocalDocument {
 
   /**
    * Returns the content at an earlier version. The method merges that version's history again,
-   * unless the version is among the latest versions of this instance.
+   * unless this instance has returned the version within its last 15 commits or merges.
    *
    * @param version a result of {@link #version} or {@link DocumentCommit#version}, from any replica
    * @throws IllegalArgumentException if this replica lacks a commit of the version

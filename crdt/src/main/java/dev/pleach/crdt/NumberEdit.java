@@ -40,10 +40,7 @@ final class NumberEdit {
       return;
     }
     Draft.Location place = block.resolve(path);
-    if (place.winner() instanceof Draft.OfMap map && Decimals.isDecimal(map.read())) {
-      // An editor without treatAsScalar stores a decimal as a map, which cannot have increments.
-      new ValueEdit(block).replaceWithRegister(path, place, map.read());
-    }
+
     Draft visible = place.winner();
     if (Decimals.isDecimal(delta)
         || (visible instanceof Draft.OfLeaf leaf && Decimals.isDecimal(leaf.value))) {

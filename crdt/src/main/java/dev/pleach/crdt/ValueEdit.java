@@ -118,16 +118,6 @@ final class ValueEdit {
     }
   }
 
-  /** Replaces the content of a location with a register, even if the value is an object. */
-  void replaceWithRegister(Path path, Draft.Location location, Value value) {
-    if (location instanceof Draft.Element element) {
-      writeElement(path, element, value, OpKind.SET);
-    } else {
-      clearLocation(path, location);
-      writeLeaf(path, location, ContainerType.REGISTER, value, OpKind.SET);
-    }
-  }
-
   private void writeLeaf(
       Path path, Draft.Location location, ContainerType type, Value value, int kind) {
     ContainerRef ref = block.ref(path, location, type);

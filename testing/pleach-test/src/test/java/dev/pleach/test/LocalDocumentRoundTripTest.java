@@ -222,14 +222,22 @@ class LocalDocumentRoundTripTest {
   }
 
   @Test
-  void revert_decimalCreatedByIncrementInCore_retainsOtherIncrements() {
-    LocalDocument note = createInCore(inc("f", new BigDecimal("1.50")));
+  void revert_decimalSetInCore_retainsOtherIncrements() {
+    LocalDocument note = createInCore(set("f", new BigDecimal("1.50")));
     UpdateResult first = notes.updateOne(ID, Update.inc("f", 1));
     notes.updateOne(ID, Update.inc("f", 2));
     note.edit(count(4).core());
     assertMerged(note, new BigDecimal("8.50"));
     database.revert(first);
     assertMerged(note, new BigDecimal("7.50"));
+  }
+
+  @Test
+  void setDecimalInCore_concurrentIncrement_isAdded() {
+    LocalDocument note = createInCore(set("f", new BigDecimal("10.00")));
+    note.edit(set("f", new BigDecimal("50.00")).core());
+    notes.updateOne(ID, Update.inc("f", 2));
+    assertMerged(note, new BigDecimal("52.00"));
   }
 
   @Test
