@@ -92,7 +92,7 @@ record PeersOptions(
           opened, resumed      load saved bytes, and read the text; resumed inserts a
                                character before reading
           forked               fork the loaded text, and read the text
-          reopened, autosaved  resumed and saved, with the device's own file of a text whose edits were sent one by one
+          reopened, autosaved  resumed and saved, with one's own file of a text with streamed edits
           received             opened, with a peer's file of that text
           live, crowd          apply one encoded update per edit, and read the text once
           whole, repeated      apply all edits as one encoded update, and read the text
