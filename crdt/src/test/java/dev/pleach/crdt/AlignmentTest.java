@@ -2,9 +2,12 @@ package dev.pleach.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -41,5 +44,26 @@ class AlignmentTest {
   @Property(tries = 100)
   void words_concatenated_equalTheInput(@ForAll String text) {
     assertThat(String.join("", Alignment.words(text))).isEqualTo(text);
+  }
+
+  @Property(tries = 1_000)
+  void stringDifference_withCommonEnds_changesWholeCharactersIntoTheNewString(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<String> parts = List.of("a", "b", " ", "\n", "木", "🌳", "🌲");
+    Supplier<String> text =
+        () ->
+            random
+                .ints(random.nextInt(8), 0, parts.size())
+                .mapToObj(parts::get)
+                .collect(Collectors.joining());
+    String start = text.get();
+    String end = text.get();
+    StringBuilder edited = new StringBuilder(start + text.get() + end);
+    String after = start + text.get() + end;
+    for (Patch.SpliceText change : StringDifference.between(edited.toString(), after)) {
+      assertThat(StandardCharsets.UTF_8.newEncoder().canEncode(change.inserted())).isTrue();
+      edited.replace(change.index(), change.end(), change.inserted());
+    }
+    assertThat(edited).hasToString(after);
   }
 }

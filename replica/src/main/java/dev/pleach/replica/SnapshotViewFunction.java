@@ -14,4 +14,12 @@ import dev.pleach.dag.InternalApi;
  * @hidden
  */
 @InternalApi
-public interface SnapshotViewFunction extends ViewFunction {}
+public interface SnapshotViewFunction extends ViewFunction {
+  /**
+   * Returns true if the value of a row depends only on the document id and the key. An edit then
+   * writes only the rows that the edit adds or removes.
+   */
+  default boolean hasConstantValues() {
+    return false;
+  }
+}

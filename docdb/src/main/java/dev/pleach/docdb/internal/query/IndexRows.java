@@ -122,6 +122,11 @@ final class IndexRows implements ViewOfView, SnapshotViewFunction {
   }
 
   @Override
+  public boolean hasConstantValues() {
+    return index.isText();
+  }
+
+  @Override
   public String source() {
     return PrimaryIndex.VIEW;
   }

@@ -14,12 +14,15 @@ import dev.pleach.docdb.Index;
 import dev.pleach.docdb.IndexStatus;
 import dev.pleach.docdb.Node;
 import dev.pleach.docdb.PackageAccess;
+import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.internal.query.TextIndex;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -179,6 +182,36 @@ class WordSearchTest {
                     .filter(one -> paddedTitle(one).contains(" " + word + " ") == isWordRequired)
                     .toList());
       }
+    }
+  }
+
+  @Test
+  void stream_anotherThreadEditsOtherWords_returnsTheSnapshot() {
+    try (Node node = Node.isolated()) {
+      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      notes.createIndex(Index.text("title"));
+      List<Document> all =
+          IntStream.range(0, 600)
+              .mapToObj(i -> Document.of("_id", i, "title", i < 300 ? "damp wall" : "roof"))
+              .toList();
+      notes.insertMany(all);
+      List<Document> found = new ArrayList<>();
+      try (Stream<Document> walls = notes.find(Filter.text("wall")).stream()) {
+        walls.forEach(
+            note -> {
+              if (found.isEmpty()) {
+                CompletableFuture.runAsync(
+                        () ->
+                            notes.updateMany(
+                                Filter.lt("_id", 400), Update.set("title", "dry wall")))
+                    .join();
+              }
+              found.add(note);
+            });
+      }
+      assertThat(found).containsExactlyInAnyOrderElementsOf(all.subList(0, 300));
+      assertThat(notes.countDocuments(Filter.text("dry wall"))).isEqualTo(400);
+      assertThat(notes.countDocuments(Filter.text("damp"))).isZero();
     }
   }
 

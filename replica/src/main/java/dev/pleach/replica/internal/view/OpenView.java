@@ -239,7 +239,11 @@ public final class OpenView {
       LOG.error("{} skips document {}", name, document, e);
       derived = new ViewTable.Rows();
     }
-    return isNew ? table.put(document, derived) : table.replace(document, derived);
+    boolean hasConstantValues =
+        function instanceof SnapshotViewFunction own && own.hasConstantValues();
+    return isNew
+        ? table.put(document, derived)
+        : table.replace(document, derived, hasConstantValues);
   }
 
   /** Returns the name of the view from whose rows this view can be filled, if there is one. */

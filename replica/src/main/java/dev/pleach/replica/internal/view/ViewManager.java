@@ -539,7 +539,8 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     }
     ViewTable table = new ViewTable(store.indexes(), name, record.rebuilds());
     try {
-      removed.forEach(document -> rows.addAll(table.replace(document, new ViewTable.Rows())));
+      removed.forEach(
+          document -> rows.addAll(table.replace(document, new ViewTable.Rows(), false)));
     } catch (CorruptDataException e) {
       LOG.warn("corrupt rows of {} remain on the disk: {}", name, e.getMessage());
       Optional.ofNullable(views.get(name)).filter(OpenView::isCurrent).ifPresent(this::rebuild);

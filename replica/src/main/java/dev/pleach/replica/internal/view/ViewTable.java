@@ -234,8 +234,12 @@ public final class ViewTable {
     return changes;
   }
 
-  /** Returns the changes that replace the rows of a document. */
-  List<IndexRow> replace(DocumentId document, Rows rows) {
+  /**
+   * Returns the changes that replace the rows of a document.
+   *
+   * @param hasConstantValues true if an existing row already has its value
+   */
+  List<IndexRow> replace(DocumentId document, Rows rows, boolean hasConstantValues) {
     SortedSet<byte[]> obsolete = new TreeSet<>(Backports::compareUnsigned);
     byte[] documentPrefix = RowKeys.concat(name, document.bytes());
     index.scan(
@@ -246,8 +250,11 @@ public final class ViewTable {
     List<IndexRow> changes = new ArrayList<>();
     rows.values.forEach(
         (key, value) -> {
-          changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
-          if (!obsolete.remove(key)) {
+          boolean isNew = !obsolete.remove(key);
+          if (isNew || !hasConstantValues) {
+            changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
+          }
+          if (isNew) {
             changes.add(
                 IndexRow.put(BY_DOCUMENT_TABLE, RowKeys.concat(documentPrefix, key), NOTHING));
           }
