@@ -73,10 +73,6 @@ final class HistorySegment {
             .toList();
   }
 
-  boolean contains(int event) {
-    return event >= firstEvent && event < firstEvent + count;
-  }
-
   Cid cidOf(int event) {
     int offset = DIGEST_BYTES * (event - firstEvent);
     return Cid.ofBlock(
