@@ -12,8 +12,12 @@ public final class CommitLimit {
 
   private CommitLimit() {}
 
+  static boolean isWithinLimit(long count, int copies) {
+    return count * copies <= DOCUMENTS_MAX;
+  }
+
   public static void requireWithinLimit(long count, int copies) {
-    if (count * copies > DOCUMENTS_MAX) {
+    if (!isWithinLimit(count, copies)) {
       throw new IllegalStateException(
           "this would change "
               + count

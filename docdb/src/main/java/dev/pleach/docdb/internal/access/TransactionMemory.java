@@ -37,14 +37,17 @@ final class TransactionMemory {
   private static final int UNDO_COPIES = 3;
 
   private final Reservation root = Reservation.root(MemoryBudget.PROCESS);
-  private final Reservation copies = root.child();
-  private final Reservation edits = root.child();
+
   private final SizeCounter operands = new SizeCounter();
 
   /** The latest operand with each {@code _id}, which is usually the result of its edit. */
   private final Map<Value, Value> wholeDocuments = new HashMap<>();
 
   private long decodedBytes;
+  private long operandBytes;
+  private long editBytes;
+  private long copyBytes;
+  private long documentCount;
 
   /** The state of a document after the writes of the transaction, with its reserved memory. */
   record Written(Optional<BufferedValue> value, long bytes) {
@@ -59,7 +62,9 @@ final class TransactionMemory {
 
   /** Reserves the memory of a value that an edit retains, because the commit repeats the edit. */
   synchronized void retain(Value operand) {
-    root.add(operands.count(operand), MEMORY_USE);
+    long bytes = operands.count(operand);
+    reserveWith(bytes);
+    operandBytes += bytes;
     FieldPath.child(operand, Document.ID).ifPresent(id -> wholeDocuments.put(id, operand));
   }
 
@@ -72,15 +77,15 @@ final class TransactionMemory {
     Written written = result.map(this::toWritten).orElse(new Written(Optional.empty(), 0));
     long commitBytes = 2 * payloadBytes;
     if (former.isEmpty()) {
+      documentCount++;
       long rowBytes =
           written.value().map(one -> one.encodedBytes(IndexRow.VALUE_BYTES_MAX)).orElse(0L);
       // The commit also reads the former rows of a small document, and writes its blocks again.
       commitBytes += 2 * Math.max(0, Math.min(rowBytes, SMALL_DOCUMENT_BYTES) - payloadBytes);
       commitBytes = DOCUMENT_BYTES + Math.max(0, commitBytes + rowBytes - CACHE_BYTES_PER_DOCUMENT);
     }
-    edits.add(
-        EDIT_BYTES + commitBytes + written.bytes() - former.map(Written::bytes).orElse(0L),
-        MEMORY_USE);
+    addEditBytes(
+        EDIT_BYTES + commitBytes + written.bytes() - former.map(Written::bytes).orElse(0L));
     decodedBytes += written.decodedBytes();
     return written;
   }
@@ -99,23 +104,46 @@ final class TransactionMemory {
 
   synchronized void setWorkingCopies(long bytes) {
     // The commit releases the copies before it creates the blocks and rows of the edits.
-    copies.add(Math.max(0, bytes - edits.bytes() / 2) - copies.bytes(), MEMORY_USE);
+    long needed = Math.max(0, bytes - editBytes / 2);
+    reserveWith(needed - copyBytes);
+    copyBytes = needed;
   }
 
   synchronized void addUndoStates(Document document) {
-    edits.add(UNDO_COPIES * new SizeCounter().count(document.toValue()), MEMORY_USE);
+    addEditBytes(UNDO_COPIES * new SizeCounter().count(document.toValue()));
+  }
+
+  private void addEditBytes(long bytes) {
+    reserveWith(bytes);
+    editBytes += bytes;
+  }
+
+  private void reserveWith(long moreBytes) {
+    root.add(bytesToReserve(moreBytes) - root.bytes(), MEMORY_USE);
+  }
+
+  /**
+   * Earlier releases limited only the number of documents. Up to that number, a transaction may
+   * exceed its reservation by half, which uses the heap that the caches leave.
+   */
+  private long bytesToReserve(long moreBytes) {
+    long estimate = operandBytes + editBytes + copyBytes + moreBytes;
+    return CommitLimit.isWithinLimit(documentCount, 2) ? estimate / 3 * 2 : estimate;
   }
 
   /**
    * Returns an action that releases the memory of all later edits, after those edits have failed.
    */
   synchronized Runnable savepoint() {
-    long bytes = edits.bytes();
-    return () -> shrinkTo(bytes);
+    long bytes = editBytes;
+    long documents = documentCount;
+    return () -> shrinkTo(bytes, documents);
   }
 
-  private synchronized void shrinkTo(long bytes) {
-    edits.shrinkTo(bytes);
+  private synchronized void shrinkTo(long bytes, long documents) {
+    editBytes = Math.min(editBytes, bytes);
+    documentCount = Math.min(documentCount, documents);
+    root.shrinkTo(bytesToReserve(0));
   }
 
   synchronized void close() {
