@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -132,6 +133,23 @@ class TypedMergeTest {
     team.connect();
     assertThat(notes(team.ann).as(mapping).findById(1).orElseThrow().flags())
         .isEqualTo(new Flags(false, false));
+  }
+
+  /** Reproduces a known fault of docs/explanation/guarantees.md: the change should be visible. */
+  @Example
+  void updateOne_defaultIsStoredAfterALaterEdit_keepsTheEarlierChangeOnlyAsAConflict() {
+    TypedCollection<Settings> typed = settings("flags", new Flags(true, true));
+    team.connect();
+    team.network.disconnectAll();
+    typed.replaceOne(new Settings(1, new Flags(false, true), Map.of(), Set.of()));
+    team.network.pass(Duration.ofMinutes(1));
+    Collection other = notes(devices.get(1));
+    other.updateOne(Filter.eq("_id", 1), Update.set("title", "later"));
+    other
+        .as(typed.mapping())
+        .replaceOne(new Settings(1, new Flags(true, false), Map.of(), Set.of()));
+    team.connect();
+    assertThat(other.conflicts(1, "flags.mail")).containsExactly(Value.of(true), Value.of(false));
   }
 
   @Example
