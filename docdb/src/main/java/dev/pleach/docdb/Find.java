@@ -217,7 +217,8 @@ public final class Find {
   /** Runs the query and returns the first document, or empty if there is none. */
   public Optional<Document> first() {
     Find firstOnly = limit(Math.min(limit, 1));
-    return readConsistently(() -> firstOnly.stream().findFirst());
+    // A stream that does not reach its end would keep its snapshot.
+    return firstOnly.toList().stream().findFirst();
   }
 
   /** Returns the distinct values at a path. */
