@@ -72,6 +72,8 @@ class QueriesBesideWritesTest {
     fill(size);
     List<Query> queries = new ArrayList<>(QUERIES);
     queries.add(new Query("{'$text': {'$search': 'red'}}", Sort.BY_ID, 1_000));
+    // The first count of all documents is one scan, which would see the write before that scan.
+    assertThat(items.countDocuments()).isEqualTo(size.count);
     beforeEachRead(() -> writeRandomly(size));
 
     for (Query query : queries) {

@@ -1,6 +1,13 @@
 package dev.pleach.replica;
 
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.block.Block;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A {@link ViewFunction} whose view can be read {@linkplain View#at at a snapshot}. A scope has at
@@ -8,8 +15,10 @@ import dev.pleach.dag.InternalApi;
  * document, and must be the source of the others.
  *
  * <p>If a row of a {@code ViewOfView} has changed after a snapshot, the snapshot returns the former
- * key with the former value of the <i>source row</i>. A commit therefore reads one former value per
- * document, however many rows the document has.
+ * key with an empty value, or with a former value of the <i>source row</i> if the view has
+ * {@linkplain #hasConstantValues constant values}. A commit therefore reads one former value per
+ * document, however many rows the document has. All rows of one document in a {@code ViewOfView}
+ * must have the same value.
  *
  * @hidden
  */
@@ -21,5 +30,14 @@ public interface SnapshotViewFunction extends ViewFunction {
    */
   default boolean hasConstantValues() {
     return false;
+  }
+
+  /**
+   * Returns a hash of all that the rows of a document depend on, if deriving the rows is expensive.
+   * An edit that keeps the hash may skip the view.
+   */
+  default Optional<Digest> hashInputs(
+      DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {
+    return Optional.empty();
   }
 }

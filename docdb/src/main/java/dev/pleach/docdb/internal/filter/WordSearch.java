@@ -131,7 +131,8 @@ public record WordSearch(List<Term> required, List<Term> excluded, List<FieldPat
     return texts;
   }
 
-  private static List<String> findStrings(Value document, List<FieldPath> paths) {
+  /** Returns the strings that {@link #tokenizeStrings} splits. */
+  public static List<String> findStrings(Value document, List<FieldPath> paths) {
     List<String> texts = new ArrayList<>();
     if (paths.isEmpty() && document instanceof Value.MapValue map) {
       map.entries()

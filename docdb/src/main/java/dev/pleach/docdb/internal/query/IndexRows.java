@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.query;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Backports;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.ApiBridge;
@@ -124,6 +125,16 @@ final class IndexRows implements ViewOfView, SnapshotViewFunction {
   @Override
   public boolean hasConstantValues() {
     return index.isText();
+  }
+
+  @Override
+  public Optional<Digest> hashInputs(
+      DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {
+    return index.isText()
+        ? materializer
+            .materialize(document, state, history)
+            .map(found -> TextIndex.hashStrings(index, found.document().toValue()))
+        : Optional.empty();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.query;
 
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Index;
@@ -52,6 +53,14 @@ public record TextIndex(Index index, CollectionView view) {
     return entries.size() > WORDS_MAX
         ? List.of(key("", true))
         : entries.stream().map(entry -> key(entry, true)).toList();
+  }
+
+  /** Returns a hash of the strings that determine the keys of a document. */
+  static Digest hashStrings(Index index, Value document) {
+    StringBuilder all = new StringBuilder();
+    WordSearch.findStrings(document, ApiBridge.fieldPaths(index))
+        .forEach(text -> all.append(text.length()).append(':').append(text));
+    return Digest.sha256(all.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   private static String entry(List<String> words, int position) {

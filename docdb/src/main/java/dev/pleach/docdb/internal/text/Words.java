@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.text;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Splits a string into normalized words for text search.
@@ -61,6 +62,9 @@ public final class Words {
    * characters, because a superscript may be part of a word (m²) or a footnote marker (survey²).
    */
   public static List<List<String>> variants(String text) {
+    if (text.chars().allMatch(one -> one < 0x80)) {
+      return List.of(split(text.toLowerCase(Locale.ROOT)));
+    }
     String withoutSigns = CompatibilitySigns.remove(text);
     return withoutSigns.equals(text) ? List.of(of(text)) : List.of(of(text), of(withoutSigns));
   }

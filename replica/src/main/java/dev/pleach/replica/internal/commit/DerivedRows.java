@@ -7,6 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
@@ -87,7 +88,9 @@ public final class DerivedRows {
                     prepared.addAll(rows.get());
                     preparedScopes.add(write.name().scope());
                   } else {
-                    pending(write, isRemote).ifPresent(pending::add);
+                    pending(write, isRemote)
+                        .map(one -> withHeads(one, write))
+                        .ifPresent(pending::add);
                     pendingWeight[0] +=
                         documents.findCached(id).map(CachedDocument::weight).orElse(0L);
                   }
@@ -163,6 +166,12 @@ public final class DerivedRows {
 
   List<IndexRow> stateDeletions(DocumentId document) {
     return stateDeletions.apply(document);
+  }
+
+  private PendingDocument withHeads(PendingDocument pending, WriteBatch.DocumentWrite write) {
+    return write.isNew() || gate.contains(pending.document())
+        ? pending
+        : pending.withHeads(new HeadMove(pending.document(), write.headsBefore(), write.heads()));
   }
 
   private Optional<PendingDocument> pending(WriteBatch.DocumentWrite write, boolean isRemote) {

@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
+import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import java.util.Collection;
@@ -54,11 +55,26 @@ public interface IndexMaintainer {
    * A document in the state that it will have after the batch.
    *
    * @param isNew whether no block of the document is stored yet
+   * @param heads the change of the heads, if both versions are completely visible
    */
   record PendingDocument(
       ScopeId scope,
       DocumentId document,
       boolean isNew,
       DocumentSnapshot state,
-      Supplier<List<Block>> history) {}
+      Supplier<List<Block>> history,
+      Optional<HeadMove> heads) {
+    PendingDocument(
+        ScopeId scope,
+        DocumentId document,
+        boolean isNew,
+        DocumentSnapshot state,
+        Supplier<List<Block>> history) {
+      this(scope, document, isNew, state, history, Optional.empty());
+    }
+
+    PendingDocument withHeads(HeadMove move) {
+      return new PendingDocument(scope, document, isNew, state, history, Optional.of(move));
+    }
+  }
 }

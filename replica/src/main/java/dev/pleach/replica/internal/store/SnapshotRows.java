@@ -72,7 +72,8 @@ public final class SnapshotRows implements IndexStore {
     if (entry.value == null) {
       return Optional.empty();
     }
-    byte[] bytes = entry.value.bytes;
+    // The source row may have changed in an earlier commit that did not write this row.
+    byte[] bytes = entry.table.omitsValues ? new byte[0] : entry.value.bytes;
     if (bytes == null) {
       throw new SnapshotExpiredException();
     }

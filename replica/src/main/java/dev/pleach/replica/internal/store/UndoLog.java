@@ -20,13 +20,17 @@ final class UndoLog {
     final UndoLog log;
     final boolean isSource;
 
+    /** True if a changed row is read with an empty value, which refers the reader to the source. */
+    final boolean omitsValues;
+
     /** The oldest version at which the view was complete. */
     volatile long firstVersion;
 
     /** The oldest entry of each key. */
     TreeMap<byte[], Entry> entries = new TreeMap<>(Backports::compareUnsigned);
 
-    Table(UndoLog log, boolean isSource, long firstVersion) {
+    Table(UndoLog log, boolean isSource, boolean omitsValues, long firstVersion) {
+      this.omitsValues = omitsValues;
       this.log = log;
       this.isSource = isSource;
       this.firstVersion = firstVersion;

@@ -79,11 +79,12 @@ public final class ViewVersions {
    * Starts to provide snapshots of a complete view.
    *
    * @param isSource whether the values of the rows are kept, and not only their keys
+   * @param omitsValues whether a changed row is read with an empty value
    */
-  public void add(ScopeId scope, byte[] prefix, boolean isSource) {
+  public void add(ScopeId scope, byte[] prefix, boolean isSource, boolean omitsValues) {
     UndoLog log = logs.computeIfAbsent(scope, any -> new UndoLog());
     log.tableCount++;
-    tables.put(Value.of(prefix), new Table(log, isSource, locked(() -> latest)));
+    tables.put(Value.of(prefix), new Table(log, isSource, omitsValues, locked(() -> latest)));
   }
 
   /** Lets all snapshots of a view expire. Must be called before the rows are deleted. */

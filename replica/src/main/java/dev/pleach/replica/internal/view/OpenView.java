@@ -1,10 +1,13 @@
 package dev.pleach.replica.internal.view;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
@@ -15,6 +18,7 @@ import dev.pleach.replica.SnapshotViewFunction;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
+import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreFormat;
@@ -22,8 +26,10 @@ import dev.pleach.replica.internal.store.ViewSizes;
 import dev.pleach.replica.internal.store.ViewVersions;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +47,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class OpenView {
   private static final Logger LOG = LoggerFactory.getLogger(OpenView.class);
+
+  private static final int RECENT_DOCUMENTS_MAX = 64;
+
+  /**
+   * The hash of the inputs of a document's rows. The rows are stored only if the heads are stored.
+   */
+  private record Inputs(Frontier heads, Digest hash) {}
+
+  private final Map<DocumentId, Inputs> recentInputs = new HashMap<>();
 
   final ScopeId scope;
   final String name;
@@ -147,7 +162,8 @@ public final class OpenView {
   /** Makes the view readable. */
   void onCaughtUp() {
     if (function instanceof SnapshotViewFunction) {
-      versions.add(scope, table.keyPrefix(), source().isEmpty());
+      versions.add(
+          scope, table.keyPrefix(), source().isEmpty(), values() == ViewTable.Values.UNIFORM);
     }
     caughtUp.complete(this);
   }
@@ -206,6 +222,7 @@ public final class OpenView {
   void switchToNewPrefix() {
     versions.remove(scope, table.keyPrefix());
     rebuilds++;
+    forgetInputs();
     table = new ViewTable(indexes, name, rebuilds);
     pendingDocuments.clear();
     rows.clear();
@@ -228,8 +245,44 @@ public final class OpenView {
     return new ViewRecord(stage, rebuilds, StoreFormat.SEMANTICS_VERSION, version, position);
   }
 
+  /** Must be called before rows are deleted. */
+  void forgetInputs() {
+    recentInputs.clear();
+  }
+
+  /**
+   * Works like {@link #derive}, but skips a recently edited document whose inputs are unchanged.
+   */
+  List<IndexRow> update(PendingDocument one) {
+    Optional<Digest> hash = one.heads().flatMap(any -> hashInputs(one));
+    if (hash.isEmpty()) {
+      return derive(one.document(), one.isNew(), one.state(), one.history());
+    }
+    HeadMove heads = one.heads().orElseThrow();
+    List<IndexRow> changes =
+        new Inputs(heads.expected(), hash.get()).equals(recentInputs.get(one.document()))
+            ? List.of()
+            : derive(one.document(), one.isNew(), one.state(), one.history());
+    if (recentInputs.size() >= RECENT_DOCUMENTS_MAX) {
+      forgetInputs();
+    }
+    recentInputs.put(one.document(), new Inputs(heads.next(), hash.get()));
+    return changes;
+  }
+
+  private Optional<Digest> hashInputs(PendingDocument one) {
+    try {
+      return function instanceof SnapshotViewFunction own
+          ? own.hashInputs(one.document(), one.state(), one.history())
+          : Optional.empty();
+    } catch (RuntimeException | StackOverflowError e) {
+      return Optional.empty(); // The failure is logged if deriving the rows fails too.
+    }
+  }
+
   List<IndexRow> derive(
       DocumentId document, boolean isNew, DocumentSnapshot state, Supplier<List<Block>> history) {
+    recentInputs.remove(document);
     ViewTable.Rows derived = new ViewTable.Rows();
     try {
       if (state.exists()) {
@@ -239,11 +292,14 @@ public final class OpenView {
       LOG.error("{} skips document {}", name, document, e);
       derived = new ViewTable.Rows();
     }
-    boolean hasConstantValues =
-        function instanceof SnapshotViewFunction own && own.hasConstantValues();
-    return isNew
-        ? table.put(document, derived)
-        : table.replace(document, derived, hasConstantValues);
+    return isNew ? table.put(document, derived) : table.replace(document, derived, values());
+  }
+
+  private ViewTable.Values values() {
+    if (function instanceof SnapshotViewFunction own && function instanceof ViewOfView) {
+      return own.hasConstantValues() ? ViewTable.Values.CONSTANT : ViewTable.Values.UNIFORM;
+    }
+    return ViewTable.Values.ANY;
   }
 
   /** Returns the name of the view from whose rows this view can be filled, if there is one. */

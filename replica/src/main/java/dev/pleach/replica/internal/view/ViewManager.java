@@ -506,7 +506,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   private boolean deriveRows(OpenView open, PendingDocument one, List<IndexRow> rows) {
     try {
-      rows.addAll(open.derive(one.document(), one.isNew(), one.state(), one.history()));
+      rows.addAll(open.update(one));
       return true;
     } catch (CorruptDataException e) {
       rebuild(open);
@@ -527,6 +527,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     byScope.forEach(
         (scope, documents) -> {
           openViewsOf(scope).forEach(updater::flush);
+          openViewsOf(scope).forEach(OpenView::forgetInputs);
           records(scope).forEach((name, record) -> addRowDeletions(name, record, documents, rows));
         });
     return rows;
@@ -540,7 +541,8 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     ViewTable table = new ViewTable(store.indexes(), name, record.rebuilds());
     try {
       removed.forEach(
-          document -> rows.addAll(table.replace(document, new ViewTable.Rows(), false)));
+          document ->
+              rows.addAll(table.replace(document, new ViewTable.Rows(), ViewTable.Values.ANY)));
     } catch (CorruptDataException e) {
       LOG.warn("corrupt rows of {} remain on the disk: {}", name, e.getMessage());
       Optional.ofNullable(views.get(name)).filter(OpenView::isCurrent).ifPresent(this::rebuild);

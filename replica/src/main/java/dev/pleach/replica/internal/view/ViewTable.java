@@ -234,12 +234,28 @@ public final class ViewTable {
     return changes;
   }
 
-  /**
-   * Returns the changes that replace the rows of a document.
-   *
-   * @param hasConstantValues true if an existing row already has its value
-   */
-  List<IndexRow> replace(DocumentId document, Rows rows, boolean hasConstantValues) {
+  /** What is known about the values of one document's rows. */
+  enum Values {
+    ANY,
+    /** All rows have the same value. */
+    UNIFORM,
+    /** The value of a row never changes. */
+    CONSTANT
+  }
+
+  /** Returns true if both the new rows and one of the stored rows have empty values. */
+  private boolean staysEmpty(DocumentId document, Rows rows, SortedSet<byte[]> storedKeys) {
+    return !storedKeys.isEmpty()
+        && !rows.values.isEmpty()
+        && rows.values.values().iterator().next().length == 0
+        && index
+            .get(ROWS_TABLE, rowKey(storedKeys.first(), document))
+            .filter(value -> value.length == 0)
+            .isPresent();
+  }
+
+  /** Returns the changes that replace the rows of a document. */
+  List<IndexRow> replace(DocumentId document, Rows rows, Values values) {
     SortedSet<byte[]> obsolete = new TreeSet<>(Backports::compareUnsigned);
     byte[] documentPrefix = RowKeys.concat(name, document.bytes());
     index.scan(
@@ -247,11 +263,14 @@ public final class ViewTable {
         documentPrefix,
         documentPrefix,
         (key, value) -> obsolete.add(Arrays.copyOfRange(key, documentPrefix.length, key.length)));
+    boolean keepsValues =
+        values == Values.CONSTANT
+            || (values == Values.UNIFORM && staysEmpty(document, rows, obsolete));
     List<IndexRow> changes = new ArrayList<>();
     rows.values.forEach(
         (key, value) -> {
           boolean isNew = !obsolete.remove(key);
-          if (isNew || !hasConstantValues) {
+          if (isNew || !keepsValues) {
             changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
           }
           if (isNew) {

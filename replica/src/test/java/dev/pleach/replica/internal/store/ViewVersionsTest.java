@@ -42,7 +42,7 @@ class ViewVersionsTest {
 
     Fixture(long seed) {
       random = new Random(seed);
-      versions.add(ScopeId.of(new byte[32]), VIEW, true);
+      versions.add(ScopeId.of(new byte[32]), VIEW, true, false);
     }
 
     Batch nextBatch() {
