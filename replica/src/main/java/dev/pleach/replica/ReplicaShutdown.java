@@ -71,7 +71,6 @@ final class ReplicaShutdown {
       if (executor.isOpen()) {
         executor.close();
         engine.close();
-        engine.shutdownWriter().storeScopeSummaries();
       }
     } finally {
       closed.complete(null);

@@ -130,7 +130,7 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
   }
 
   /** Returns the records that let the next start skip the changes that have needed no check. */
-  List<StateRecord> shutdownRecords() {
+  List<StateRecord> startupRecords() {
     return hasWork() || !unsaved.isEmpty() ? List.of() : progressRecords(joined);
   }
 

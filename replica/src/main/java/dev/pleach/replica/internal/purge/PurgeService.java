@@ -165,12 +165,10 @@ public final class PurgeService implements ReplicaEvents.Listener {
     retentions.close();
   }
 
-  /** Returns the records to write at a clean shutdown, when no document changes any more. */
-  public List<StateRecord> shutdownRecords() {
+  /** Returns the records that save work at the next start. */
+  public List<StateRecord> startupRecords() {
     return Stream.of(
-            catalog.shutdownRecords(),
-            missingValues.shutdownRecords(),
-            retentions.shutdownRecords())
+            catalog.startupRecords(), missingValues.startupRecords(), retentions.startupRecords())
         .flatMap(List::stream)
         .toList();
   }

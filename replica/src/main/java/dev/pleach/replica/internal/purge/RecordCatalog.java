@@ -32,7 +32,7 @@ import java.util.Set;
  * the engine thread.
  *
  * <p>The state record {@code purges-indexed} contains the commit sequence number (8 bytes) at the
- * last clean shutdown. If the store has changed since, all documents are checked.
+ * last idle time or shutdown. If the store has changed since, all documents are checked.
  */
 final class RecordCatalog implements ReplicaEvents.Listener {
   private static final String RECORD = StoreSchema.Records.INDEXED_PURGES;
@@ -115,11 +115,8 @@ final class RecordCatalog implements ReplicaEvents.Listener {
             .map(last -> Arrays.copyOf(last, last.length + 1));
   }
 
-  /**
-   * Returns the record that lets the next start skip the check. It must be written when no document
-   * changes any more.
-   */
-  List<StateRecord> shutdownRecords() {
+  /** Returns the record that lets the next start skip the check. */
+  List<StateRecord> startupRecords() {
     return isComplete && indexedUpTo() != commitSequence()
         ? List.of(
             StateRecord.put(

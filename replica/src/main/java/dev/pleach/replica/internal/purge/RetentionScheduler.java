@@ -256,7 +256,7 @@ final class RetentionScheduler implements ReplicaEvents.Listener {
     }
   }
 
-  List<StateRecord> shutdownRecords() {
+  List<StateRecord> startupRecords() {
     return settings.isEmpty() ? List.of() : List.of(retentionClock.toRecord());
   }
 

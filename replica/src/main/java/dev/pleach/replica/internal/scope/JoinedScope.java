@@ -71,6 +71,10 @@ final class JoinedScope implements ScopeView {
     return summary.toSaved();
   }
 
+  boolean savesSketch() {
+    return summary.savesSketch();
+  }
+
   private ScopeSummary scanSummary() {
     boolean isSmall =
         page(new byte[0], SketchCache.SMALL_SCOPE_DOCUMENTS + 1).size()

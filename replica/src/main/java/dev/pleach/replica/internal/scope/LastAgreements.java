@@ -57,6 +57,7 @@ public final class LastAgreements {
   private final Map<String, Entry> times = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<String> unwritten = new HashSet<>();
   private final Set<String> evicted = new HashSet<>();
+  private boolean hasUnwrittenProgress;
 
   /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
   private final Map<String, Map<String, Entry>> byScope = new HashMap<>();
@@ -112,6 +113,7 @@ public final class LastAgreements {
             Math.max(before.synced, next.synced),
             next.millis);
     put(name, after);
+    hasUnwrittenProgress |= after.agreed != before.agreed || after.synced != before.synced;
     if (!after.equals(before)) {
       unwritten.add(name);
     }
@@ -206,8 +208,13 @@ public final class LastAgreements {
         .filter(one -> one != NEVER);
   }
 
+  boolean hasUnwrittenProgress() {
+    return hasUnwrittenProgress;
+  }
+
   /** Returns and clears the records that have not been written yet. */
   List<StateRecord> drainUnwritten() {
+    hasUnwrittenProgress = false;
     if (unwritten.isEmpty() && evicted.isEmpty()) {
       return List.of();
     }

@@ -51,9 +51,11 @@ final class ScopeSummary {
   /** Returns the values that let the next start avoid scanning every document. */
   ScopeSummaryStore.SavedSummary toSaved() {
     return new ScopeSummaryStore.SavedSummary(
-        documents,
-        digest,
-        sketch.filter(s -> documents >= LARGE_SCOPE_DOCUMENTS).map(Sketch::symbols));
+        documents, digest, sketch.filter(any -> savesSketch()).map(Sketch::symbols));
+  }
+
+  boolean savesSketch() {
+    return sketch.isPresent() && documents >= LARGE_SCOPE_DOCUMENTS;
   }
 
   private Sketch emptySketch() {

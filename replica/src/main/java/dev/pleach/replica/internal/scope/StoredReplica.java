@@ -137,25 +137,39 @@ public final class StoredReplica implements ReplicaView {
     return memberships.access(scope).isVisibleTo(peer);
   }
 
-  /** Loads the stored agreements with peers, the corrupt documents and the scope summaries. */
-  public void resume() {
+  /**
+   * Loads the stored agreements with peers, the corrupt documents and the scope summaries, and
+   * offers the given scopes.
+   */
+  public void resume(Map<ScopeId, ScopeMembership> initial) {
     agreements.resume(store);
     completeness.resume();
     corruption.resume();
     summaries.resume(store, commitSequence());
+    if (corruption.hasCorruption()) {
+      summaries.discardLoaded();
+    }
+    initial.forEach(this::join);
+    summaries.discardLoaded();
   }
 
-  /**
-   * Returns the records that let the next start avoid scanning every document. They must be written
-   * last, when no document changes any more.
-   */
-  public List<StateRecord> summaryRecords() {
-    long now = commitSequence();
-    return corruption.hasCorruption()
-        ? List.of()
-        : joined.values().stream()
-            .map(scope -> ScopeSummaryStore.record(scope.id(), now, scope.savedSummary()))
-            .toList();
+  /** Stores the agreements and the summaries in one commit with other records. */
+  public void saveWith(List<StateRecord> others) {
+    summaries.save(
+        isInDoubt() || corruption.hasCorruption() ? Map.of() : joined,
+        commitSequence(),
+        own -> {
+          List<StateRecord> all =
+              Stream.of(own, drainUnwritten(), others).flatMap(List::stream).toList();
+          if (!all.isEmpty()) {
+            store.commit(Batch.ofStates(all));
+          }
+        });
+  }
+
+  /** Returns true if more than the time of an agreement has changed since the last write. */
+  public boolean hasUnwrittenProgress() {
+    return agreements.hasUnwrittenProgress();
   }
 
   public DocumentRows rows() {

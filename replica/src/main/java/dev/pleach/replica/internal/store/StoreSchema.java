@@ -297,8 +297,11 @@ public final class StoreSchema {
     /** The addresses at which each peer has answered. */
     public static final String PEER_ADDRESSES = "known/";
 
-    /** Cache: the digest and sketch of each scope at the last clean shutdown. */
+    /** Cache: the digest and sketch of each scope. */
     public static final String SCOPE_SUMMARIES = "tally/";
+
+    /** Cache: the commit at which the scope summaries are valid, and their checksum. */
+    public static final String SCOPE_SUMMARY_CHECK = "tally-check";
 
     /** The commit up to which the references to attachments are counted. */
     public static final String REFERENCE_SCAN = "chunk-sets/looked";

@@ -28,6 +28,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.LogicalStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -64,7 +65,7 @@ public final class ReceiverFixture {
     this.stored = parts.replica();
     this.local = parts.local();
     this.forks = parts.forks();
-    stored.resume();
+    stored.resume(Map.of());
     this.orphans = new OrphanBuffer(options);
     this.receiver =
         new BlockReceiver(

@@ -6,10 +6,16 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.sketch.Symbols;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.Sum128;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.StandaloneReplica;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,8 +39,7 @@ class StoredScopeSummaryTest {
             new ReplicaEvents(),
             () -> 0,
             () -> false);
-    replica.resume();
-    replica.join(StandaloneReplica.SCOPE);
+    replica.resume(Map.of(StandaloneReplica.ID, StandaloneReplica.SCOPE));
     ScopeView scope = replica.scope(StandaloneReplica.ID).orElseThrow();
     return new Summary(scope.documentCount(), scope.digest(), scope.symbols(0, 64));
   }
@@ -46,7 +51,7 @@ class StoredScopeSummaryTest {
   }
 
   @Test
-  void summary_storedAtShutdown_equalsFullScanAndIsUsedOnce() {
+  void summary_storedAtShutdown_equalsFullScan() {
     for (int i = 0; i < DOCUMENTS; i++) {
       device.set("task " + i, "done", "no");
     }
@@ -59,8 +64,6 @@ class StoredScopeSummaryTest {
     store.states().forEach("tally/", (name, value) -> bytes[0] = value.length);
     assertThat(bytes[0]).isGreaterThan(64);
     assertThat(loadSummary()).isEqualTo(scanned);
-    assertThat(isSummaryStored()).isFalse();
-    assertThat(loadSummary()).isEqualTo(scanned);
   }
 
   @Test
@@ -72,5 +75,24 @@ class StoredScopeSummaryTest {
     device.crash();
     assertThat(loadSummary().documents()).isEqualTo(2);
     assertThat(device.await(device.replica().documentCount(StandaloneReplica.ID))).isEqualTo(2);
+  }
+
+  @Test
+  void summary_storedWhenIdle_isIgnoredAfterAnyDamageOrChange() {
+    device.set("task", "done", "no");
+    Summary scanned = loadSummary();
+    device.scheduler().advance(Duration.ofSeconds(10));
+    String name = "tally/" + StandaloneReplica.ID.hex();
+    byte[] intact = store.states().get(name).orElseThrow();
+    for (int i = 0; i < intact.length; i++) {
+      byte[] damaged = intact.clone();
+      damaged[i] ^= 1;
+      for (byte[] value : List.of(damaged, Arrays.copyOf(intact, i), intact)) {
+        store.commit(Batch.ofStates(List.of(StateRecord.put(name, value))));
+        assertThat(loadSummary()).isEqualTo(scanned);
+      }
+    }
+    device.set("another", "done", "no");
+    assertThat(loadSummary().documents()).isEqualTo(2);
   }
 }
