@@ -39,6 +39,12 @@ public sealed interface Message {
   /** The form of a DOC_OPEN that contains the changes since a known state. */
   int FORM_SINCE = 2;
 
+  /**
+   * The form of a DIGEST whose only claim is the sum of the claims for all shared scopes. Without a
+   * claim, the DIGEST requests the list of these claims.
+   */
+  int FORM_SUM = 4;
+
   /** The pack encoding that contains the unmodified bytes of each block. */
   int ENC_PLAIN = 0;
 
@@ -114,6 +120,9 @@ public sealed interface Message {
    * of transactions.
    */
   long CAP_DOCUMENT_REPORTS = 8_192;
+
+  /** The sender reads a DIGEST of the form {@link #FORM_SUM}. */
+  long CAP_CLAIM_SUMS = 16_384;
 
   /** Returns the number of the message type on the wire. */
   int type();

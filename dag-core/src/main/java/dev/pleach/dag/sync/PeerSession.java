@@ -202,7 +202,7 @@ public final class PeerSession {
     List<SharedScope> attached = scopeExchanges.scopesToSketchWithHello();
     sendHello(attached);
     scopeExchanges.sketches().attach(attached);
-    digestAt = nowNanos + context.randomize(context.options().digestIntervalNanos());
+    digestAt = nextRoundAt();
   }
 
   /** Handles a frame that was received from the peer. */
@@ -562,9 +562,18 @@ public final class PeerSession {
   }
 
   private void runAntiEntropyRound() {
-    digestAt = context.now() + context.randomize(context.options().digestIntervalNanos());
+    digestAt = nextRoundAt();
     scopes.sendRoundClaims();
     scopeExchanges.sketches().audit();
+  }
+
+  private long nextRoundAt() {
+    long interval = context.options().digestIntervalNanos();
+    long timeOfDay = context.replica().timeOfDay();
+    return context.now()
+        + (timeOfDay > 0
+            ? IdleTick.millisUntilNextRound(timeOfDay, interval / 1_000_000) * 1_000_000
+            : context.randomize(interval));
   }
 
   private long stallDeadline() {

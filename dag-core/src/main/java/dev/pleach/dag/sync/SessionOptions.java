@@ -10,8 +10,9 @@ package dev.pleach.dag.sync;
  *     budget, a quarter of that budget
  * @param connectionWindowBytes the initial flow-control credit of the peer, at least 262,144
  * @param windowBytesMax the maximum size to which the connection's window may grow
- * @param digestIntervalNanos the mean time between two anti-entropy rounds; each interval is drawn
- *     from 0.5 to 1.5 times this value
+ * @param digestIntervalNanos the mean time between two anti-entropy rounds; each interval is 0.5 to
+ *     1.5 times this value, and ends at a multiple of this value if the replica knows the time of
+ *     day
  */
 public record SessionOptions(
     int frameBytesMax,

@@ -317,4 +317,26 @@ class PeerSessionTest {
     assertThat(listed).isBetween(66_000L * 14, 66_000L * 15 + 70_000);
     assertThat(simulation.bytesOf(16, 20, 24)).isLessThan(3_000);
   }
+
+  @Test
+  void rounds_severalEqualScopes_sendOnlySumsAndStillFindAnUnreportedWrite() {
+    for (int i = 0; i < 5; i++) {
+      alice.join("more" + i);
+      bob.join("more" + i);
+    }
+    alice.join("unshared");
+    sharedHistory(3);
+    simulation.connect("alice", "bob");
+    simulation.run(300 * SyncSimulation.SECOND);
+    assertThat(simulation.log.subList(2, simulation.log.size()))
+        .isNotEmpty()
+        .allMatch(
+            sent ->
+                sent.message() instanceof Message.ScopeDigests digests
+                    && digests.form() == Message.FORM_SUM
+                    && digests.scopes().size() == 1);
+    alice.write(atAlice, doc, 20);
+    simulation.run(100 * SyncSimulation.SECOND);
+    assertEqual();
+  }
 }

@@ -65,7 +65,7 @@ class WithheldStubsTest {
   void hello_replicaAcceptsStubs_hasBit9() {
     SyncSimulation.Link link = simulation.connect("alice", "bob");
     simulation.run(SECOND);
-    assertThat(((Message.Hello) simulation.log.get(0).message()).caps() >> 9).isOne();
+    assertThat(((Message.Hello) simulation.log.get(0).message()).caps() >> 9 & 1).isOne();
     assertThat(link.session("bob").isPeerAcceptingStubs()).isTrue();
     assertThat(link.session("alice").isPeerAcceptingStubs()).isFalse();
   }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.discovery;
 
+import dev.pleach.dag.sync.IdleTick;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
@@ -16,13 +17,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Discovers peers through the announcements that they publish over a {@link Broadcaster}. Each peer
- * announces its addresses under its topics periodically, soon after it gets a new connection, and
- * when it learns of a new peer. A peer that does not know the topic string can neither read nor
- * publish announcements. Must be used only on the engine thread.
+ * announces its addresses under its topics soon after it gets a new connection, and when it learns
+ * of a new peer. The peer repeats an announcement at the {@link IdleTick} while a member could
+ * forget the peer. A peer that does not know the topic string can neither read nor publish
+ * announcements. Must be used only on the engine thread.
  */
 public final class BroadcastDiscovery implements PeerDiscovery {
   /** The normal interval between two announcements. Each member beyond 60 adds one second. */
@@ -58,14 +61,22 @@ public final class BroadcastDiscovery implements PeerDiscovery {
    */
   private static final int WAITING_MAX = 256;
 
+  /** The number of ticks after which one topic is announced, even if no known member needs that. */
+  private static final int REFRESH_TICKS = 8;
+
   private static final Topic PEERS = new Topic("peers");
 
   private final ReplicaPorts ports;
   private final Broadcaster broadcaster;
   private final PeerId self;
   private final List<TopicMembership> memberships = new ArrayList<>();
+  private final Predicate<PeerId> isConnected;
+  private Scheduler.@Nullable Cancellation tick;
+  private long ticks;
 
-  public BroadcastDiscovery(ReplicaPorts ports, Broadcaster broadcaster) {
+  public BroadcastDiscovery(
+      ReplicaPorts ports, Broadcaster broadcaster, Predicate<PeerId> isConnected) {
+    this.isConnected = isConnected;
     this.ports = ports;
     this.broadcaster = broadcaster;
     this.self = new PeerId(ports.keys().peerKey().publicKey());
@@ -82,7 +93,30 @@ public final class BroadcastDiscovery implements PeerDiscovery {
     memberships.add(membership);
     listener.reachable(true, "");
     membership.begin();
+    if (tick == null) {
+      scheduleTick();
+    }
     return membership;
+  }
+
+  private void scheduleTick() {
+    long millis =
+        IdleTick.millisUntilNextRound(ports.wallClock().millis(), IdleTick.ANNOUNCEMENT_MILLIS);
+    tick = ports.scheduler().runAfter(Duration.ofMillis(millis), this::onTick);
+  }
+
+  private void onTick() {
+    scheduleTick();
+    if (++ticks % REFRESH_TICKS == 0) {
+      // Two groups of members may have gained a path to each other without a new connection.
+      memberships.get((int) (ticks / REFRESH_TICKS % memberships.size())).isRepeatDue = true;
+    }
+    List<PeerAddress> own = ownAddresses();
+    List.copyOf(memberships).forEach(membership -> membership.onTick(own));
+  }
+
+  private List<PeerAddress> ownAddresses() {
+    return ports.transports().stream().flatMap(one -> one.listenAddresses().stream()).toList();
   }
 
   /**
@@ -116,6 +150,11 @@ public final class BroadcastDiscovery implements PeerDiscovery {
     private long announcedNanos;
     private long eagerUntilNanos;
     private boolean requestsReply;
+    private List<PeerAddress> announced = List.of();
+
+    /** True if a member may have missed the last announcement. */
+    private boolean isRepeatDue;
+
     private boolean closed;
 
     TopicMembership(Topic topic, Listener listener) {
@@ -156,11 +195,14 @@ public final class BroadcastDiscovery implements PeerDiscovery {
         }
         info = new MemberInfo();
         members.put(from, info);
+        isRepeatDue = true;
         if (announcement.requestsReply() && randomFraction() * members.size() < EXPECTED_REPLIES) {
           announceWithin(Duration.ofMillis((long) (1_000 * randomFraction())));
         }
       }
       info.receivedNanos = ports.ticker().nanos();
+      info.keepsConnected = announcement.keepsConnected();
+      isRepeatDue |= announcement.requestsReply();
       List<PeerAddress> usable =
           announcement.addresses().stream().filter(address -> canFollow(from, address)).toList();
       if (!usable.equals(info.addresses)) {
@@ -196,30 +238,53 @@ public final class BroadcastDiscovery implements PeerDiscovery {
       if (closed) {
         return;
       }
-      List<PeerAddress> own =
-          ports.transports().stream().flatMap(one -> one.listenAddresses().stream()).toList();
-      encrypted.publish(PEERS, new Announcement(own, requestsReply).encode());
-      announcedNanos = ports.ticker().nanos();
-      dropSilent();
+      publish(ownAddresses());
+      isRepeatDue = true;
       requestsReply = announcedNanos - eagerUntilNanos < 0;
-      announceWithin(
-          requestsReply
-              ? EAGER_INTERVAL
-              : Duration.ofMillis((long) (intervalMillis() * (0.8 + 0.4 * randomFraction()))));
+      if (requestsReply) {
+        announceWithin(EAGER_INTERVAL);
+      }
+    }
+
+    private void publish(List<PeerAddress> own) {
+      encrypted.publish(PEERS, new Announcement(own, requestsReply, true).encode());
+      announcedNanos = ports.ticker().nanos();
+      isRepeatDue = !own.equals(announced);
+      announced = own;
+    }
+
+    void onTick(List<PeerAddress> own) {
+      long now = ports.ticker().nanos();
+      dropSilent(now);
+      long ageMillis = (now - announcedNanos) / 1_000_000;
+      if (next == null
+          && ageMillis + IdleTick.ANNOUNCEMENT_MILLIS >= intervalMillis() + MIN_GAP.toMillis()
+          && (isRepeatDue || !own.equals(announced) || !isKeptByAll())) {
+        publish(own);
+      }
+    }
+
+    private boolean isKeptByAll() {
+      return !members.isEmpty()
+          && members.entrySet().stream()
+              .allMatch(
+                  member -> member.getValue().keepsConnected && isConnected.test(member.getKey()));
     }
 
     private long intervalMillis() {
       return 1_000 * Math.max(MIN_INTERVAL_SECONDS, members.size());
     }
 
-    private void dropSilent() {
+    private void dropSilent(long now) {
       long silentNanosMax = MAX_SILENT_INTERVALS * intervalMillis() * 1_000_000;
       members
           .entrySet()
           .removeIf(
               member -> {
-                boolean isExpired =
-                    announcedNanos - member.getValue().receivedNanos > silentNanosMax;
+                if (isConnected.test(member.getKey())) {
+                  member.getValue().receivedNanos = now;
+                }
+                boolean isExpired = now - member.getValue().receivedNanos > silentNanosMax;
                 if (isExpired) {
                   member.getValue().reportLost(member.getKey(), listener);
                 }
@@ -234,19 +299,24 @@ public final class BroadcastDiscovery implements PeerDiscovery {
       }
       closed = true;
       memberships.remove(this);
+      if (memberships.isEmpty() && tick != null) {
+        tick.cancel();
+        tick = null;
+      }
       if (next != null) {
         next.cancel();
       }
       if (subscription != null) {
         subscription.close();
       }
-      encrypted.publish(PEERS, new Announcement(List.of(), false).encode());
+      encrypted.publish(PEERS, new Announcement(List.of(), false, true).encode());
     }
   }
 
   /** The time and the addresses of a member's last announcement. */
   private static final class MemberInfo {
     private long receivedNanos;
+    private boolean keepsConnected;
     private List<PeerAddress> addresses = List.of();
 
     void reportLost(PeerId peer, Listener listener) {

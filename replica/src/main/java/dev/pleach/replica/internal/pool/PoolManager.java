@@ -301,7 +301,7 @@ public final class PoolManager implements PoolLinks {
 
   private BroadcastDiscovery broadcastDiscovery(Transport transport, Broadcaster broadcaster) {
     return broadcastDiscoveries.computeIfAbsent(
-        transport, key -> new BroadcastDiscovery(ports, broadcaster));
+        transport, key -> new BroadcastDiscovery(ports, broadcaster, connected::contains));
   }
 
   /**

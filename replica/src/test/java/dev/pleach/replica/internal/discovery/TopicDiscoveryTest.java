@@ -7,6 +7,7 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
+import dev.pleach.port.Broadcaster;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -21,6 +22,8 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.ReplicationPool;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.SealedBroadcaster;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,6 +33,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that peers that initially know only one peer discover each other through announcements on a
@@ -290,5 +295,48 @@ class TopicDiscoveryTest {
     bob.restart();
     scheduler.advance(Duration.ofSeconds(12));
     assertThat(bob.connectedPeers()).containsExactly(alice.replica.peerId());
+  }
+
+  @Test
+  void discovery_linkEndsAfterQuietHours_reconnectsAndLaterForgetsThePeer() {
+    List<Peer> three = peersConnectedToFirst(3);
+    scheduler.advance(Duration.ofHours(2));
+    assertThat(scheduler.await(three.get(1).pool.status()).peers())
+        .hasSize(2)
+        .allMatch(peer -> peer.isPresent());
+    PeerId one = three.get(1).replica.peerId();
+    PeerId other = three.get(2).replica.peerId();
+    network.cut(one, other);
+    scheduler.advance(Duration.ofSeconds(5));
+    network.mend(one, other);
+    scheduler.advance(Duration.ofSeconds(30));
+    assertThat(three.get(1).connectedPeers()).contains(other);
+    three.get(2).transport.close();
+    scheduler.advance(Duration.ofMinutes(6));
+    assertThat(scheduler.await(three.get(1).pool.status()).peers()).hasSize(1);
+  }
+
+  /** An earlier release forgets even a connected member after four silent minutes. */
+  @ParameterizedTest
+  @CsvSource({"false, 40, 70", "true, 1, 10"})
+  void announcements_connectedMember_areRepeatedOnlyIfTheMemberForgets(
+      boolean keepsConnected, int least, int most) {
+    Peer alice = new Peer(1, TOPIC);
+    Peer bob = new Peer(2, new Topic("another secret"));
+    bob.connect(alice);
+    scheduler.advance(Duration.ofSeconds(10));
+    Broadcaster sealed =
+        new SealedBroadcaster(
+            bob.transport.broadcaster().orElseThrow(),
+            bob.replica.peerId(),
+            TOPIC.text().getBytes(StandardCharsets.UTF_8),
+            bob.random::nextBytes);
+    List<PeerId> senders = new ArrayList<>();
+    sealed.subscribeToHints(new Topic("peers"), (from, message) -> senders.add(from));
+    sealed.publish(
+        new Topic("peers"),
+        new Announcement(List.of(bob.address()), true, keepsConnected).encode());
+    scheduler.advance(Duration.ofHours(1));
+    assertThat(senders).hasSizeBetween(least, most);
   }
 }

@@ -7,7 +7,6 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Ticker;
 import dev.pleach.port.Topic;
 import dev.pleach.port.support.Lane;
 import java.nio.ByteBuffer;
@@ -48,15 +47,12 @@ public final class GossipBroadcaster
 
   private static final Logger LOG = LoggerFactory.getLogger(GossipBroadcaster.class);
   private static final String JS_AGENT_PREFIX = "js-libp2p";
-  private static final long HEARTBEAT_NANOS =
-      TimeUnit.MILLISECONDS.toNanos(GossipRouter.HEARTBEAT_MILLIS);
 
   /** Runs a task after a delay. The task never runs if the host is closed. */
   public interface Timer {
     void schedule(long millis, Runnable task);
   }
 
-  private final Ticker ticker;
   private final Timer timer;
   private final GossipRouter router;
 
@@ -69,6 +65,7 @@ public final class GossipBroadcaster
   // Accessed only on the serial executor.
   private final Map<String, Set<ListenerQueue>> subscriptions = new HashMap<>();
   private final Map<Neighbour, GossipConnection> byNeighbour = new HashMap<>();
+  private boolean isHeartbeatScheduled;
 
   /**
    * Creates a broadcaster.
@@ -82,13 +79,12 @@ public final class GossipBroadcaster
       SigningKey identity,
       int maxRelayedTopics,
       Entropy entropy,
-      Ticker ticker,
       Timer timer,
       Function<String, Executor> threads) {
     this.executor =
         new Lane(threads.apply("pleach-libp2p-gossip"), e -> LOG.error("gossip failed", e));
     this.listenerThreads = threads.apply("pleach-libp2p-topic");
-    this.ticker = ticker;
+
     this.timer = timer;
     byte[] seed = new byte[Long.BYTES];
     entropy.fill(seed);
@@ -111,10 +107,10 @@ public final class GossipBroadcaster
 
   private Subscription addListener(Topic topic, Listener listener, Consumer<String> subscribe) {
     ListenerQueue subscription = new ListenerQueue(listener, listenerThreads);
-    executor.run(() -> add(topic.text(), subscription, subscribe));
+    run(() -> add(topic.text(), subscription, subscribe));
     return () -> {
       subscription.close();
-      executor.run(() -> remove(topic.text(), subscription));
+      run(() -> remove(topic.text(), subscription));
     };
   }
 
@@ -143,7 +139,7 @@ public final class GossipBroadcaster
       return;
     }
     byte[] copy = message.clone();
-    executor.run(
+    run(
         () -> {
           unsignedBytes.addAndGet(-size);
           router.publish(topic.text(), copy);
@@ -162,7 +158,7 @@ public final class GossipBroadcaster
     if (!Collections.disjoint(received.protocols(), PROTOCOLS)) {
       GossipConnection connection = connectionFor(link);
       if (received.agentVersion().orElse("").startsWith(JS_AGENT_PREFIX)) {
-        executor.run(connection.neighbour()::useShortIds);
+        run(connection.neighbour()::useShortIds);
       }
       connection.openOutboundStream();
     }
@@ -173,7 +169,7 @@ public final class GossipBroadcaster
         link,
         key -> {
           GossipConnection created = new GossipConnection(link, this);
-          executor.run(
+          run(
               () -> {
                 byNeighbour.put(created.neighbour(), created);
                 router.addNeighbour(created.neighbour());
@@ -184,7 +180,7 @@ public final class GossipBroadcaster
 
   @Override
   public void onRpcsReceived(GossipConnection from, List<Rpc> received, Runnable onProcessed) {
-    executor.run(
+    run(
         () -> {
           try {
             received.forEach(rpc -> router.receive(from.neighbour(), rpc));
@@ -197,7 +193,7 @@ public final class GossipBroadcaster
   @Override
   public void ended(GossipConnection connection) {
     connections.remove(connection.link(), connection);
-    executor.run(
+    run(
         () -> {
           byNeighbour.remove(connection.neighbour());
           router.removeNeighbour(connection.neighbour());
@@ -221,23 +217,34 @@ public final class GossipBroadcaster
 
   // ---- heartbeats
 
-  /** Starts the heartbeats. */
-  public void start() {
-    scheduleHeartbeat(ticker.nanos() + HEARTBEAT_NANOS);
-  }
-
-  private void scheduleHeartbeat(long dueNanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(dueNanos - ticker.nanos());
-    timer.schedule(
-        Math.max(0, millis),
+  /** Runs a task on the serial executor, and starts the heartbeats if the task has left work. */
+  private void run(Runnable task) {
+    executor.run(
         () -> {
-          if (!isClosed) {
-            executor.run(router::onHeartbeat);
-            // There is one heartbeat per second, but those missed during a pause are skipped.
-            scheduleHeartbeat(
-                Math.max(dueNanos, ticker.nanos() - HEARTBEAT_NANOS) + HEARTBEAT_NANOS);
+          try {
+            task.run();
+          } finally {
+            scheduleHeartbeat();
           }
         });
+  }
+
+  private void scheduleHeartbeat() {
+    if (!isHeartbeatScheduled && !isClosed && router.needsHeartbeat()) {
+      isHeartbeatScheduled = true;
+      timer.schedule(
+          GossipRouter.HEARTBEAT_MILLIS,
+          () -> {
+            if (!isClosed) {
+              run(this::onHeartbeat);
+            }
+          });
+    }
+  }
+
+  private void onHeartbeat() {
+    isHeartbeatScheduled = false;
+    router.onHeartbeat();
   }
 
   /** Stops the heartbeats. Call this method after all links have closed. */

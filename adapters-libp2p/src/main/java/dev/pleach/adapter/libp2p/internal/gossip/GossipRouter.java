@@ -119,6 +119,7 @@ final class GossipRouter {
   private final MessageCache cache = new MessageCache();
   private long seqno;
   private long heartbeat;
+  private boolean needsHeartbeat;
 
   /**
    * Creates a router.
@@ -182,6 +183,7 @@ final class GossipRouter {
 
   void removeNeighbour(Neighbour neighbour) {
     neighbours.remove(neighbour);
+    needsHeartbeat = true;
     hintTopicRecipients.remove(neighbour);
     List.copyOf(neighbour.topics()).forEach(topic -> removeSubscriber(neighbour, topic));
     meshes.values().forEach(mesh -> mesh.remove(neighbour));
@@ -262,6 +264,10 @@ final class GossipRouter {
   }
 
   void publish(String topic, byte[] data) {
+    if (hintTopics.contains(topic) && subscribers(topic).isEmpty()) {
+      return; // Hints are repeated after each new connection.
+    }
+    needsHeartbeat = true;
     SignedMessage message = SignedMessage.sign(identity, seqno++, topic, data);
     byte[] encoded = message.encode();
     cache.add(message.id(), topic, encoded);
@@ -292,6 +298,7 @@ final class GossipRouter {
     if (!neighbours.contains(from)) {
       return;
     }
+    needsHeartbeat = true;
     Rpc.Builder reply = new Rpc.Builder();
     if (rpc.hasShortIds() && !rpc.have().isEmpty()) {
       from.useShortIds();
@@ -378,6 +385,7 @@ final class GossipRouter {
   }
 
   private void prune(String topic, Neighbour neighbour, int seconds, Rpc.Builder builder) {
+    needsHeartbeat = true;
     neighbour.backOff(topic, heartbeat + seconds + CLOCK_SKEW_HEARTBEATS);
     builder.prune.add(new Rpc.Prune(topic, seconds));
   }
@@ -424,7 +432,8 @@ final class GossipRouter {
   // ---- heartbeats
 
   /**
-   * Refills the meshes and offers recent messages. Must be called every {@link #HEARTBEAT_MILLIS}.
+   * Refills the meshes and offers recent messages. Must be called every {@link #HEARTBEAT_MILLIS}
+   * while {@link #needsHeartbeat} is true.
    */
   void onHeartbeat() {
     heartbeat++;
@@ -441,6 +450,14 @@ final class GossipRouter {
         });
     cache.offers().forEach(this::offer);
     cache.onHeartbeat();
+    needsHeartbeat =
+        cache.hasMessages()
+            || neighbours.stream().anyMatch(neighbour -> neighbour.hasPenalty(heartbeat));
+  }
+
+  /** Returns false while heartbeats would have no effect. */
+  boolean needsHeartbeat() {
+    return needsHeartbeat;
   }
 
   /** Adds neighbours to a mesh and returns them. The caller must send each of them a graft. */

@@ -39,6 +39,10 @@ final class MessageCache {
   private long cachedBytes;
   private long heartbeat;
 
+  boolean hasMessages() {
+    return !entries.isEmpty();
+  }
+
   boolean contains(MessageId id) {
     return ids.contains(id);
   }

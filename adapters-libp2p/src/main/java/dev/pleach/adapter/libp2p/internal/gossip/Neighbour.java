@@ -175,4 +175,11 @@ final class Neighbour {
   boolean isIgnored(long heartbeat) {
     return ignoredUntilHeartbeat > heartbeat;
   }
+
+  /** Returns true while a restriction waits for further heartbeats to expire. */
+  boolean hasPenalty(long heartbeat) {
+    return isIgnored(heartbeat)
+        || !backoffs.isEmpty()
+        || (hintPenaltyHeartbeats > 0 && !topics.isEmpty());
+  }
 }

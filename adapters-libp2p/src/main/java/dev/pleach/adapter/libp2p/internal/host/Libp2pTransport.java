@@ -152,7 +152,6 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       throw new IllegalStateException("the transport of " + self() + " has already been started");
     }
     host.start(this);
-    gossip.ifPresent(GossipBroadcaster::start);
   }
 
   @Override
@@ -446,6 +445,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   @Override
   public void networkChanged() {
+    mdns.ifPresent(MdnsDiscovery::networkChanged);
     TransportListener transportListener = listener.get();
     if (transportListener != null) {
       transportListener.networkChanged();

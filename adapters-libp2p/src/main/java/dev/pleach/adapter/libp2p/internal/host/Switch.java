@@ -24,6 +24,7 @@ import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Futures;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.PingSchedule;
 import dev.pleach.adapter.libp2p.internal.stream.ProtocolStack;
 import dev.pleach.adapter.libp2p.internal.stream.Session;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
@@ -264,8 +265,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   GossipBroadcaster createGossip(Function<String, Executor> threads) {
     int maxRelayedTopics = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
     GossipBroadcaster gossip =
-        new GossipBroadcaster(
-            identity, maxRelayedTopics, entropy, ticker, this::schedulePeriodic, threads);
+        new GossipBroadcaster(identity, maxRelayedTopics, entropy, this::schedulePeriodic, threads);
     GossipBroadcaster.PROTOCOLS.forEach(id -> registerProtocol(link -> gossip.protocol(id, link)));
     addIdentifyListener(gossip::onIdentified);
     return gossip;
@@ -493,10 +493,15 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     Upgrade upgrade =
         new Upgrade(
             dialer, identity, expected, secrets, true, options.limit(Limit.SET_UP_BYTES_MAX));
+    var pings =
+        PingSchedule.of(
+            dialer,
+            options.limit(Limit.SILENCE_MILLIS_MAX),
+            () -> System.currentTimeMillis() - nowMillis());
     return new ProtocolStack(
         upgrade,
         (peer, noise, now) ->
-            new Session(dialer, peer, noise, protocolsOf(link), options, link, now),
+            new Session(dialer, peer, noise, protocolsOf(link), options, link, pings, now),
         link,
         options.limit(Limit.SET_UP_MILLIS_MAX),
         nowMillis());
@@ -560,6 +565,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         publicAddresses.removePeer(link.remote());
       }
       listener.onLinkClosed(link, fault.text());
+      relays.checkSoon();
     }
     boolean hasTimedOut =
         link.isSecured() && fault.kind() == WireFault.Kind.TIMEOUT; // This is normal for phones.

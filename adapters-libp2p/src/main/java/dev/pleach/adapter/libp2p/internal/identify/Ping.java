@@ -49,6 +49,11 @@ public final class Ping implements StreamHandler {
   }
 
   @Override
+  public long tickDueMillis() {
+    return received.size() >= BYTES ? Long.MIN_VALUE : Long.MAX_VALUE;
+  }
+
+  @Override
   public void tick(long nowMillis) {
     echo();
   }

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.mdns;
 
+import dev.pleach.dag.sync.IdleTick;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,14 +9,14 @@ import java.util.List;
  * times in milliseconds.
  *
  * <p>A change is announced immediately and then twice more, because messages can be lost. After
- * that, the announcement is repeated three times per TTL. Queries are sent with the first three
- * announcements. Later queries are unnecessary, because every peer receives every response.
+ * that, the announcement is repeated twice per TTL, at the {@link IdleTick}. Queries are sent with
+ * the first three announcements. Later queries are unnecessary, because every peer receives every
+ * response.
  */
 final class AnnouncementSchedule {
   /** The TTL of an announcement. js-libp2p uses the same value. */
   static final long TTL_SECONDS = 120;
 
-  private static final long REPEAT_MILLIS = TTL_SECONDS * 1_000 / 3;
   private static final long[] INITIAL_DELAYS_MILLIS = {0, 1_000, 3_000};
 
   /** The minimum interval between two responses, as RFC 6762 requires. */
@@ -63,7 +64,7 @@ final class AnnouncementSchedule {
   }
 
   /** Returns the messages that are due. Each scheduled message is returned once. */
-  List<Action> due(long now) {
+  List<Action> due(long now, long unixMillis) {
     List<Action> actions = new ArrayList<>();
     if (isLeaving) {
       isLeaving = false;
@@ -73,7 +74,7 @@ final class AnnouncementSchedule {
     if (isQueryDue || announceAt <= now) {
       actions.add(Action.ANNOUNCE);
       announcedAt = now;
-      announceAt = now + REPEAT_MILLIS;
+      announceAt = now + IdleTick.millisUntil(unixMillis, IdleTick.ANNOUNCEMENT_MILLIS);
     }
     if (isQueryDue) {
       actions.add(Action.QUERY);

@@ -112,6 +112,18 @@ public final class MdnsDiscovery implements PeerDiscovery, AutoCloseable {
     return joined;
   }
 
+  /** Announces this peer on the current networks, and asks for their peers. */
+  public synchronized void networkChanged() {
+    if (lan.isPresent()) {
+      run(
+          () -> {
+            if (!joinedTopics.isEmpty()) {
+              schedule.restart(now());
+            }
+          });
+    }
+  }
+
   private void run(Runnable task) {
     synchronized (this) {
       if (closed.get()) {
@@ -154,7 +166,7 @@ public final class MdnsDiscovery implements PeerDiscovery, AutoCloseable {
       task.run();
       isChanged = true;
     }
-    for (AnnouncementSchedule.Action action : schedule.due(now())) {
+    for (AnnouncementSchedule.Action action : schedule.due(now(), System.currentTimeMillis())) {
       network.send(message(action, localPeers));
     }
     isChanged |= localPeers.evict(now());

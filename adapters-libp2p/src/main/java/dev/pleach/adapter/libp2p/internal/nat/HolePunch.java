@@ -126,6 +126,11 @@ public final class HolePunch {
     }
 
     @Override
+    public long tickDueMillis() {
+      return Long.MIN_VALUE;
+    }
+
+    @Override
     public void tick(long nowMillis) throws WireFault {
       if (elapsedMillis() > millisMax) {
         throw WireFault.timeout("hole punching", millisMax);

@@ -11,6 +11,7 @@ import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.sync.IdleTick;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FutureBackports;
@@ -31,10 +32,7 @@ import java.util.stream.Stream;
  * node can be dialled through them, and dials other peers through their relays. Thread-safe.
  */
 public final class RelayClient {
-  /**
-   * The interval between two checks of the reservations. An outage of a relay may go unnoticed for
-   * this long.
-   */
+  /** The interval between two checks while a reservation is missing or about to be renewed. */
   private static final int CHECK_MILLIS = 2_000;
 
   /** The maximum backoff between requests to a relay that refuses a reservation. */
@@ -107,6 +105,7 @@ public final class RelayClient {
   private final Set<PeerId> relays = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean areChecksStarted = new AtomicBoolean();
+  private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
 
   public RelayClient(Host host, LongSupplier unixSeconds) {
     this.host = host;
@@ -131,6 +130,7 @@ public final class RelayClient {
     for (PeerId id : List.copyOf(reservations.keySet())) {
       if (!wanted.containsKey(id)) {
         reservations.remove(id);
+        checkSoon();
       }
     }
     wanted.forEach(
@@ -148,7 +148,29 @@ public final class RelayClient {
 
   private void startChecks() {
     if (areChecksStarted.compareAndSet(false, true)) {
-      check();
+      checkAtIdleTicks();
+    }
+    checkSoon();
+  }
+
+  private void checkAtIdleTicks() {
+    check();
+    host.schedulePeriodic(
+        IdleTick.millisUntil(System.currentTimeMillis(), IdleTick.PING_MILLIS),
+        this::checkAtIdleTicks);
+  }
+
+  /**
+   * Checks the reservations and the links to relays soon, for example because a link has closed.
+   */
+  public void checkSoon() {
+    if (areChecksStarted.get() && isCheckScheduled.compareAndSet(false, true)) {
+      host.schedulePeriodic(
+          CHECK_MILLIS,
+          () -> {
+            isCheckScheduled.set(false);
+            check();
+          });
     }
   }
 
@@ -170,7 +192,6 @@ public final class RelayClient {
         .flatMap(id -> host.link(id).stream())
         .filter(Link::isDialer)
         .forEach(link -> link.closeIfUnused("nothing goes through this relay any more"));
-    host.schedulePeriodic(CHECK_MILLIS, this::check);
   }
 
   private void check(ReservationState state) {
@@ -179,6 +200,9 @@ public final class RelayClient {
           state.reserved.isPresent()
               && state.reserved.equals(host.link(state.id))
               && host.nowMillis() < state.renewMillis;
+      if (!isValid || state.renewMillis - host.nowMillis() < IdleTick.PING_MILLIS) {
+        checkSoon();
+      }
       if (isValid || state.isRequestPending || host.nowMillis() < state.nextRequestMillis) {
         return;
       }

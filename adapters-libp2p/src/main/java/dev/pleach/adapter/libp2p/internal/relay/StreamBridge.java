@@ -119,6 +119,11 @@ final class StreamBridge {
     }
 
     @Override
+    public long tickDueMillis() {
+      return sinceMillis + limits.seconds() * 1_000;
+    }
+
+    @Override
     public void tick(long nowMillis) throws WireFault {
       sinceMillis = sinceMillis == Long.MIN_VALUE ? nowMillis : sinceMillis;
       if (nowMillis - sinceMillis >= limits.seconds() * 1_000) {

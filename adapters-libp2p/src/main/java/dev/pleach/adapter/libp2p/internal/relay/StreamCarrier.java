@@ -61,6 +61,11 @@ final class StreamCarrier implements Carrier, StreamHandler {
   }
 
   @Override
+  public long tickDueMillis() {
+    return open ? link.tickDueMillis() : Long.MIN_VALUE;
+  }
+
+  @Override
   public void tick(long nowMillis) {
     if (open) {
       link.tick();

@@ -234,7 +234,9 @@ final class NettyDialer {
 
   void schedule(long millis, Runnable task) {
     try {
-      var unused = group.schedule(task, millis, TimeUnit.MILLISECONDS);
+      // With one event loop for all timers, a timer that restarts itself wakes no second thread.
+
+      var unused = group.iterator().next().schedule(task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
       // The transport is closed, so the task is no longer needed.
     }

@@ -20,6 +20,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -65,6 +66,10 @@ public final class NettySockets implements Sockets {
 
   @Override
   public void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted) {
+    for (EventExecutor loop : group) {
+      // An event loop of Netty 4.2 that has no timer wakes every second.
+      var unused = loop.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.DAYS);
+    }
     try {
       for (Multiaddr address : addresses) {
         InetSocketAddress socket =

@@ -9,7 +9,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -45,8 +44,6 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
         }
       };
 
-  private static final FastThreadLocal<TickScheduler> TICKS = new FastThreadLocal<>();
-
   private final Channel channel;
 
   /** Cached, because a closed socket no longer reports its addresses. */
@@ -55,6 +52,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   private final InetSocketAddress local;
 
   private final Link link;
+  private final TickTimer ticks;
 
   /** Creates a carrier on a connected socket, and calls the function to create its link. */
   public SocketCarrier(Channel channel, Function<Carrier, Link> linkFactory) {
@@ -66,6 +64,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
     this.remote = remote;
     this.local = orUnknown(channel.localAddress());
     this.link = linkFactory.apply(this);
+    this.ticks = new TickTimer(channel.eventLoop(), link::tick);
   }
 
   private static InetSocketAddress orUnknown(@Nullable SocketAddress end) {
@@ -76,27 +75,8 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    tickSchedulerOf(channel.eventLoop()).add(this::tick);
+    channel.closeFuture().addListener(closed -> ticks.stop());
     link.sendPending();
-  }
-
-  private static TickScheduler tickSchedulerOf(EventLoop loop) {
-    if (!TICKS.isSet()) {
-      TICKS.set(
-          new TickScheduler(
-              round -> {
-                var unused =
-                    loop.schedule(round, TickScheduler.ROUND_MILLIS, TimeUnit.MILLISECONDS);
-              }));
-    }
-    return TICKS.get();
-  }
-
-  private boolean tick() {
-    if (channel.isOpen()) {
-      link.tick();
-    }
-    return channel.isOpen();
   }
 
   @Override
@@ -173,6 +153,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   @Override
   public void flush() {
     channel.flush();
+    ticks.onActivity();
   }
 
   @Override

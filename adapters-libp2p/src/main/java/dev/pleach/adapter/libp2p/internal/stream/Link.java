@@ -16,6 +16,9 @@ public final class Link implements ProtocolStack.Events {
   /** Messages of at least this size are flushed immediately. Smaller messages are batched. */
   private static final int FLUSH_BYTES = 32_768;
 
+  /** The interval of ticks while work is pending. */
+  public static final int TICK_MILLIS = 250;
+
   private static final ThreadLocal<byte[]> POLL =
       ThreadLocal.withInitial(() -> new byte[ProtocolStack.POLL_BYTES_MAX]);
 
@@ -116,6 +119,7 @@ public final class Link implements ProtocolStack.Events {
 
   /** Opens a stream. Must be called on the event loop. */
   public boolean open(List<String> proposals, boolean eager, StreamHandler.Factory handler) {
+    stack.setTime(host.nowMillis());
     return stack.open(proposals, eager, handler);
   }
 
@@ -149,12 +153,19 @@ public final class Link implements ProtocolStack.Events {
   // ---- carrier events
 
   /**
-   * Checks the timeouts. Called about four times a second, or every two seconds if there are
-   * thousands of links.
+   * Checks the timeouts, and returns the milliseconds until the next check. The carrier must also
+   * call this method soon after each {@link Carrier#flush}.
    */
-  public void tick() {
+  public long tick() {
     runGuarded(() -> stack.tick(host.nowMillis()));
     sendPending();
+    long now = host.nowMillis();
+    return Math.max(TICK_MILLIS, Math.max(now, tickDueMillis()) - now);
+  }
+
+  /** Returns the time at which this link needs a tick, like {@link StreamHandler#tickDueMillis}. */
+  public long tickDueMillis() {
+    return stack.tickDueMillis();
   }
 
   /** Processes received bytes. The buffer is fully consumed before this method returns. */
@@ -176,6 +187,7 @@ public final class Link implements ProtocolStack.Events {
    */
   private void runGuarded(Runnable step) {
     try {
+      stack.setTime(host.nowMillis());
       step.run();
     } catch (RuntimeException e) {
       abort(e);

@@ -98,6 +98,17 @@ public final class ProtocolStack {
     }
   }
 
+  /** Sets the time of the following commands and output. */
+  void setTime(long nowMillis) {
+    if (session.isPresent()) {
+      session.get().setTime(nowMillis);
+    }
+  }
+
+  long tickDueMillis() {
+    return session.isPresent() ? session.get().tickDueMillis() : startedMillis + setUpMillisMax;
+  }
+
   void tick(long nowMillis) {
     runGuarded(
         () -> {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,7 @@ public final class Session {
   private final Libp2pOptions options;
   private final FaultListener faultListener;
   private final Yamux yamux;
+  private final LongUnaryOperator pingSchedule;
   private final Map<Integer, StreamState> streams = new HashMap<>();
   private final Queue<StreamState> waiting = new ArrayDeque<>();
   private boolean hasReceivedGoAway;
@@ -54,6 +56,7 @@ public final class Session {
       Map<String, StreamProtocol> protocols,
       Libp2pOptions options,
       FaultListener faultListener,
+      LongUnaryOperator pingSchedule,
       long nowMillis) {
     this.remote = remote;
     this.noise = noise;
@@ -61,6 +64,7 @@ public final class Session {
     this.options = options;
     this.faultListener = faultListener;
     this.yamux = new Yamux(dialer, options);
+    this.pingSchedule = pingSchedule;
     this.nowMillis = nowMillis;
     this.lastReceivedMillis = nowMillis;
   }
@@ -107,15 +111,39 @@ public final class Session {
     }
   }
 
+  void setTime(long millis) {
+    nowMillis = millis;
+  }
+
+  /** Returns the earliest deadline. Valid after a tick, until the next input or command. */
+  long tickDueMillis() {
+    long due = yamux.needsTick() ? nowMillis : keepAliveDueMillis();
+    for (StreamState state : streams.values()) {
+      due = Math.min(due, state.tickDueMillis());
+    }
+    return due;
+  }
+
+  /** Returns the time of the next ping, or the deadline for its response. */
+  private long keepAliveDueMillis() {
+    if (pingSentMillis == Long.MIN_VALUE) {
+      return pingSchedule.applyAsLong(lastReceivedMillis);
+    }
+    // An early ping must not shorten the outage that a link survives.
+    return Math.max(pingSentMillis, lastReceivedMillis + options.limit(Limit.SILENCE_MILLIS_MAX))
+        + options.limit(Limit.ANSWER_MILLIS_MAX);
+  }
+
   private void checkAlive() throws WireFault {
-    boolean silent = nowMillis - lastReceivedMillis >= options.limit(Limit.SILENCE_MILLIS_MAX);
-    if (silent && pingSentMillis == Long.MIN_VALUE) {
-      pingSentMillis = nowMillis;
-      yamux.ping((int) nowMillis);
-    } else if (silent && nowMillis - pingSentMillis >= options.limit(Limit.ANSWER_MILLIS_MAX)) {
+    if (nowMillis < keepAliveDueMillis()) {
+      return;
+    }
+    if (pingSentMillis != Long.MIN_VALUE) {
       throw WireFault.timeout(
           "the response to a keep-alive ping", options.limit(Limit.ANSWER_MILLIS_MAX));
     }
+    pingSentMillis = nowMillis;
+    yamux.ping((int) nowMillis);
   }
 
   /**
@@ -402,6 +430,14 @@ public final class Session {
 
     private boolean isAlive() {
       return streams.get(id) == this;
+    }
+
+    long tickDueMillis() {
+      long due = opened ? handler.orElseThrow().tickDueMillis() : Long.MAX_VALUE;
+      if (!agreed) {
+        return Math.min(due, sinceMillis + options.limit(Limit.STREAM_NEGOTIATION_MILLIS_MAX));
+      }
+      return idleMillisMax > 0 ? Math.min(due, activeMillis + idleMillisMax) : due;
     }
 
     void tick() throws WireFault {

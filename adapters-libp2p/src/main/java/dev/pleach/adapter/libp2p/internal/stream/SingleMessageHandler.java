@@ -88,6 +88,11 @@ public abstract class SingleMessageHandler implements StreamHandler {
   }
 
   @Override
+  public long tickDueMillis() {
+    return next.isPresent() ? next.get().tickDueMillis() : sinceMillis + MILLIS_MAX;
+  }
+
+  @Override
   public void tick(long nowMillis) throws WireFault {
     if (next.isPresent()) {
       next.get().tick(nowMillis);

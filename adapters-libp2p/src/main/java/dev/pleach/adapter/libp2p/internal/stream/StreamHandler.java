@@ -32,8 +32,16 @@ public interface StreamHandler {
   /** Reports that writing may continue after a write returned false. */
   default void writable() throws WireFault {}
 
-  /** Reports the current time. Called about four times a second. */
+  /** Reports the current time. Called soon after input or output, and at {@link #tickDueMillis}. */
   default void tick(long nowMillis) throws WireFault {}
+
+  /**
+   * Returns the time at which this handler needs a tick without further input. A time in the past
+   * requests a tick every {@link Link#TICK_MILLIS}.
+   */
+  default long tickDueMillis() {
+    return Long.MAX_VALUE;
+  }
 
   /** Returns whether this stream needs the connection to stay open. */
   default boolean keepsLinkOpen() {

@@ -114,7 +114,10 @@ public final class Yamux {
     }
   }
 
-  /** Refills the allowance of control frames. Call this method about once a second. */
+  /**
+   * Refills the allowance of control frames. Call this method about once a second while {@link
+   * #needsTick} is true.
+   */
   public void tick(long nowMillis) {
     int perSecond = options.limit(Limit.CONTROL_FRAMES_PER_SECOND_MAX);
     if (allowanceMillis != Long.MIN_VALUE && allowance < perSecond) {
@@ -122,6 +125,10 @@ public final class Yamux {
       allowance = Math.min(perSecond, allowance + earned);
     }
     allowanceMillis = nowMillis;
+  }
+
+  public boolean needsTick() {
+    return allowance < options.limit(Limit.CONTROL_FRAMES_PER_SECOND_MAX);
   }
 
   /** Returns the next event, or an empty optional if there is none. */

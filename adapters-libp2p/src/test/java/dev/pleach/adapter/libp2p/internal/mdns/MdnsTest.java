@@ -141,19 +141,19 @@ class MdnsTest {
   @Test
   void schedule_announcesChangeThreeTimes_thenRepeatsWithinTtl() {
     AnnouncementSchedule schedule = new AnnouncementSchedule();
-    assertThat(schedule.due(0)).isEmpty();
+    assertThat(schedule.due(0, 0 + 17_000)).isEmpty();
     schedule.onQuery(0);
-    assertThat(schedule.due(0)).as("nothing to announce").isEmpty();
+    assertThat(schedule.due(0, 0 + 17_000)).as("nothing to announce").isEmpty();
     schedule.restart(0);
     for (long at : new long[] {0, 1_000, 3_000}) {
       assertThat(schedule.nextMillis()).isEqualTo(at);
-      assertThat(schedule.due(at)).containsExactly(ANNOUNCE, QUERY);
-      assertThat(schedule.due(at)).isEmpty();
+      assertThat(schedule.due(at, at + 17_000)).containsExactly(ANNOUNCE, QUERY);
+      assertThat(schedule.due(at, at + 17_000)).isEmpty();
     }
     assertThat(schedule.nextMillis()).isEqualTo(43_000);
-    assertThat(schedule.due(43_000)).containsExactly(ANNOUNCE);
+    assertThat(schedule.due(43_000, 43_000 + 17_000)).containsExactly(ANNOUNCE);
     schedule.stop();
-    assertThat(schedule.due(43_001)).containsExactly(GOODBYE);
+    assertThat(schedule.due(43_001, 43_001 + 17_000)).containsExactly(GOODBYE);
     assertThat(schedule.nextMillis()).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -161,13 +161,13 @@ class MdnsTest {
   void schedule_respondsToQueriesAtMostOncePerSecond() {
     AnnouncementSchedule schedule = new AnnouncementSchedule();
     schedule.restart(0);
-    schedule.due(3_000);
+    schedule.due(3_000, 3_000 + 17_000);
     schedule.onQuery(3_100);
     schedule.onQuery(3_200);
-    assertThat(schedule.due(3_999)).isEmpty();
-    assertThat(schedule.due(4_000)).containsExactly(ANNOUNCE);
+    assertThat(schedule.due(3_999, 3_999 + 17_000)).isEmpty();
+    assertThat(schedule.due(4_000, 4_000 + 17_000)).containsExactly(ANNOUNCE);
     schedule.onQuery(9_000);
-    assertThat(schedule.due(9_000)).containsExactly(ANNOUNCE);
+    assertThat(schedule.due(9_000, 9_000 + 17_000)).containsExactly(ANNOUNCE);
   }
 
   @Test

@@ -55,7 +55,16 @@ class ProtocolStackTest {
       this.stack =
           new ProtocolStack(
               new Upgrade(dialer, key, expected, secrets, inlineMuxer, 65_536),
-              (peer, noise, now) -> new Session(dialer, peer, noise, protocols, LIMITS, this, now),
+              (peer, noise, now) ->
+                  new Session(
+                      dialer,
+                      peer,
+                      noise,
+                      protocols,
+                      LIMITS,
+                      this,
+                      received -> received + LIMITS.limit(Libp2pOptions.Limit.SILENCE_MILLIS_MAX),
+                      now),
               this,
               10_000,
               0);

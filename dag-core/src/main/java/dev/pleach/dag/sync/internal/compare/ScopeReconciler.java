@@ -257,6 +257,10 @@ public final class ScopeReconciler {
   // ---- messages ----
 
   public void onDigests(Message.ScopeDigests digests) {
+    if (digests.form() == Message.FORM_SUM) {
+      compareAfterDigest(scopes.onSum(digests));
+      return;
+    }
     if (digests.form() > Message.FORM_SKETCH) {
       context.sendError(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
       return;

@@ -201,6 +201,7 @@ public final class SessionContext {
     return Message.CAP_DEFLATE
         | Message.CAP_COLUMNS
         | Message.CAP_REPEATS
+        | Message.CAP_CLAIM_SUMS
         | (replica().servesChunks() ? Message.CAP_CHUNKS : 0)
         | (replica().erases() ? Message.CAP_ERASES : 0)
         | (replica().acceptsStubs() ? Message.CAP_STUBS : 0)

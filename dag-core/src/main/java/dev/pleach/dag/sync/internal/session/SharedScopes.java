@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Determines which scopes both sides share, and sends and receives the claims for them. A claim
@@ -53,6 +54,9 @@ public final class SharedScopes {
    */
   private static final int NOTIFY_EACH_MAX = 1_024;
 
+  /** Each round with this distance also names the unshared scopes, in case a claim was lost. */
+  private static final int FULL_ROUND_DISTANCE = 16;
+
   private final SessionContext context;
   private final Sum128 ownNonce;
   private final ScopeClaimRequests requests;
@@ -81,6 +85,8 @@ public final class SharedScopes {
 
   /** The number of scopes that the peer last reported. */
   private long theirCount;
+
+  private long rounds;
 
   /** The tag8 of each scope in the peer's sketch that was not joined locally at the time. */
   private final Set<Long> peerOnlyTags = new HashSet<>();
@@ -275,7 +281,11 @@ public final class SharedScopes {
       return List.of();
     }
     if (sketch.isQuestion()) {
-      sendAllClaims();
+      announced.clear();
+      if (trySendSum()) {
+        announced.addAll(shared.keySet());
+      }
+      sendNewClaims();
       return List.of();
     }
     if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
@@ -540,12 +550,21 @@ public final class SharedScopes {
 
   /** Sends the claims of an anti-entropy round. */
   public void sendRoundClaims() {
+    boolean isFull = rounds++ % FULL_ROUND_DISTANCE == 0;
+    if (requests.isRequesting() || !usesSketch()) {
+      if (!trySendSum()) {
+        sendSharedClaims();
+      }
+    } else if (isFull || !trySendSum()) {
+      sendClaimsOfManyScopes();
+    }
     if (requests.isRequesting()) {
-      sendSharedClaims();
       requests.sendRequest();
-    } else if (!usesSketch()) {
-      sendSharedClaims();
-    } else if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
+    }
+  }
+
+  private void sendClaimsOfManyScopes() {
+    if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
       sendClaimsAsLists();
     } else {
       Message.ClaimSketch sketch = claimSketch();
@@ -554,6 +573,34 @@ public final class SharedScopes {
           .sendControl(
               new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(sketch)));
     }
+  }
+
+  private boolean trySendSum() {
+    boolean usesSum =
+        context.peerHas(Message.CAP_CLAIM_SUMS)
+            && context.outbox().hasControlCapacity()
+            && ClaimSums.isWorthwhile(shared());
+    if (usesSum) {
+      context
+          .outbox()
+          .sendControl(ClaimSums.toMessage(shared().stream().map(SharedScope::markClaimSent)));
+    }
+    return usesSum;
+  }
+
+  /** Handles a DIGEST with a sum, and returns the scopes whose claims the sum has repeated. */
+  public List<SharedScope> onSum(Message.ScopeDigests sum) {
+    if (sum.scopes().isEmpty()) {
+      sendSharedClaims();
+      return List.of();
+    }
+    if (!sum.scopes()
+        .equals(ClaimSums.toMessage(shared().stream().map(SharedScope::peerClaim)).scopes())) {
+      context.outbox().sendControl(ClaimSums.toMessage(Stream.empty()));
+      return List.of();
+    }
+    shared().forEach(scope -> scope.setPeerClaim(scope.peerClaim()));
+    return List.copyOf(shared());
   }
 
   private void sendSharedClaims() {

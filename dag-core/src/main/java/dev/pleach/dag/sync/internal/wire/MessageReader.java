@@ -158,6 +158,9 @@ public final class MessageReader {
 
   private static Message digests(CborReader in) {
     long form = count(in, "form");
+    if (form == Message.FORM_SUM) {
+      return new Message.ScopeDigests(form, list(in, MessageReader::claim));
+    }
     List<Message.ScopeClaim> claims = claims(in, form);
     Optional<Message.ClaimSketch> sketch = ScopeMessages.readClaims(in, form);
     if (claims.isEmpty() || in.atEnd()) {
