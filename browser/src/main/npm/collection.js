@@ -9,7 +9,7 @@ const nameOf = (paths, isText) => paths.map(path => `${path}_${isText ? 'text' :
 
 /** Returns the paths of an index, given in any form that MongoDB's driver accepts. An index serves both directions. */
 function pathsOf (index) {
-  const order = Object.entries(JSON.parse(orderOf(index)))
+  const order = JSON.parse(orderOf(index)).flatMap(Object.entries)
   if (new Set(order.map(([, way]) => way)).size > 1) {
     throw invalid('all paths of an index must have the same direction; an index serves both directions: create one for each order')
   }

@@ -73,7 +73,7 @@ test('values are the same after structuredClone', async () => {
 test('compaction removes erased data from the files', async () => {
   const files = () => fs.readdirSync(folder).map(name => fs.readFileSync(path.join(folder, name), 'latin1')).join('')
   const people = database.collection('people')
-  await people.createIndex({ name: 1 })
+  assert.equal(await people.createIndex({ name: 1 }), 'name_1')
   await people.insertMany([{ _id: 1, name: 'Rumpelstiltskin' }, { _id: 2, name: 'Rumpelstiltskin II' }])
   await people.updateOne({ _id: 2 }, { $set: { name: 'Bob' } })
   assert.ok(files().includes('Rumpelstiltskin'))
