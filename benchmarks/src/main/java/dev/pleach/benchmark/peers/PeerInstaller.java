@@ -29,6 +29,8 @@ final class PeerInstaller {
           "libraries.mjs",
           "orbitdb/package.json",
           "orbitdb/" + SCRIPT,
+          "pouchdb/package.json",
+          "pouchdb/" + SCRIPT,
           "native/Cargo.toml",
           "native/src/main.rs");
 
@@ -73,13 +75,18 @@ final class PeerInstaller {
             .distinct()
             .toList();
     for (Path home : homes) {
-      if (!succeeds(home, NPM_INSTALL.split(" "))) {
-        throw new BadInputException("npm could not install the peers into " + home);
-      }
+      installPackages(home);
     }
     if (peers.contains(PeerLibrary.DIAMOND_TYPES_NATIVE)
         && !succeeds(folder.resolve("native"), "cargo", "build", "--release")) {
       System.err.println("diamond-types-native is skipped because cargo could not build it");
+    }
+  }
+
+  /** Installs the dependencies of the {@code package.json} in a folder. */
+  static void installPackages(Path home) throws IOException {
+    if (!succeeds(home, NPM_INSTALL.split(" "))) {
+      throw new BadInputException("npm could not install the peers into " + home);
     }
   }
 

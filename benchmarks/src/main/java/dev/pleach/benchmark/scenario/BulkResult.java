@@ -59,6 +59,11 @@ final class BulkResult {
     costs.put(phase, new Cost(threadNanos / 1e3 / documents, Double.NaN));
   }
 
+  /** Records a phase for which only the time of the process is known. */
+  void putProcessTime(Phase phase, double microsPerDocument) {
+    costs.put(phase, new Cost(Double.NaN, microsPerDocument));
+  }
+
   /** Returns the cost of a phase; both values are NaN if the phase was not measured. */
   Cost cost(Phase phase) {
     return costs.getOrDefault(phase, new Cost(Double.NaN, Double.NaN));
