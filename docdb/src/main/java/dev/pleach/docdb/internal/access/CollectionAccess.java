@@ -43,6 +43,8 @@ public interface CollectionAccess {
   /** Runs a query on a new snapshot of the committed documents, possibly more than once. */
   <T> T readLatest(Supplier<T> query);
 
+  int indexCount();
+
   /** Records that the application has seen a document, which a transaction then depends on. */
   void recordRead(Value id, Optional<Document> document);
 

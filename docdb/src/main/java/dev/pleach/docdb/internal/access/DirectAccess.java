@@ -101,6 +101,11 @@ public final class DirectAccess implements CollectionAccess {
   }
 
   @Override
+  public int indexCount() {
+    return indexes.count();
+  }
+
+  @Override
   public <T> T readLatest(Supplier<T> query) {
     return scope.snapshots().readLatest(query);
   }

@@ -33,6 +33,11 @@ final class TransactionMemory {
 
   private static final int SMALL_DOCUMENT_BYTES = 4_096;
 
+  private static final int INDEX_ROW_BYTES = 768;
+
+  /** Each index row contains a copy of a document up to this size. */
+  private static final int INDEX_COPY_BYTES_MAX = 1_024;
+
   /** An undo step retains two merged states, which are larger than their values. */
   private static final int UNDO_COPIES = 3;
 
@@ -72,7 +77,7 @@ final class TransactionMemory {
    * Reserves the memory of an edit and its result, and encodes the result in a large transaction.
    */
   synchronized Written addEdit(
-      Optional<Written> former, Optional<Document> result, long payloadBytes) {
+      Optional<Written> former, Optional<Document> result, long payloadBytes, int indexCount) {
     decodedBytes -= former.map(Written::decodedBytes).orElse(0L);
     Written written = result.map(this::toWritten).orElse(new Written(Optional.empty(), 0));
     long commitBytes = 2 * payloadBytes;
@@ -82,6 +87,8 @@ final class TransactionMemory {
           written.value().map(one -> one.encodedBytes(IndexRow.VALUE_BYTES_MAX)).orElse(0L);
       // The commit also reads the former rows of a small document, and writes its blocks again.
       commitBytes += 2 * Math.max(0, Math.min(rowBytes, SMALL_DOCUMENT_BYTES) - payloadBytes);
+      commitBytes +=
+          indexCount * (INDEX_ROW_BYTES + (rowBytes <= INDEX_COPY_BYTES_MAX ? 2 * rowBytes : 0));
       commitBytes = DOCUMENT_BYTES + Math.max(0, commitBytes + rowBytes - CACHE_BYTES_PER_DOCUMENT);
     }
     addEditBytes(

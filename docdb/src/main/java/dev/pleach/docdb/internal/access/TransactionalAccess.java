@@ -123,6 +123,11 @@ final class TransactionalAccess implements CollectionAccess {
   }
 
   @Override
+  public int indexCount() {
+    return committed.indexCount();
+  }
+
+  @Override
   public <T> T readLatest(Supplier<T> query) {
     return committed.readLatest(query);
   }
@@ -208,7 +213,8 @@ final class TransactionalAccess implements CollectionAccess {
               id,
               transaction
                   .memory()
-                  .addEdit(Optional.ofNullable(written.get(id)), after, payloadBytes));
+                  .addEdit(
+                      Optional.ofNullable(written.get(id)), after, payloadBytes, indexCount()));
           onResult.accept(result);
         },
         () -> written.putAll(results));

@@ -244,6 +244,10 @@ public final class CollectionIndexes {
             });
   }
 
+  public int count() {
+    return byName.size();
+  }
+
   public CompletionStage<List<IndexStatus>> status() {
     return replica
         .documentCount(scope.id())
