@@ -24,6 +24,8 @@ final class StartupCacheWriter implements ReplicaEvents.Listener {
   /** The replica is idle after a whole period without a change. */
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(4);
 
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
   private final StoredReplica stored;
   private final PurgeService purges;
   private final JobRunner.Handle job;
@@ -70,6 +72,11 @@ final class StartupCacheWriter implements ReplicaEvents.Listener {
     saveProgressLater();
   }
 
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    saveLater(); // The rounds have changed the time of the last sync.
+  }
+
   private void saveProgressLater() {
     if (stored.hasUnwrittenProgress()) {
       saveLater();
@@ -92,6 +99,7 @@ final class StartupCacheWriter implements ReplicaEvents.Listener {
       stored.saveWith(stored.isInDoubt() ? List.of() : purges.startupRecords());
     } catch (StoreException e) {
       LOG.debug("cannot store the cached data that speeds up the next start", e);
+      job.startAfter(RETRY_DELAY);
     }
   }
 }

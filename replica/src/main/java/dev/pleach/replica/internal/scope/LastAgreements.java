@@ -227,6 +227,11 @@ public final class LastAgreements {
     return records;
   }
 
+  /** Takes back the records of a commit that has failed. */
+  void markUnwritten(List<StateRecord> records) {
+    records.forEach(one -> (times.containsKey(one.name()) ? unwritten : evicted).add(one.name()));
+  }
+
   private StateRecord record(String name) {
     Entry entry = Objects.requireNonNull(times.get(name));
     return StateRecord.put(

@@ -14,6 +14,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
@@ -158,13 +159,20 @@ public final class StoredReplica implements ReplicaView {
     summaries.save(
         isInDoubt() || corruption.hasCorruption() ? Map.of() : joined,
         commitSequence(),
-        own -> {
-          List<StateRecord> all =
-              Stream.of(own, drainUnwritten(), others).flatMap(List::stream).toList();
-          if (!all.isEmpty()) {
-            store.commit(Batch.ofStates(all));
-          }
-        });
+        own -> commitWithAgreements(Stream.concat(own.stream(), others.stream())));
+  }
+
+  private void commitWithAgreements(Stream<StateRecord> others) {
+    List<StateRecord> drained = drainUnwritten();
+    List<StateRecord> all = Stream.concat(drained.stream(), others).toList();
+    try {
+      if (!all.isEmpty()) {
+        store.commit(Batch.ofStates(all));
+      }
+    } catch (StoreException e) {
+      agreements.markUnwritten(drained);
+      throw e;
+    }
   }
 
   /** Returns true if more than the time of an agreement has changed since the last write. */
@@ -250,7 +258,7 @@ public final class StoredReplica implements ReplicaView {
     agreements.withdraw(peer.key(), scope);
     events.notifyListeners(any -> any.agreementWithdrawn(peer, scope));
     events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
-    store.commit(Batch.ofStates(drainUnwritten()));
+    commitWithAgreements(Stream.empty());
   }
 
   /** Trusts the claims of a peer again, because the next session receives new claims. */
