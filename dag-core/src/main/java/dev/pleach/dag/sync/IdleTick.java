@@ -1,6 +1,7 @@
 package dev.pleach.dag.sync;
 
 import dev.pleach.dag.InternalApi;
+import java.util.OptionalLong;
 
 /**
  * Computes the times of periodic work. Ticks are multiples of their period in Unix time, so all
@@ -32,13 +33,26 @@ public final class IdleTick {
     return remaining < periodMillis / 16 ? remaining + periodMillis : remaining;
   }
 
-  /**
-   * Returns the time until the tick that is nearest to one period from now. Even a stopped clock
-   * therefore causes at most twice the usual rate.
-   */
-  public static long millisUntilNextRound(long unixMillis, long periodMillis) {
-    return periodMillis
-        + periodMillis / 2
-        - millisSince(unixMillis + periodMillis / 2, periodMillis);
+  /** Aligns the rounds of a task whose clocks come from ports. Not thread-safe. */
+  public static final class Rounds {
+    private OptionalLong clockOffset = OptionalLong.empty();
+
+    /** Creates the state before the first round. */
+    public Rounds() {}
+
+    /**
+     * Returns the time until the tick that is nearest to one period from now. Returns empty unless
+     * the time of day has advanced like the monotonic clock since the previous call.
+     */
+    public OptionalLong millisUntilNext(long nowNanos, long unixMillis, long periodMillis) {
+      long offset = unixMillis - nowNanos / 1_000_000;
+      boolean isRunning =
+          clockOffset.isPresent() && Math.abs(offset - clockOffset.getAsLong()) < periodMillis / 8;
+      clockOffset = OptionalLong.of(offset);
+      long half = periodMillis / 2;
+      return isRunning
+          ? OptionalLong.of(periodMillis + half - millisSince(unixMillis + half, periodMillis))
+          : OptionalLong.empty();
+    }
   }
 }

@@ -23,6 +23,7 @@ import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -93,6 +94,7 @@ public final class PeerSession {
   private final ActiveScopeComparisons comparisons;
   private final FrameReassembler reassembler = new FrameReassembler();
   private final List<Timer> timers;
+  private final IdleTick.Rounds rounds = new IdleTick.Rounds();
   private boolean isBlocked;
   private boolean hasPeerHello;
   private boolean isClosed;
@@ -569,11 +571,10 @@ public final class PeerSession {
 
   private long nextRoundAt() {
     long interval = context.options().digestIntervalNanos();
-    long timeOfDay = context.replica().timeOfDay();
+    OptionalLong aligned =
+        rounds.millisUntilNext(context.now(), context.replica().timeOfDay(), interval / 1_000_000);
     return context.now()
-        + (timeOfDay > 0
-            ? IdleTick.millisUntilNextRound(timeOfDay, interval / 1_000_000) * 1_000_000
-            : context.randomize(interval));
+        + (aligned.isPresent() ? aligned.getAsLong() * 1_000_000 : context.randomize(interval));
   }
 
   private long stallDeadline() {

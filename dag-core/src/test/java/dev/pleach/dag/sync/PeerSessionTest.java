@@ -339,4 +339,27 @@ class PeerSessionTest {
     simulation.run(100 * SyncSimulation.SECOND);
     assertEqual();
   }
+
+  @Test
+  void rounds_peerHasLeftOneScope_stillSumTheOthers() {
+    for (int i = 0; i < 5; i++) {
+      alice.join("more" + i);
+      bob.join("more" + i);
+    }
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.run(SyncSimulation.SECOND);
+    bob.leave("tasks");
+    link.session("bob").scopesChanged(simulation.now);
+    simulation.run(300 * SyncSimulation.SECOND);
+    simulation.log.clear();
+    link.outputs.clear();
+    simulation.run(300 * SyncSimulation.SECOND);
+    assertThat(simulation.log)
+        .isNotEmpty()
+        .allMatch(
+            sent ->
+                sent.message() instanceof Message.ScopeDigests digests
+                    && digests.scopes().size() == 1);
+    assertThat(link.outputs).doesNotContain(new SessionOutput.ScopeInSync(atAlice.id()));
+  }
 }

@@ -73,6 +73,7 @@ public final class BroadcastDiscovery implements PeerDiscovery {
   private final Predicate<PeerId> isConnected;
   private Scheduler.@Nullable Cancellation tick;
   private long ticks;
+  private final IdleTick.Rounds rounds = new IdleTick.Rounds();
 
   public BroadcastDiscovery(
       ReplicaPorts ports, Broadcaster broadcaster, Predicate<PeerId> isConnected) {
@@ -101,7 +102,10 @@ public final class BroadcastDiscovery implements PeerDiscovery {
 
   private void scheduleTick() {
     long millis =
-        IdleTick.millisUntilNextRound(ports.wallClock().millis(), IdleTick.ANNOUNCEMENT_MILLIS);
+        rounds
+            .millisUntilNext(
+                ports.ticker().nanos(), ports.wallClock().millis(), IdleTick.ANNOUNCEMENT_MILLIS)
+            .orElse(IdleTick.ANNOUNCEMENT_MILLIS);
     tick = ports.scheduler().runAfter(Duration.ofMillis(millis), this::onTick);
   }
 

@@ -318,7 +318,7 @@ class TopicDiscoveryTest {
 
   /** An earlier release forgets even a connected member after four silent minutes. */
   @ParameterizedTest
-  @CsvSource({"false, 40, 70", "true, 1, 10"})
+  @CsvSource({"false, 60, 70", "true, 1, 10"})
   void announcements_connectedMember_areRepeatedOnlyIfTheMemberForgets(
       boolean keepsConnected, int least, int most) {
     Peer alice = new Peer(1, TOPIC);

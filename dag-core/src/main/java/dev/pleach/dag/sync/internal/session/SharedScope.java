@@ -107,6 +107,8 @@ public final class SharedScope {
   /** True if the scope was joined after the peer's last claim, until the peer sends a new claim. */
   private boolean isClaimStale;
 
+  private boolean isInSums;
+
   /** True if the scope was found equal, and no stub has been added to the scope since. */
   private boolean hasPeerAllStubs;
 
@@ -178,6 +180,19 @@ public final class SharedScope {
     received = claim;
     theirs = claim;
     isClaimStale = false;
+    isInSums = true;
+  }
+
+  /**
+   * Omits this scope from sums until the peer's next claim, because the peer may have left the
+   * scope.
+   */
+  void excludeFromSums() {
+    isInSums = false;
+  }
+
+  boolean isInSums() {
+    return isInSums;
   }
 
   /** Records that the peer's claim predates the local join and has not been updated since. */

@@ -576,16 +576,22 @@ public final class SharedScopes {
   }
 
   private boolean trySendSum() {
+    List<SharedScope> summed = summedScopes();
     boolean usesSum =
         context.peerHas(Message.CAP_CLAIM_SUMS)
             && context.outbox().hasControlCapacity()
-            && ClaimSums.isWorthwhile(shared());
+            && ClaimSums.isWorthwhile(summed);
     if (usesSum) {
       context
           .outbox()
-          .sendControl(ClaimSums.toMessage(shared().stream().map(SharedScope::markClaimSent)));
+          .sendControl(ClaimSums.toMessage(summed.stream().map(SharedScope::markClaimSent)));
+      sendClaims(shared().stream().filter(scope -> !scope.isInSums() && !scope.isBusy()).toList());
     }
     return usesSum;
+  }
+
+  private List<SharedScope> summedScopes() {
+    return shared().stream().filter(SharedScope::isInSums).toList();
   }
 
   /** Handles a DIGEST with a sum, and returns the scopes whose claims the sum has repeated. */
@@ -594,13 +600,15 @@ public final class SharedScopes {
       sendSharedClaims();
       return List.of();
     }
+    List<SharedScope> summed = summedScopes();
     if (!sum.scopes()
-        .equals(ClaimSums.toMessage(shared().stream().map(SharedScope::peerClaim)).scopes())) {
+        .equals(ClaimSums.toMessage(summed.stream().map(SharedScope::peerClaim)).scopes())) {
+      summed.forEach(SharedScope::excludeFromSums);
       context.outbox().sendControl(ClaimSums.toMessage(Stream.empty()));
       return List.of();
     }
-    shared().forEach(scope -> scope.setPeerClaim(scope.peerClaim()));
-    return List.copyOf(shared());
+    summed.forEach(scope -> scope.setPeerClaim(scope.peerClaim()));
+    return summed;
   }
 
   private void sendSharedClaims() {
