@@ -202,23 +202,17 @@ class NatTraversalTest {
       b.request("join " + database);
       assertThat(b.request("await-path direct " + a.id())).isEqualTo("true");
       writeRounds(a, b, 0, 5);
-      changeAddress("b", "10.2.0.20");
+      network.changeAddress("b", "10.2.0.20");
       writeRounds(a, b, 5, 10);
-      changeAddress("a", "10.1.0.20");
+      network.changeAddress("a", "10.1.0.20");
       writeRounds(a, b, 10, 15); // b had dialled, and is unaware of the change.
       other.request("follow " + a.address());
       other.request("join " + database);
       assertThat(other.request("read b14-9")).isNotEqualTo("missing");
     } finally {
-      changeAddress("b", "10.2.0.10");
-      changeAddress("a", "10.1.0.10");
+      network.changeAddress("b", "10.2.0.10");
+      network.changeAddress("a", "10.1.0.10");
     }
-  }
-
-  private static void changeAddress(String host, String address) throws Exception {
-    network.ip(host, "addr flush dev eth0");
-    network.ip(host, "addr add " + address + "/24 dev eth0");
-    network.ip(host, "route add default via " + address.replaceAll("\\d+$", "1"));
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.libp2p.internal.mdns.MdnsDiscovery;
+import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -121,6 +122,8 @@ final class ScriptedNode {
       }
       case "read" -> read(lastArgument);
       case "path" -> path(lastArgument);
+      case "link" ->
+          link(lastArgument).map(link -> "link-" + System.identityHashCode(link)).orElse("none");
       case "await-path" -> String.valueOf(until(() -> path(lastArgument).equals(words[1])));
       case "await-reserved" -> String.valueOf(until(host::isReserved));
       case "dump" -> dump(lastArgument);
@@ -167,12 +170,14 @@ final class ScriptedNode {
    * none}.
    */
   private String path(String peer) {
+    return link(peer).map(link -> link.isRelayed() ? "relayed" : "direct").orElse("none");
+  }
+
+  private Optional<Link> link(String peer) {
     return pleach.replica().status().toCompletableFuture().join().peers().stream()
         .filter(status -> status.peer().toString().equals(peer))
         .flatMap(status -> host.link(status.peer()).stream())
-        .map(link -> link.isRelayed() ? "relayed" : "direct")
-        .findFirst()
-        .orElse("none");
+        .findFirst();
   }
 
   /** Writes a heap dump of this process to a file. */

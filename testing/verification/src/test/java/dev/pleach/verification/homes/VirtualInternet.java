@@ -87,6 +87,29 @@ final class VirtualInternet implements AutoCloseable {
     run(command);
   }
 
+  /** Replaces the address of a host in a home network. */
+  void changeAddress(String host, String address) throws IOException, InterruptedException {
+    ip(host, "addr flush dev eth0");
+    ip(host, "addr add " + address + "/24 dev eth0");
+    ip(host, "route add default via " + address.replaceAll("\\d+$", "1"));
+  }
+
+  /** Makes a router remove the NAT mapping of a TCP connection that is silent for some time. */
+  void setNatTimeout(String home, int seconds) throws IOException, InterruptedException {
+    // With loose tracking, the next outgoing packet would restore an expired mapping.
+    for (String setting : List.of("timeout_established=" + seconds, "loose=0")) {
+      run(
+          commandOn(
+              "home-" + home,
+              List.of("sysctl", "-w", "net.netfilter.nf_conntrack_tcp_" + setting)));
+    }
+  }
+
+  /** Makes a router drop all forwarded packets until the next {@link #configureRouter}. */
+  void dropPackets(String home) throws IOException, InterruptedException {
+    run(commandOn("home-" + home, List.of("nft", "insert rule ip filter through drop")));
+  }
+
   /**
    * Limits the internet link of a home network in both directions, to a rate such as {@code
    * 100kbit}.
