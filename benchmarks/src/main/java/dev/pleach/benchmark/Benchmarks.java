@@ -15,6 +15,7 @@ import dev.pleach.benchmark.scenario.EncryptionFigures;
 import dev.pleach.benchmark.scenario.ErasureFigures;
 import dev.pleach.benchmark.scenario.FirstSyncFigures;
 import dev.pleach.benchmark.scenario.GrowthFigures;
+import dev.pleach.benchmark.scenario.IdleFigures;
 import dev.pleach.benchmark.scenario.IndexingFigures;
 import dev.pleach.benchmark.scenario.LargeCallFigures;
 import dev.pleach.benchmark.scenario.LongHistoryFigures;
@@ -67,6 +68,7 @@ public final class Benchmarks {
           FirstSyncFigures.COMMAND,
           FloodFigures.COMMAND,
           GrowthFigures.COMMAND,
+          IdleFigures.COMMAND,
           IndexingFigures.COMMAND,
           LargeCallFigures.COMMAND,
           LongHistoryFigures.COMMAND,

@@ -2,9 +2,11 @@ package dev.pleach.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.pleach.benchmark.peers.JavaPeer;
 import dev.pleach.benchmark.scenario.ColdStartFigures;
+import dev.pleach.benchmark.scenario.IdleFigures;
 import dev.pleach.benchmark.support.Command;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -65,6 +67,7 @@ class BenchmarksTest {
         new Run("FirstSyncFigures 10 1", "fetched in # s"),
         new Run("FloodFigures ECHO --documents 2 --blocks 20 --rounds 1", "ECHO +# % of"),
         new Run("GrowthFigures attachments=1", "attachments: .* # ms +# ms"),
+        new Run("IdleFigures 1 --warm-up 0 --seconds 1", "wake-ups of Pleach's threads +#"),
         new Run("IndexingFigures 50", "# ms while 50 documents are indexed"),
         new Run("LargeCallFigures 20", "transaction: # s"),
         new Run("LongHistoryFigures 10 20 private", "erasing: # s"),
@@ -102,6 +105,7 @@ class BenchmarksTest {
   @Timeout(300)
   void run_tinySize_printsTheLastFigure(Run run) throws Exception {
     Output output = execute(run.line());
+    assumeFalse(output.err().contains("needs Linux and root"), output.err());
 
     assertThat(output.out())
         .as(output.err())
@@ -129,8 +133,13 @@ class BenchmarksTest {
   @Test
   void commands_includeEveryMainClass() throws Exception {
     List<Class<?>> programs = mainClasses();
-    // These classes are the runner and the child processes of two programs.
-    programs.removeAll(List.of(Benchmarks.class, JavaPeer.class, ColdStartFigures.Program.class));
+    // These classes are the runner and the child processes of three programs.
+    programs.removeAll(
+        List.of(
+            Benchmarks.class,
+            JavaPeer.class,
+            ColdStartFigures.Program.class,
+            IdleFigures.Program.class));
 
     assertThat(programs).isNotEmpty();
     assertThat(Benchmarks.COMMANDS.stream().map(Command::name))
