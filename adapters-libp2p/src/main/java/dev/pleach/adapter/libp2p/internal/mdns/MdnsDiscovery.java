@@ -114,13 +114,14 @@ public final class MdnsDiscovery implements PeerDiscovery, AutoCloseable {
 
   /** Announces this peer on the current networks, and asks for their peers. */
   public synchronized void networkChanged() {
-    if (lan.isPresent()) {
-      run(
+    if (lan.isPresent() && !closed.get()) {
+      tasks.add(
           () -> {
             if (!joinedTopics.isEmpty()) {
               schedule.restart(now());
             }
           });
+      lan.get().wake();
     }
   }
 
