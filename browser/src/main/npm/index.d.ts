@@ -423,7 +423,31 @@ export interface Text {
   indexOf (cursor: string): Promise<number | null>
   /** Calls `next` with the text now and after each local or remote change. Prevents the eviction of the document. */
   observe (next: (text: string, spans: Span[]) => void, failed?: (error: PleachError) => void): Stop
+  /**
+   * Calls `next` with the spans of the text, and then only with the patches of each version. The watch starts again with
+   * the spans when another tab takes over the engine.
+   */
+  watch (next: (event: TextEvent) => void, failed?: (error: PleachError) => void): Stop
+  /**
+   * Applies the edits if a version of a running watch is still the latest, and returns the resulting version. Otherwise
+   * changes nothing and returns null: adjust the positions to the next events, and try again.
+   */
+  editAt (version: TextVersion, edits: readonly TextEdit[]): Promise<TextVersion | null>
 }
+
+/** `key` identifies one start of a watch, and `number` counts its events from 0. */
+export interface TextVersion { readonly key: string, readonly number: number }
+
+/**
+ * Replaces characters with characters that have no marks, or replaces all marks of a range. The index refers to the text
+ * after the preceding patches.
+ */
+export type TextPatch = { index: number, deleted: number, inserted: string }
+  | { index: number, length: number, marks: NonNullable<Span['attributes']> }
+
+/** `exists` refers to the document. `isOwnEdit` is true for the result of `editAt` with the previous version. */
+export type TextEvent = { version: TextVersion, exists: boolean, isOwnEdit: boolean }
+  & ({ spans: Span[], patches?: undefined } | { spans?: undefined, patches: TextPatch[] })
 
 // ---------------------------------------------------------------- databases
 

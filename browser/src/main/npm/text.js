@@ -67,6 +67,26 @@ export class Text {
     return this.#client.observe('observeText', { ...this.#place, withExistence: true }, listen, failed, isBeforeCollection)
   }
 
+  /** Calls `next` with the spans, and then with the patches of each version. Returns a function that stops the watch. */
+  watch (next, failed = reportFailure) {
+    const args = { ...this.#place }
+    const listen = () => {
+      args.key = crypto.randomUUID() // each engine numbers the versions anew
+      return ([key, number, exists, isOwnEdit, changes]) => {
+        if (key !== args.key) return
+        this.#hasSeenDocument ||= exists
+        next({ version: { key, number }, exists, isOwnEdit, [number === 0 ? 'spans' : 'patches']: changes })
+      }
+    }
+    return this.#client.observe('watchText', args, listen, failed, isBeforeCollection)
+  }
+
+  /** Applies the edits of a Delta if a version is the latest. Returns the next version, or null if nothing was written. */
+  async editAt ({ key, number }, edits) {
+    const result = await this.#call('editTextAt', { key, version: number, edits, mustExist: this.#hasSeenDocument })
+    return result === null ? null : { key, number: result }
+  }
+
   equals (other) { return #client in other && this.#client === other.#client && String(this) === String(other) }
 
   /** Returns a string that is equal for the same field of the same document. */

@@ -24,7 +24,7 @@ record TextPatches(Path path, TextUnit unit) {
               path,
               index,
               unit.fromCodePoints(rope, edit.index() + edit.deleted()) - index,
-              edit.inserted()));
+              Node.OfText.valueOf(Rope.of(edit.inserted())).value()));
       rope = rope.splice(edit.index(), edit.deleted(), edit.inserted());
       marks =
           marks
@@ -54,9 +54,16 @@ record TextPatches(Path path, TextUnit unit) {
    * Prefers the recorded edits, because a comparison cannot tell which of two equal characters is
    * new.
    */
+  @SuppressWarnings("ReferenceEquality")
   private static List<RopeEdit> editsBetween(Node.OfText before, Node.OfText after) {
     if (before.rope() == after.rope()) {
       return List.of();
+    }
+    List<RopeEdit> all = after.edits().map(RopeEdit::toList).orElse(List.of());
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i) == before.edits().orElse(null)) {
+        return all.subList(i + 1, all.size());
+      }
     }
     Optional<RopeEdit> recorded =
         after
@@ -65,7 +72,7 @@ record TextPatches(Path path, TextUnit unit) {
                 last ->
                     last.base() == before.rope() || last.base().toString().equals(before.text()));
     if (recorded.isPresent()) {
-      return recorded.get().toList();
+      return all;
     }
     Rope base = Rope.EMPTY.splice(0, 0, before.text());
     return StringDifference.between(before.text(), after.text()).stream()

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -1119,6 +1120,38 @@ public final class Collection {
     }
     executor.writes().awaitEarlierWrites();
     return local.archiver();
+  }
+
+  /**
+   * Watches a text, for an editor. The listener receives the current version, and then the changes
+   * of each later version. The cost of a small edit does not grow with a long text, unless the
+   * collection has an index, a schema or another watch.
+   *
+   * @param listener called on the event thread, possibly before this method returns
+   * @throws IllegalStateException if this collection belongs to a transaction
+   */
+  public TextWatch watchText(Object id, String path, Consumer<TextEvent> listener) {
+    if (access.isTransactional()) {
+      throw new IllegalStateException(
+          "a transaction cannot watch a text; get the collection from the database");
+    }
+    var field = new dev.pleach.crdt.Path(FieldPath.parse(path).parts());
+    if (field.steps().get(0).equals(Document.ID)) {
+      throw new InvalidQueryException("the _id cannot be edited as a text; name another field");
+    }
+    Value key = DocumentIds.require(ValueConverter.ofNamed(Document.ID, id));
+    return await(
+        () ->
+            start(
+                () ->
+                    local
+                        .observers()
+                        .<TextWatch>watchText(
+                            key,
+                            field,
+                            listener,
+                            (observer, watch) ->
+                                new OpenTextWatch(this, writer, field, observer, watch))));
   }
 
   private TextCursors cursors(Object id, String path) {

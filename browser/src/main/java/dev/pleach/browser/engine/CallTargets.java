@@ -33,6 +33,7 @@ final class CallTargets {
           "forgetHistory",
           "mergeText",
           "editText",
+          "editTextAt",
           "observeText" ->
           names(in);
       case "commitTransaction" ->

@@ -2,6 +2,7 @@ package dev.pleach.browser.engine;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.pleach.crdt.Patch;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -13,6 +14,8 @@ import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Returned;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.TextChange;
+import dev.pleach.docdb.TextEvent;
+import dev.pleach.docdb.TextWatch;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.replica.PartialSync;
@@ -20,7 +23,10 @@ import dev.pleach.replica.Subscription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Handles the calls that read, edit and observe a collaborative text. */
@@ -30,6 +36,9 @@ final class TextCalls {
   private final PartialSync sync;
   private final List<TextLease> leases = new CopyOnWriteArrayList<>();
 
+  /** The watches by their keys. A page uses a new key for each start, so versions never repeat. */
+  private final Map<String, TextWatch> watches = new ConcurrentHashMap<>();
+
   TextCalls(DatabaseCalls databases, ObservationRegistry observations, PartialSync sync) {
     this.databases = databases;
     this.observations = observations;
@@ -38,12 +47,22 @@ final class TextCalls {
 
   Map<String, CallHandler> handlers() {
     return Map.of(
-        "spans", in -> read(databases.collection(in), in),
-        "mergeText", this::merge,
-        "editText", this::edit,
-        "observeText", this::observe,
-        "cursor", this::cursor,
-        "indexOf", this::indexOf);
+        "spans",
+        in -> read(databases.collection(in), in),
+        "mergeText",
+        this::merge,
+        "editText",
+        this::edit,
+        "observeText",
+        this::observe,
+        "watchText",
+        this::watch,
+        "editTextAt",
+        this::editAt,
+        "cursor",
+        this::cursor,
+        "indexOf",
+        this::indexOf);
   }
 
   /**
@@ -76,14 +95,18 @@ final class TextCalls {
   private static void write(Collection collection, Arguments in, Update update) {
     boolean mustExist = in.isSet("mustExist") || !in.optionalString("seen").orElse("").isEmpty();
     if (change(collection, byId(in), update, new UpdateOptions(!mustExist)).isEmpty()) {
-      throw new IllegalStateException(
-          "the edit was not stored, because document "
-              + Json.write(in.value("id"))
-              + " of '"
-              + collection.name()
-              + "' was deleted, or was evicted and cannot be fetched; restore the document,"
-              + " or connect to a peer with the whole collection");
+      throw deleted(in);
     }
+  }
+
+  private static IllegalStateException deleted(Arguments in) {
+    return new IllegalStateException(
+        "the edit was not stored, because document "
+            + Json.write(in.value("id"))
+            + " of '"
+            + in.string("collection")
+            + "' was deleted, or was evicted and cannot be fetched; restore the document,"
+            + " or connect to a peer with the whole collection");
   }
 
   private static List<Document> spans(Collection collection, Arguments in) {
@@ -193,6 +216,78 @@ final class TextCalls {
         });
     observation.sendNow();
     return CallHandler.noResult();
+  }
+
+  /** Sends {@code [key, version, exists, isOwnEdit, changes]}. The first changes are the spans. */
+  private Value watch(Arguments in) {
+    String name = ObservationRegistry.name(in);
+    String key = in.string("key");
+    Collection collection = databases.collection(in);
+    TextLease lease = new TextLease(sync, ApiBridge.originalName(collection, in.value("id")));
+    AtomicBoolean existed = new AtomicBoolean(true);
+    TextWatch watch =
+        collection.watchText(
+            in.value("id"),
+            in.string("path"),
+            event -> {
+              if (existed.getAndSet(event.documentExists()) != event.documentExists()) {
+                lease.renew(); // An erasure gives the document a new id.
+              }
+              observations.send(name, toValue(key, event));
+            });
+    lease.renew();
+    leases.add(lease);
+    observations.begin(
+        name,
+        () -> {
+          watches.remove(key);
+          leases.remove(lease);
+          lease.close();
+          watch.close();
+        });
+    watches.put(key, watch);
+    return CallHandler.noResult();
+  }
+
+  private static Value toValue(String key, TextEvent event) {
+    return Value.of(
+        List.of(
+            Value.of(key),
+            Value.of(event.version()),
+            Value.of(event.documentExists()),
+            Value.of(event.isOwnEdit()),
+            CallResults.ofDocuments(
+                event.version() == 0
+                    ? event.spans().stream()
+                    : event.patches().stream().map(TextCalls::patchToDocument))));
+  }
+
+  private static Document patchToDocument(Patch patch) {
+    if (patch instanceof Patch.MarkText mark) {
+      return Document.of("index", mark.index(), "length", mark.length(), "marks", mark.marks());
+    }
+    Patch.SpliceText splice = (Patch.SpliceText) patch;
+    return Document.of(
+        "index", splice.index(), "deleted", splice.deleted(), "inserted", splice.inserted());
+  }
+
+  /**
+   * Returns the resulting version, or null if the version is outdated or belongs to a stopped
+   * watch.
+   */
+  private Value editAt(Arguments in) {
+    TextWatch watch = watches.get(in.string("key"));
+    // From its second version on, a watch knows whether the document has existed.
+    if (in.isSet("mustExist")
+        && in.optionalLong("version").orElse(0L) == 0
+        && !exists(databases.collection(in), in)) {
+      throw deleted(in);
+    }
+    OptionalLong result =
+        watch == null
+            ? OptionalLong.empty()
+            : watch.edit(in.optionalLong("version").orElse(-1L), in.documents("edits"));
+    return result.isPresent() ? Value.of(result.getAsLong()) : Value.NULL;
   }
 
   private Value cursor(Arguments in) {

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.history;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.Path;
 import dev.pleach.crdt.TextCursor;
+import dev.pleach.crdt.TextSnapshot;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
@@ -38,7 +39,7 @@ public final class TextCursors {
   public CompletionStage<String> cursorAt(int index) {
     return withEditor(
         (editor, found) -> {
-          String text =
+          TextSnapshot text =
               found.orElseThrow(
                   () -> new InvalidQueryException("the field '" + field + "' contains no text"));
           if (index < 0 || index > text.length()) {
@@ -50,7 +51,9 @@ public final class TextCursors {
                     + "', whose length is "
                     + text.length());
           }
-          return editor.cursor(path, text.codePointCount(0, index)).toString();
+          return editor
+              .cursor(path, text.toCodePoints(text.toCodePoints(index) < 0 ? index + 1 : index))
+              .toString();
         });
   }
 
@@ -60,24 +63,18 @@ public final class TextCursors {
         (editor, found) -> {
           OptionalInt index = editor.indexOf(path, parsed);
           return index.isPresent() && found.isPresent()
-              ? OptionalInt.of(found.get().offsetByCodePoints(0, index.getAsInt()))
+              ? OptionalInt.of(found.get().fromCodePoints(index.getAsInt()))
               : OptionalInt.empty();
         });
   }
 
-  private <T> CompletionStage<T> withEditor(BiFunction<DocumentEditor, Optional<String>, T> query) {
+  private <T> CompletionStage<T> withEditor(
+      BiFunction<DocumentEditor, Optional<TextSnapshot>, T> query) {
     CompletableFuture<T> result = new CompletableFuture<>();
     DocumentEdit edit =
         new DocumentEdit(
             document,
-            (editor, state) -> {
-              Optional<String> text =
-                  state
-                      .get(path)
-                      .filter(Value.Text.class::isInstance)
-                      .map(value -> ((Value.Text) value).value());
-              result.complete(query.apply(editor, text));
-            });
+            (editor, state) -> result.complete(query.apply(editor, TextSnapshot.at(state, path))));
     return replica.edit(List.of(edit)).thenCompose(done -> result);
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.TextSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
@@ -58,6 +59,15 @@ public final class PrimaryIndex implements SnapshotViewFunction {
   public void derive(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {
     indexedCount.incrementAndGet();
+    if (state.exists() && TextSnapshot.hasLongerText(state, IndexRow.VALUE_BYTES_MAX)) {
+      // Encoding the document at each keystroke would only show that the document is too large.
+      Optional<Value> id = idMapper.findIdInState(document, state);
+      if (id.isPresent()) {
+        hasSeenLargeDocument = true;
+        rows.put(OrderedKey.of(id.get()), RowValue.ofId(id.get()));
+        return;
+      }
+    }
     materializer
         .materialize(document, state, history)
         .ifPresent(

@@ -52,9 +52,11 @@ public final class RowValue {
 
   /** Returns the value for a row that can store at most {@code bytesMax} bytes. */
   public byte[] encode(int bytesMax) {
-    return inlineValue
-        .filter(value -> value.length <= bytesMax)
-        .orElseGet(() -> value(ID_ONLY, DagCbor.encode(id)));
+    return inlineValue.filter(value -> value.length <= bytesMax).orElseGet(() -> ofId(id));
+  }
+
+  static byte[] ofId(Value id) {
+    return value(ID_ONLY, DagCbor.encode(id));
   }
 
   /**

@@ -1,7 +1,9 @@
 package dev.pleach.docdb.internal.watch;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.ChangeListener;
@@ -9,6 +11,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.ResultListener;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.TextEvent;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -30,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +44,7 @@ public final class CollectionObservers implements DocumentListener {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionObservers.class);
 
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
+  private final List<WatchedText> texts = new CopyOnWriteArrayList<>();
   private final CollectionScope scope;
   private final Replica replica;
   private final EngineInvoker executor;
@@ -52,6 +58,28 @@ public final class CollectionObservers implements DocumentListener {
   private final Map<Value, Optional<Document>> lastReported = new LinkedHashMap<>();
 
   private boolean isReportScheduled;
+
+  /** Follows an {@code _id}, whose document changes after an erasure. */
+  private final class WatchedText {
+    final TextObserver observer;
+    final DocumentName originalName;
+    Optional<DocumentId> document = Optional.empty();
+
+    WatchedText(TextObserver observer) {
+      this.observer = observer;
+      this.originalName = scope.idMapper().originalName(observer.id());
+    }
+
+    void update(Optional<DocumentChange> change) {
+      DocumentId current = scope.idMapper().resolve(originalName).documentId();
+      if (change.isPresent() && change.get().document().equals(current)) {
+        observer.onChange(change.get());
+      } else if (!document.equals(Optional.of(current))) {
+        observer.onState(replica.readOnLane(current));
+      }
+      document = Optional.of(current);
+    }
+  }
 
   public CollectionObservers(
       CollectionScope scope, Replica replica, EngineInvoker executor, Executor events) {
@@ -78,15 +106,16 @@ public final class CollectionObservers implements DocumentListener {
   public void clear() {
     endWatches();
     observations.clear();
+    texts.clear();
   }
 
   @Override
   public boolean isIdle() {
-    return observations.isEmpty() && lastReported.isEmpty();
+    return !isObserved() && lastReported.isEmpty();
   }
 
   public boolean isObserved() {
-    return !observations.isEmpty();
+    return !observations.isEmpty() || !texts.isEmpty();
   }
 
   @Override
@@ -110,6 +139,7 @@ public final class CollectionObservers implements DocumentListener {
   /** Receives a change from the replica, on the engine thread. */
   @Override
   public void changed(DocumentChange change) {
+    texts.forEach(text -> text.update(Optional.of(change)));
     if (observations.isEmpty()) {
       lastReported.clear();
       return;
@@ -330,5 +360,31 @@ public final class CollectionObservers implements DocumentListener {
     live.start();
     // The query itself reports a removed collection, as a failure.
     return executor.watchEnds().attach(live, this, () -> false);
+  }
+
+  /**
+   * Starts to observe a text between two commits, and passes the observer and its watch to a
+   * function.
+   */
+  public <T> CompletionStage<T> watchText(
+      Value id,
+      Path path,
+      Consumer<TextEvent> listener,
+      BiFunction<TextObserver, Watch, T> result) {
+    scope.requireOpen();
+    WatchedText text = new WatchedText(new TextObserver(id, path, listener, events));
+    return executor.call(
+        () -> {
+          replica.tryRecoverInDoubtCommits();
+          text.update(Optional.empty());
+          texts.add(text);
+          Watch watch =
+              () -> {
+                text.observer.close();
+                texts.remove(text);
+              };
+          return result.apply(
+              text.observer, executor.watchEnds().attach(watch, this, scope::isClosed));
+        });
   }
 }

@@ -29,6 +29,7 @@ import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
+import dev.pleach.docdb.internal.store.EditHooks;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.update.DocumentLimits;
 import dev.pleach.docdb.internal.value.DocumentIds;
@@ -319,6 +320,28 @@ public final class CollectionWriter {
               }
             });
     return commit(List.of(edit));
+  }
+
+  /**
+   * Applies an edit that reads the merged state itself, so that a large document is not
+   * materialized.
+   */
+  public CompletionStage<List<EditResult>> editState(
+      Value id, DocumentEdit.Edit edit, DocumentEdit.Edit afterEdit) {
+    return submit(
+        () -> Stream.of(id),
+        List.of(id),
+        writer -> {
+          writer.lease.ifPresent(
+              one -> {
+                one.requireApplicable(
+                    id, Filter.eq(Document.ID, id), (editor, state, current) -> {});
+                one.requireDelivered(id);
+              });
+          return writer.commit(
+              List.of(TwoPhaseEdit.withoutEvaluation(id, edit)),
+              attempt -> access.edit(List.of(EditHooks.after(attempt.get(0), afterEdit))));
+        });
   }
 
   void retain(Value operand) {

@@ -191,8 +191,8 @@ final class DeferrableWrite<R> {
         CompletionStage<Void> locked = lock();
         throw new DeferredException(() -> locked);
       }
-      Optional<Document> current = phases.materialize(state);
       boolean isUnconditional = phases.evaluator().equals(TwoPhaseEdit.Evaluator.NONE);
+      Optional<Document> current = isUnconditional ? Optional.empty() : phases.materialize(state);
       Optional<CollectionWriter.Change> change =
           isUnconditional ? Optional.empty() : evaluate(state, current);
       // Typed values, such as dates, are stored as maps, but concurrent values must never be mixed.

@@ -9,6 +9,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Events;
 import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.TextSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
@@ -231,7 +232,7 @@ public final class CachedDocument {
   void mergeDurable(List<Block> blocks) {
     try {
       merge(blocks);
-      publishedState = snapshot();
+      publishState();
     } catch (UnusableCheckpointException e) {
       clear();
       replay(cid -> true);
@@ -285,7 +286,7 @@ public final class CachedDocument {
               histories.local().rows().tips(id).stream()
                   .map(Tip::cid)
                   .collect(Collectors.toSet()))) {
-        publishedState = snapshot();
+        publishState();
         weight += (long) PAYLOAD_BYTE_WEIGHT * stored.get().bytes();
         return true;
       }
@@ -362,7 +363,7 @@ public final class CachedDocument {
   /** Merges like {@link #mergeStored}, but without a checkpoint. */
   void replay(Predicate<Cid> isSelected) {
     histories.forEachPage(name, (page, isExcluded) -> mergePage(page, isSelected, isExcluded));
-    publishedState = snapshot();
+    publishState();
     if (weight > retainedWeightMax() && retainedWeight < weight - DOCUMENT_WEIGHT) {
       estimateWeight();
     }
@@ -381,6 +382,13 @@ public final class CachedDocument {
 
   private long retainedWeightMax() {
     return histories.thresholds().retainedWeightMax();
+  }
+
+  private void publishState() {
+    publishedState = snapshot();
+    if (ContainerType.of(name.rootType()).isPresent()) {
+      TextSnapshot.restartRecording(state()); // Subscribers can then get exact patches.
+    }
   }
 
   private void estimateWeight() {

@@ -1,0 +1,214 @@
+package dev.pleach.docdb.internal.watch;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Patch;
+import dev.pleach.crdt.Path;
+import dev.pleach.crdt.TextSnapshot;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.TextEvent;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.replica.DocumentChange;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Numbers the versions of one text, and reports them to a listener. Must be used only on the engine
+ * thread, except for the constructor, {@link #newEdit} and {@link #close}.
+ */
+public final class TextObserver {
+  private static final Logger LOG = LoggerFactory.getLogger(TextObserver.class);
+
+  private final Value id;
+  private final Path path;
+  private final Consumer<TextEvent> listener;
+  private final Executor events;
+
+  /**
+   * The edits of the current version, by their last blocks. A failed commit may still be published.
+   */
+  private final Map<Cid, Edit> unpublished = new HashMap<>();
+
+  private TextSnapshot text = TextSnapshot.EMPTY;
+  private long version = -1;
+  private boolean exists;
+  private boolean hasExisted;
+  private volatile boolean isClosed;
+
+  private record Event(
+      long version,
+      List<Patch> patches,
+      boolean isOwnEdit,
+      boolean documentExists,
+      TextSnapshot content)
+      implements TextEvent {
+    @Override
+    public String text() {
+      return content.text();
+    }
+
+    @Override
+    public List<Document> spans() {
+      return content.spans().stream()
+          .map(span -> ApiBridge.mergedDocument((Value.MapValue) span))
+          .toList();
+    }
+  }
+
+  TextObserver(Value id, Path path, Consumer<TextEvent> listener, Executor events) {
+    this.id = id;
+    this.path = path;
+    this.listener = listener;
+    this.events = events;
+  }
+
+  public Value id() {
+    return id;
+  }
+
+  void close() {
+    isClosed = true;
+  }
+
+  /** Reports a state that does not result from a known change, unless the text is unchanged. */
+  void onState(Optional<DocumentSnapshot> state) {
+    TextSnapshot next = state.map(this::textOf).orElse(TextSnapshot.EMPTY);
+    if (next.hasSameContent(text)) {
+      text = next;
+    }
+    advance(next, state.filter(DocumentSnapshot::exists).isPresent(), false);
+  }
+
+  void onChange(DocumentChange change) {
+    Optional<Edit> own =
+        change.added().stream()
+            .map(block -> unpublished.get(block.cid()))
+            .filter(Objects::nonNull)
+            .findFirst();
+    if (own.isPresent()) {
+      text = own.get().before;
+      advance(own.get().after, true, true);
+    } else if (textOf(change.before()).hasSameContent(text)) {
+      text = textOf(change.before()); // The document may have been loaded again.
+    }
+    advance(textOf(change.after()), change.after().exists(), false);
+  }
+
+  private TextSnapshot textOf(DocumentSnapshot state) {
+    return TextSnapshot.at(state, path).orElse(TextSnapshot.EMPTY);
+  }
+
+  private void advance(TextSnapshot next, boolean nextExists, boolean isOwnEdit) {
+    List<Patch> patches = List.copyOf(next.patchesSince(text, path));
+    text = next;
+    if (version < 0 || isOwnEdit || exists != nextExists || !patches.isEmpty()) {
+      exists = nextExists;
+      hasExisted |= nextExists;
+      unpublished.clear();
+      Event event = new Event(++version, patches, isOwnEdit, nextExists, next);
+      events.execute(() -> notifyListener(event));
+    }
+  }
+
+  private void notifyListener(TextEvent event) {
+    try {
+      if (!isClosed) {
+        listener.accept(event);
+      }
+    } catch (RuntimeException e) {
+      LOG.error("the listener of a text failed", e);
+    }
+  }
+
+  /**
+   * Prepares an edit of a version.
+   *
+   * @param writer creates the ops for the text of that version
+   */
+  public Edit newEdit(long base, BiConsumer<DocumentEditor, TextSnapshot> writer) {
+    if (isClosed) {
+      throw new IllegalStateException("the watch of this text is closed; call watchText again");
+    }
+    return new Edit(base, writer);
+  }
+
+  /** An edit that writes only if its version is the latest. */
+  public final class Edit {
+    private final long base;
+    private final BiConsumer<DocumentEditor, TextSnapshot> writer;
+    private TextSnapshot before = TextSnapshot.EMPTY;
+    private TextSnapshot after = TextSnapshot.EMPTY;
+    private boolean hasOps;
+    private volatile OptionalLong result = OptionalLong.empty();
+
+    private Edit(long base, BiConsumer<DocumentEditor, TextSnapshot> writer) {
+      this.base = base;
+      this.writer = writer;
+    }
+
+    /** Returns the resulting version after the commit, or empty if the version was outdated. */
+    public OptionalLong result() {
+      return result;
+    }
+
+    public void apply(DocumentEditor editor, DocumentSnapshot state) {
+      before = textOf(state);
+      hasOps = false;
+      result = OptionalLong.empty();
+      // An earlier edit of the same commit has no version yet.
+      if (base != version || state.exists() != exists || !before.hasSameContent(text)) {
+        return;
+      }
+      requireEditable(state);
+      writer.accept(editor, before);
+      hasOps = !editor.isEmpty();
+      if (hasOps && !exists) {
+        editor.set(Path.of(Document.ID), id);
+      }
+      result = OptionalLong.of(hasOps ? base + 1 : base);
+    }
+
+    public void afterApply(DocumentEditor editor, DocumentSnapshot state) {
+      if (hasOps) {
+        after = textOf(state);
+        unpublished.put(TextSnapshot.lastBlock(editor), this);
+      }
+    }
+  }
+
+  private void requireEditable(DocumentSnapshot state) {
+    if (hasExisted && !exists) {
+      throw new IllegalStateException(
+          "the edit was not stored, because document "
+              + JsonText.abbreviated(id)
+              + " was deleted, or was evicted and cannot be fetched; restore the document, or connect to a peer with the whole collection");
+    }
+    if (exists && TextSnapshot.at(state, path).isEmpty()) {
+      Path existing = path;
+      while (state.type(existing).isEmpty()) {
+        existing = existing.parent();
+      }
+      if (existing.equals(path) || state.type(existing).orElseThrow() != ContainerType.MAP) {
+        throw new InvalidQueryException(
+            "a text edit of '"
+                + String.join(".", path.steps())
+                + "' needs a string, found "
+                + JsonText.abbreviated(state.get(existing).orElseThrow()));
+      }
+    }
+  }
+}
