@@ -1,90 +1,90 @@
-// Synchronizes the contents of a plain text editor with a stored text.
-import { apply, compose, fromChanges, invert, transform } from './delta.js'
+// Synchronizes the contents of an editor with a stored text. All editor bindings share this loop.
+import { apply, compose, isEqual, normalize, transform, withoutMarks } from './delta.js'
 import { diff, joinReplacements } from './diff.js'
+import { isMissingCall } from './legacy-text.js'
+import { applyToSpans, diffSpans, fromPatches, inheritMarks, invertOnSpans } from './spans.js'
+import { TextEventQueue } from './text-events.js'
 import { isSameText, textOf } from './text.js'
 
-/** Maps each running sync to its `TextBinding`, if the sync has one. */
+/** Maps each running sync to its `TextBinding`. */
 const runningSyncs = new Map()
 
 /** The last binding of each element or view. */
 const bindings = new WeakMap()
 
-/** Makes `awaitBindings` wait for a promise. */
-export function trackSync (sync, binding) {
-  const tracked = sync.finally(() => runningSyncs.delete(tracked))
-  runningSyncs.set(tracked, binding)
-}
-
 /** Resolves when all bindings have stored their current edits, or have failed to store the edits. */
 export const awaitBindings = () => Promise.allSettled(runningSyncs.keys())
 
-/** Gives each insertion the marks of the preceding character. Links and comments do not grow at their end. */
-function inheritMarks (delta, spans, text) {
-  const marksAt = index => spans.find(span => (index -= span.insert.length) < 0)?.attributes ?? {}
-  let at = 0
-  return delta.map(op => {
-    at += op.retain ?? op.delete ?? 0
-    if (!op.insert) return op
-    const inherited = at === 0 || text[at - 1] === '\n' ? [] : Object.entries(marksAt(at - 1))
-    const marks = inherited.filter(([name]) => !/^link$|:/.test(name) || name in marksAt(at))
-    return marks.length > 0 ? { ...op, attributes: Object.fromEntries(marks) } : op
-  })
-}
-
+const spansOf = value => normalize(typeof value === 'string' ? [{ insert: value }] : value)
 const distance = (before, after) => diff(before, after).reduce((sum, op) => sum + (op.delete ?? op.insert?.length ?? 0), 0)
 
 /**
- * Returns true if a shortest sequence of edits from `before` to `value` includes the delta. A write that has reported a
- * failure may have been stored nevertheless, and other users may have edited the text since then.
+ * Returns true if a shortest sequence of edits from `before` to `value` includes the delta. A delta that keeps the
+ * characters counts as not included, because repeating such a delta is harmless.
  */
 function includesEdit (value, before, delta) {
   const edited = apply(before, delta)
-  return distance(before, edited) + distance(edited, value) <= distance(before, value)
+  return edited !== before && distance(before, edited) + distance(edited, value) <= distance(before, value)
 }
 
 /**
  * Stores local edits by compare-and-set, one write at a time. If the stored text has changed, the edits are rebased and
- * written again. The editor always displays `stored`, followed by the deltas `sent` and `pending`.
+ * written again. `stored` with the deltas `sent` and `pending` always equals `displayed` with the delta `deferred`.
  */
 export class TextBinding {
   #text
   #editor
-  #stopObserving
+  #queue // undefined while the text is not watched
   #stored
-  #spans // undefined until the first read
-  #sent = [] // the edits of the running write, or of a write that has failed
+  #sent = [] // the edits of the last write, until the outcome of the write is processed
+  #isConfirmed = false // true if `sent` is known to be durable
   #pending = []
-  #earlierSyncs // the running syncs of stopped bindings of the text, whose edits the first read must include
+  #displayed
+  #deferred = [] // the changes that the editor has not received yet
+  #earlierSyncs // the running syncs of stopped bindings of the text, whose edits the first event must include
   #lastFailure
-  #isStale = true
+  #hasRead = false
+  #isLoaded = false
+  #isInexact = false // true if `deferred` includes the result of a comparison
+  #isReverted = false // true if `deferred` reverts forbidden edits
+  #wasSaved = true
   #isBusy = false
   #isStopped = false
 
   /**
+   * No callback runs inside the constructor, `bind`, `edit` or `stop`. Only `failed` and `savedChanged` run after `stop`.
+   *
    * @param {object} editor
-   * @param {string} editor.value the initial contents, which the stored text replaces
-   * @param {(delta: object[]) => void} editor.applyRemote changes the contents
-   * @param {() => void} editor.synced is called when the contents equal the stored text
-   * @param {() => void} [editor.reverted] is called after forbidden edits were reverted
-   * @param {() => boolean} [editor.isComposing] defers remote changes until the next call of `edit`
-   * @param {(error: Error) => void} editor.failed
+   * @param {string | object[]} editor.value the initial contents, which the stored text replaces. A rich text editor
+   *   passes spans: its deltas have attributes in both directions, and are stored with exactly those attributes. A plain
+   *   text editor passes a string: its deltas have no attributes, and its insertions inherit marks.
+   * @param {(delta: object[], before: object[]) => void} editor.applyRemote applies a non-empty delta to the contents,
+   *   whose spans are `before`. `displayed` already includes the delta. The callback may call `edit` for further changes.
+   * @param {() => void} [editor.loaded] is called once, when the editor has received the stored text, even an empty text.
+   *   A resumed binding does not repeat the call; see `isLoaded`.
+   * @param {() => void} [editor.synced] is called when the contents equal the stored text
+   * @param {(isSaved: boolean) => void} [editor.savedChanged] is called when `isSaved`, initially true, has changed
+   * @param {() => void} [editor.reverted] is called after `applyRemote` has reverted forbidden edits
+   * @param {() => boolean} [editor.isComposing] defers remote changes, but neither writes nor reverts. Call `edit`, with
+   *   an empty delta if necessary, when the composition ends.
+   * @param {(error: Error) => void} editor.failed receives errors. The next edit or event retries a failed write.
    */
   constructor (text, editor) {
     this.#text = text
-    this.#stored = editor.value
+    this.#stored = this.#displayed = spansOf(editor.value)
     this.#earlierSyncs = [...runningSyncs]
-      .filter(([, other]) => other && other.#isStopped && isSameText(other.#text, text)).map(([sync]) => sync)
+      .filter(([, other]) => other.#isStopped && isSameText(other.#text, text)).map(([sync]) => sync)
     this.#start(editor)
   }
 
   /**
-   * Binds a text to an element or view. Resumes the owner's stopped binding, with its unsaved edits, if the text and the
-   * contents are unchanged.
+   * Binds a text to an element or view. Resumes the owner's stopped binding, with its unsaved edits, if the text is the
+   * same and `editor.value` equals `displayed`.
    */
   static bind (owner, text, editor) {
     const previous = bindings.get(owner)
-    if (previous && previous.#isStopped && isSameText(previous.#text, text) && previous.#displayed === editor.value) {
-      if (!previous.#hasEdits) previous.#text = text // a new object would let refused edits recreate a deleted document
+    if (previous && previous.#isStopped && isSameText(previous.#text, text) && isEqual(previous.#displayed, spansOf(editor.value))) {
+      if (previous.isSaved) previous.#text = text // a new object would let refused edits recreate a deleted document
       previous.#start(editor)
     } else bindings.set(owner, new TextBinding(text, editor))
     return bindings.get(owner)
@@ -93,121 +93,224 @@ export class TextBinding {
   #start (editor) {
     this.#editor = editor
     this.#isStopped = false
-    this.#isStale = true
-    this.#stopObserving = this.#text.observe((value, spans) => {
-      if (!this.#isBusy && this.isSynced && value === this.#stored) {
-        this.#spans = spans
-        return
-      }
-      this.#isStale = true // an event may be older than the result of a write, so the text is read again
-      this.#startSync()
-    }, editor.failed)
+    if (this.#earlierSyncs.length > 0) this.#startSync()
+    else this.#watch()
   }
 
-  /** True if positions in the editor are positions in the stored text. */
-  get isSynced () { return !this.#isStale && this.#sent.length === 0 && this.#pending.length === 0 }
+  /** The spans that the editor displays, including the unsaved edits. The caller must not change the spans. */
+  get displayed () { return this.#displayed }
 
-  /** Stores an edit that the editor already displays. */
-  edit (delta) {
+  /** True if the editor has received the stored text. */
+  get isLoaded () { return this.#isLoaded }
+
+  /** True if all edits are stored on this device. */
+  get isSaved () { return this.#sent.length === 0 && this.#pending.length === 0 }
+
+  /** True if positions in the editor are positions in the stored text. */
+  get isSynced () {
+    return Boolean(this.#queue?.latest) && this.#queue.events.length === 0 && this.isSaved && this.#deferred.length === 0
+  }
+
+  /** Stores an edit that the editor already displays. The positions refer to `displayed`. */
+  edit (ops) {
+    const delta = normalize(ops)
+    const [local, deferred] = transform(delta, this.#deferred)
     this.#lastFailure = undefined
-    this.#pending = compose(this.#pending, delta)
+    this.#displayed = applyToSpans(this.#displayed, delta)
+    this.#deferred = deferred
+    this.#pending = compose(this.#pending, local)
+    if (this.#editor.savedChanged) queueMicrotask(() => this.#notifySaved())
     this.#startSync()
   }
 
   /** Stops changing the editor. Earlier edits are still stored. */
   stop () {
     this.#isStopped = true
-    this.#stopObserving()
-    if (this.#hasEdits) this.#startSync()
+    if (this.isSaved) this.#unwatch()
+    else this.#startSync()
   }
 
-  get #displayed () { return apply(apply(this.#stored, this.#sent), this.#pending) }
-  get #hasEdits () { return this.#sent.length > 0 || this.#pending.length > 0 }
-  get #isDeferred () { return !this.#isStopped && this.#editor.isComposing?.() }
+  get #isPlain () { return typeof this.#editor.value === 'string' }
+
+  #watch () {
+    if (this.#queue && !this.#queue.isClosed) return
+    this.#queue = new TextEventQueue(this.#text, () => this.#startSync(), e => this.#report(e))
+  }
+
+  #unwatch () {
+    this.#queue?.close()
+    this.#queue = undefined
+  }
 
   #startSync () {
     if (this.#isBusy) return
     this.#isBusy = true
-    trackSync(this.#sync(), this)
+    const sync = this.#sync().finally(() => runningSyncs.delete(sync))
+    runningSyncs.set(sync, this)
   }
 
   async #sync () {
     try {
-      if (this.#earlierSyncs.length > 0) await Promise.allSettled(this.#earlierSyncs.splice(0))
-      while (this.#isStopped ? this.#hasEdits : !this.isSynced) {
-        if (this.#isStale) {
-          this.#isStale = false
-          if (!this.#receive(await this.#text.spans())) return
-        }
-        if (this.#pending.length > 0) await this.#write()
+      if (this.#earlierSyncs.length > 0) {
+        await Promise.allSettled(this.#earlierSyncs)
+        this.#earlierSyncs = []
+        if (!this.#isStopped) this.#watch()
       }
+      do await this.#step()
+      while (!this.isSaved || this.#queue?.events.length > 0 || this.#canDisplay)
       this.#lastFailure = undefined
-      if (!this.#isStopped) this.#editor.synced()
     } catch (e) {
-      this.#isStale = true
-      // A callback that renders the error may bind the editor again, which retries the write and would never end.
-      const isRepeated = this.#lastFailure === String(e)
-      this.#lastFailure = String(e)
-      if (!isRepeated) this.#editor.failed(e)
+      this.#report(e)
     } finally {
       this.#isBusy = false
+      if (this.#isStopped) this.#unwatch()
     }
   }
 
-  async #write () {
-    this.#sent = this.#pending
-    this.#pending = []
-    let spans
+  /** Makes at most one call of the engine, and then processes the events, also if the call has failed. */
+  async #step () {
+    let refusal
     try {
-      spans = await this.#text.edit(inheritMarks(this.#sent, this.#spans, this.#stored), this.#stored)
+      await this.#send()
     } catch (e) {
-      if (e.kind === 'Interrupted') {
-        this.#isStale = true // the next read shows whether the write was stored
-        return
-      }
-      if (e.kind !== 'NotAllowed') throw e
-      this.#revert()
-      this.#editor.failed(e)
-      return
+      if (e.kind === 'NotAllowed' && this.#sent.length > 0 && !this.#isConfirmed) {
+        refusal = e
+        this.#revert()
+      } else if (e.kind !== 'Interrupted' && !isMissingCall(e)) throw e
+    } finally {
+      this.#receiveEvents()
+      this.#display()
+      this.#notifySaved()
     }
-    this.#finishWrite(Boolean(spans))
-    if (spans) this.#receive(spans)
-    else this.#isStale = true
+    if (refusal) this.#editor.failed(refusal)
+    if (this.isSynced && !this.#isStopped) this.#editor.synced?.()
+  }
+
+  /** Omits a repeated error, because a callback that renders the error may bind the editor again, which retries the write. */
+  #report (error) {
+    const isRepeated = this.#lastFailure === String(error)
+    this.#lastFailure = String(error)
+    if (!isRepeated) this.#editor.failed(error)
+  }
+
+  async #send () {
+    if (this.isSaved) return
+    this.#watch()
+    const queue = this.#queue
+    if (queue.events.length > 0 && !this.#isInDoubt) return
+    if (!queue.latest || this.#isConfirmed) await queue.awaitEventAfter(queue.latest)
+    else if (this.#sent.length > 0) await this.#checkFailedWrite(queue)
+    else await this.#write(queue)
+  }
+
+  async #write (queue) {
+    const version = queue.latest
+    this.#sent = this.#isPlain ? inheritMarks(this.#stored, this.#pending) : this.#pending
+    this.#pending = []
+    const result = await queue.edit(this.#sent)
+    if (result?.number === version.number) this.#receiveOwnEdit([]) // an edit without an effect has no event
+    else if (result) this.#isConfirmed = true
+    else {
+      this.#finishWrite(false)
+      if (queue.events[0]?.isOwnEdit) this.#unwatch() // an engine reported the edit, but stopped before storing the edit
+      else await queue.awaitEventAfter(version)
+    }
+  }
+
+  /** True if a failed write has an event. The engine may have sent the event, and then have failed to store the edit. */
+  get #isInDoubt () {
+    const { events } = this.#queue
+    return this.#sent.length > 0 && !this.#isConfirmed && events[0]?.isOwnEdit && !events.some(event => event.spans)
+  }
+
+  /** Finds the outcome of a failed write. If an empty edit succeeds, the received events are complete and durable. */
+  async #checkFailedWrite (queue) {
+    const version = queue.latest
+    if (!await queue.edit([])) await queue.awaitEventAfter(version)
+    else if (queue.events[0]?.isOwnEdit) this.#isConfirmed = true
+    else this.#finishWrite(false)
   }
 
   #finishWrite (isStored) {
-    if (isStored) this.#stored = apply(this.#stored, this.#sent)
+    if (isStored) this.#stored = applyToSpans(this.#stored, this.#sent)
     else this.#pending = compose(this.#sent, this.#pending)
     this.#sent = []
+    this.#isConfirmed = false
   }
 
   /** Reverts the unsaved edits, which would otherwise appear to be saved. */
   #revert () {
-    const inverse = invert(this.#stored, compose(this.#sent, this.#pending))
-    this.#sent = []
+    this.#finishWrite(false)
+    this.#defer(invertOnSpans(this.#stored, this.#pending))
     this.#pending = []
-    if (this.#isStopped) return
-    this.#editor.applyRemote(inverse)
-    this.#editor.reverted?.()
+    this.#isReverted = true
   }
 
-  /** Applies a version of the stored text to the editor. Returns false if the editor cannot be changed now. */
-  #receive (spans) {
-    const value = textOf(spans)
-    if (this.#sent.length > 0) this.#finishWrite(includesEdit(value, this.#stored, this.#sent))
-    if (value !== this.#stored && this.#isDeferred) {
-      this.#isStale = true
-      return false
+  #receiveEvents () {
+    const events = this.#queue?.events ?? []
+    while (events.length > 0 && !this.#isInDoubt) {
+      const { spans, patches, isOwnEdit } = events.shift()
+      if (spans) this.#receiveSpans(normalize(spans))
+      else if (!isOwnEdit || this.#sent.length === 0) {
+        this.#finishWrite(false)
+        this.#rebase(fromPatches(this.#stored, patches))
+      } else if (this.#isConfirmed) this.#receiveOwnEdit(patches)
+      else events.splice(0, events.findIndex(event => event.spans)) // only the next engine knows what was stored
     }
-    const isFirst = !this.#spans
-    this.#spans = spans
-    if (value === this.#stored) return true
-    const displayed = this.#displayed
-    const change = isFirst ? fromChanges([{ from: 0, to: this.#stored.length, insert: value }]) : diff(this.#stored, value)
+  }
+
+  /** Completes a write. The editor receives any difference between the requested marks and the stored marks. */
+  #receiveOwnEdit (patches) {
+    const [before, sent] = [this.#stored, this.#sent]
+    const delta = fromPatches(before, patches)
+    this.#finishWrite(true)
+    if (isEqual(delta, sent)) return
+    const actual = applyToSpans(before, delta)
+    if (!isEqual(this.#stored, actual)) this.#rebase(diffSpans(this.#stored, actual))
+  }
+
+  /** Processes the start of a watch. No patches connect two watches, so the texts are compared. */
+  #receiveSpans (spans) {
+    const [before, value] = [textOf(this.#stored), textOf(spans)]
+    this.#finishWrite(this.#isConfirmed || includesEdit(value, before, this.#sent))
+    this.#rebase(this.#hasRead || value === before ? diffSpans(this.#stored, spans) : normalize([...spans, { delete: before.length }]))
+    this.#hasRead = true
+    this.#isInexact = this.#deferred.length > 0
+  }
+
+  /** Applies a change of the stored text, and adjusts the pending edits. */
+  #rebase (change) {
     const [pending, remote] = transform(this.#pending, change)
+    this.#stored = applyToSpans(this.#stored, change)
     this.#pending = pending
-    this.#stored = value
-    if (!this.#isStopped) this.#editor.applyRemote(joinReplacements(displayed, remote))
-    return true
+    this.#defer(remote)
+  }
+
+  #defer (delta) { this.#deferred = compose(this.#deferred, this.#isPlain ? withoutMarks(delta) : delta) }
+
+  get #canDisplay () {
+    return !this.#isStopped && (this.#isReverted || (this.#deferred.length > 0 && !this.#editor.isComposing?.()))
+  }
+
+  #display () {
+    if (this.#canDisplay) {
+      const [before, isReverted] = [this.#displayed, this.#isReverted]
+      const delta = this.#isInexact && this.#isPlain ? joinReplacements(textOf(before), this.#deferred) : this.#deferred
+      this.#displayed = applyToSpans(before, delta)
+      this.#deferred = []
+      this.#isInexact = this.#isReverted = false
+      if (delta.length > 0) this.#editor.applyRemote(delta, before)
+      if (isReverted && !this.#isStopped) this.#editor.reverted?.()
+    }
+    if (this.#hasRead && !this.#isLoaded && !this.#isStopped && this.#deferred.length === 0) {
+      this.#isLoaded = true
+      this.#editor.loaded?.()
+    }
+  }
+
+  #notifySaved () {
+    if (this.#wasSaved === this.isSaved) return
+    this.#wasSaved = this.isSaved
+    this.#editor.savedChanged?.(this.#wasSaved)
   }
 }

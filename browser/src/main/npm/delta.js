@@ -1,19 +1,44 @@
-// Operations on deltas of plain text. A delta is an array of { retain }, { insert } and { delete }, as `Text.edit`
-// accepts. The text after the last operation is retained, so an empty array changes nothing.
+// Operations on deltas. A delta is an array of { retain }, { insert } and { delete }, as `Text.edit` accepts. The text
+// after the last operation is retained, so an empty array changes nothing. The `attributes` of an insertion are all of
+// its marks. The `attributes` of a retain are the marks that change, and null removes a mark. Deltas are immutable.
+import { write } from './values.js'
 
-const lengthOf = op => op.retain ?? op.delete ?? op.insert.length
+export const lengthOf = op => op.retain ?? op.delete ?? op.insert.length
+const typeOf = op => op.retain ? 'retain' : op.delete ? 'delete' : 'insert'
+const isContainer = value => Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value))
 
-/** Joins adjacent operations of the same type, and removes empty operations and a final retain. */
+/** Compares two marks, attributes or deltas. The order of keys does not matter. */
+export function isEqual (left, right) {
+  if (left === right) return true
+  if (!left || !right || typeof left !== 'object' || typeof right !== 'object') return false
+  if (!isContainer(left) || !isContainer(right)) return write({ value: left }) === write({ value: right })
+  const keys = Object.keys(left)
+  return Array.isArray(left) === Array.isArray(right) && keys.length === Object.keys(right).length &&
+    keys.every(key => isEqual(left[key], right[key]))
+}
+
+/** Copies an operation with other attributes, and omits the attributes that have no effect. */
+function withAttributes (op, attributes) {
+  const type = typeOf(op)
+  if (!attributes || op.delete) return { [type]: op[type] }
+  const entries = Object.entries(attributes).filter(([, value]) => value !== undefined && (op.retain || value !== null))
+  return entries.length > 0 ? { [type]: op[type], attributes: Object.fromEntries(entries) } : { [type]: op[type] }
+}
+
+/** Joins adjacent operations with equal types and attributes, and removes operations that have no effect. */
 export function normalize (ops) {
   const delta = []
-  for (const op of ops.filter(lengthOf)) {
-    const [type] = Object.keys(op)
-    if (delta.at(-1)?.[type]) delta.at(-1)[type] += op[type]
-    else delta.push({ ...op })
+  for (const given of ops.filter(lengthOf)) {
+    const [op, type, last] = [withAttributes(given, given.attributes), typeOf(given), delta.at(-1)]
+    if (last?.[type] && isEqual(last.attributes, op.attributes)) last[type] += op[type]
+    else delta.push(op)
   }
-  if (delta.at(-1)?.retain) delta.pop()
+  if (delta.at(-1)?.retain && !delta.at(-1).attributes) delta.pop()
   return delta
 }
+
+/** Returns only the insertions and deletions of a delta. */
+export const withoutMarks = delta => normalize(delta.map(op => ({ ...op, attributes: undefined })))
 
 /** Converts replacements `{ from, to, insert }` to a delta. The positions ascend, and refer to the original text. */
 export const fromChanges = changes => normalize(changes.flatMap(({ from, to, insert }, i) =>
@@ -68,7 +93,7 @@ export const mapSelection = ({ anchor, head }, delta) =>
   ({ anchor: mapPosition(anchor, delta, anchor < head), head: mapPosition(head, delta, head < anchor) })
 
 /** Reads the operations of a delta in parts of any length. */
-class DeltaReader {
+export class DeltaReader {
   #ops
 
   constructor (delta) { this.#ops = [...delta].reverse() }
@@ -78,13 +103,14 @@ class DeltaReader {
 
   read (length = lengthOf(this.next)) {
     const op = this.#ops.pop() ?? { retain: length }
-    const slice = (from, to) => op.insert ? { insert: op.insert.slice(from, to) } : { [op.retain ? 'retain' : 'delete']: to - from }
+    const slice = (from, to) => op.insert ? { ...op, insert: op.insert.slice(from, to) } : { ...op, [typeOf(op)]: to - from }
     if (length < lengthOf(op)) this.#ops.push(slice(length, lengthOf(op)))
     return slice(0, length)
   }
 }
 
-function readPair (left, right) {
+/** Reads parts of equal length from two readers. */
+export function readPair (left, right) {
   const length = Math.min(lengthOf(left.next), lengthOf(right.next))
   return [left.read(length), right.read(length)]
 }
@@ -98,17 +124,30 @@ export function compose (first, second) {
     else if (left.next.delete) ops.push(left.read())
     else {
       const [earlier, later] = readPair(left, right)
-      if (later.retain) ops.push(earlier)
+      if (later.retain) ops.push(later.attributes ? { ...earlier, attributes: { ...earlier.attributes, ...later.attributes } } : earlier)
       else if (earlier.retain) ops.push(later)
     }
   }
   return normalize(ops)
 }
 
+/** Composes any number of consecutive deltas. Composing halves avoids quadratic time. */
+export function composeAll (deltas) {
+  if (deltas.length < 2) return normalize(deltas[0] ?? [])
+  const middle = deltas.length >> 1
+  return compose(composeAll(deltas.slice(0, middle)), composeAll(deltas.slice(middle)))
+}
+
+/** Removes the attributes that another operation also sets. */
+function withoutOverridden (op, { attributes }) {
+  if (!op.attributes || !attributes) return op
+  return withAttributes(op, Object.fromEntries(Object.entries(op.attributes).filter(([name]) => !Object.hasOwn(attributes, name))))
+}
+
 /**
  * Transforms two concurrent deltas. Returns the local delta for the text after the remote delta, and the remote delta
  * for the text after the local delta. Of two insertions at one position, the local insertion comes first, unless the
- * local insertion replaces the following characters.
+ * local insertion replaces the following characters. Of two values of one mark, the local value wins.
  */
 export function transform (local, remote) {
   const [left, right] = [new DeltaReader(local), new DeltaReader(remote)]
@@ -123,7 +162,7 @@ export function transform (local, remote) {
     } else {
       const [localOp, remoteOp] = readPair(left, right)
       if (remoteOp.retain) localOps.push(localOp)
-      if (localOp.retain) remoteOps.push(remoteOp)
+      if (localOp.retain) remoteOps.push(withoutOverridden(remoteOp, localOp))
     }
   }
   return [normalize(localOps), normalize(remoteOps)]

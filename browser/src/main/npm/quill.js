@@ -1,5 +1,6 @@
 // Binds a Quill 2 editor to a text in a document, so that several users can edit the text at the same time.
-import { trackSync } from './binding.js'
+import { TextBinding } from './binding.js'
+import { compose, normalize } from './delta.js'
 import { PleachError, reportFailure } from './error.js'
 import { isSameText, textOf } from './text.js'
 
@@ -14,25 +15,26 @@ function embedError (embeds) {
     `embedded content (${types}) was removed, because a text stores only characters and formats: store files with putAttachment, and disable embeds with Quill's option 'formats'`)
 }
 
+const hasFinalLineBreak = spans => Boolean(spans.at(-1)?.insert.endsWith('\n'))
+
+/** The contents of an editor end with a line break. The stored text may lack the line break until a user types. */
+const finalLineBreak = spans => hasFinalLineBreak(spans) ? [] : normalize([{ retain: textOf(spans).length }, { insert: '\n' }])
+
 class QuillBinding {
   #quill
   #Delta
   #text
   #failed
-  #stopObserving // undefined while the binding is stopped
-  #stoppedAt // the editor's contents and the expected contents when the binding was stopped
+  #binding
+  #editor // the callbacks of the current start; undefined while the binding is stopped
+  #stoppedAt // the editor's contents when the binding was stopped
   #wasEnabled
-  #seen // the stored text, as last received; undefined until the first read
-  #sent // the edits of the running write
-  #typed // the later unsaved edits
-  #isTyped = false
-  #isBusy = false
+  #isLoaded = false
   #isUpdating = false
 
   constructor (quill) {
     this.#quill = quill
     this.#Delta = quill.constructor.import('delta')
-    this.#sent = new this.#Delta()
   }
 
   /** Returns the editor's previous binding, with its unsaved edits, if the text and the contents are unchanged. */
@@ -40,7 +42,7 @@ class QuillBinding {
     const previous = bindings.get(quill)
     if (previous && isSameText(previous.#text, text)) {
       previous.#stop()
-      if (previous.#stoppedAt?.contents.diff(quill.getContents()).ops.length === 0) return previous
+      if (previous.#stoppedAt?.diff(quill.getContents()).ops.length === 0) return previous
     }
     bindings.set(quill, new QuillBinding(quill))
     return bindings.get(quill)
@@ -48,115 +50,72 @@ class QuillBinding {
 
   /** Starts or resumes the binding. Returns a function that stops the binding, unless the binding was resumed again. */
   start (text, failed) {
-    if (!this.#isTyped && !this.#isBusy) this.#text = text // a new object would let refused edits recreate a deleted document
+    this.#text = text
     this.#failed = failed
-    if (!this.#seen) {
+    if (!this.#isLoaded) {
       this.#wasEnabled = this.#quill.isEnabled()
       this.#quill.disable()
     }
-    const stopObserving = this.#stopObserving = this.#text.observe((_, spans) => {
-      if (!this.#seen) this.#load(spans)
-      else if (!this.#isBusy) this.#applyRemote(spans) // a running write receives the change with its result
-    }, failed)
-    if (this.#stoppedAt) this.#updateEditor(this.#stoppedAt.expected.diff(this.#expected))
+    const editor = this.#editor = {
+      value: this.#binding?.displayed ?? [],
+      applyRemote: (delta, before) => this.#applyRemote(delta, before),
+      loaded: () => this.#load(),
+      failed
+    }
+    this.#binding = TextBinding.bind(this, text, editor)
     this.#quill.on('text-change', this.#onChange)
     this.#quill.on('editor-change', this.#onSilentChange)
-    return () => { if (this.#stopObserving === stopObserving) this.#stop() }
+    return () => { if (this.#editor === editor) this.#stop() }
   }
 
   #stop () {
-    if (!this.#stopObserving) return
-    this.#stopObserving()
-    this.#stopObserving = undefined
+    if (!this.#editor) return
+    this.#editor = undefined
+    this.#binding.stop()
     this.#quill.off('text-change', this.#onChange)
     this.#quill.off('editor-change', this.#onSilentChange)
-    if (this.#seen) this.#stoppedAt = { contents: this.#quill.getContents(), expected: this.#expected }
+    if (this.#isLoaded) this.#stoppedAt = this.#quill.getContents()
     else this.#quill.enable(this.#wasEnabled)
   }
 
-  /** The contents that the editor displays while the binding runs. */
-  get #expected () { return this.#seen.compose(this.#sent).compose(this.#typed) }
+  #contentsOf (spans) { return new this.#Delta(compose(spans, finalLineBreak(spans))) }
 
-  /** The contents of an editor end with a line break. The stored text may lack the line break until a user types. */
-  #finalLineBreak (contents) {
-    const delta = new this.#Delta()
-    return textOf(contents.ops).endsWith('\n') ? delta : delta.retain(contents.length()).insert('\n')
-  }
-
-  #load (spans) {
-    const seen = new this.#Delta(spans)
-    this.#typed = this.#finalLineBreak(seen)
-    this.#quill.setContents(seen.compose(this.#typed), 'api')
-    this.#seen = seen
+  #load () {
+    this.#quill.setContents(this.#contentsOf(this.#binding.displayed), 'api')
+    this.#isLoaded = true
     this.#quill.history?.clear()
     this.#quill.enable(this.#wasEnabled)
   }
 
-  /** Changes the editor without storing the change. After a stop, the editor may display another text. */
+  /** Changes the editor without storing the change. */
   #updateEditor (delta) {
-    if (!this.#stopObserving || delta.ops.length === 0) return
+    if (delta.ops.length === 0) return
     this.#isUpdating = true
     try { this.#quill.updateContents(delta, 'api') } finally { this.#isUpdating = false }
   }
 
-  /** Applies the edits of other users. The editor's selection stays on the same characters. */
-  #applyRemote (spans) {
-    const before = this.#expected
-    const now = new this.#Delta(spans)
-    this.#typed = this.#isTyped ? this.#seen.diff(now).transform(this.#typed, true) : this.#finalLineBreak(now)
-    this.#seen = now
-    this.#updateEditor(before.diff(this.#expected))
+  /** Applies the edits of other users. The editor keeps its final line break if the text gains or loses one. */
+  #applyRemote (delta, before) {
+    if (!this.#isLoaded) return
+    const after = this.#binding.displayed
+    const hasSameEnd = hasFinalLineBreak(before) === hasFinalLineBreak(after)
+    this.#updateEditor(hasSameEnd ? new this.#Delta(delta) : this.#contentsOf(before).diff(this.#contentsOf(after)))
   }
 
   #onChange = delta => {
-    if (this.#isUpdating || !this.#seen) return
-    this.#typed = this.#typed.compose(delta)
+    if (this.#isUpdating || !this.#isLoaded) return
     const embeds = delta.ops.filter(isEmbed)
     if (embeds.length > 0) {
-      const removal = new this.#Delta(delta.ops.filter(op => !op.delete).map(op =>
-        isEmbed(op) ? { delete: 1 } : { retain: op.retain ?? op.insert.length }))
-      this.#typed = this.#typed.compose(removal)
-      this.#updateEditor(removal)
+      this.#updateEditor(new this.#Delta(delta.ops.filter(op => !op.delete).map(op =>
+        isEmbed(op) ? { delete: 1 } : { retain: op.retain ?? op.insert.length })))
     }
-    this.#isTyped = true
-    if (!this.#isBusy) trackSync(this.#sync())
+    this.#binding.edit(compose(finalLineBreak(this.#binding.displayed), delta.ops.filter(op => !isEmbed(op))))
     if (embeds.length > 0) this.#failed(embedError(embeds))
   }
 
   /** Stores a silent insertion or deletion, which sends no `text-change` but moves the positions of later edits. */
   #onSilentChange = (type, delta, _, source) => {
     if (type === 'text-change' && source === 'silent' && delta.ops.some(op => !op.retain)) this.#onChange(delta)
-  }
-
-  /** Stores the local edits. If other users changed the text first, the edits are rebased onto their text. */
-  async #sync () {
-    this.#isBusy = true
-    try {
-      while (this.#isTyped) await this.#write()
-    } catch (e) {
-      if (e.kind === 'NotAllowed') { // reverts the edit, which would otherwise appear to be saved
-        this.#isTyped = false
-        this.#applyRemote(await this.#text.spans().catch(() => this.#seen.ops))
-      }
-      this.#failed(e)
-    } finally {
-      this.#isBusy = false
-    }
-  }
-
-  async #write () {
-    this.#sent = this.#typed
-    this.#typed = new this.#Delta()
-    this.#isTyped = false
-    let spans = null
-    try {
-      spans = await this.#text.edit(this.#sent.ops, textOf(this.#seen.ops))
-    } finally {
-      if (spans) this.#seen = this.#seen.compose(this.#sent)
-      else [this.#typed, this.#isTyped] = [this.#sent.compose(this.#typed), true]
-      this.#sent = new this.#Delta()
-    }
-    this.#applyRemote(spans ?? await this.#text.spans())
   }
 }
 
