@@ -1,4 +1,4 @@
-// The undo history of a text input. Browsers clear their own history when a script changes the value.
+// The undo history of an editor. Browsers clear their own history when a script changes the value.
 import { compose, invert, transform } from './delta.js'
 
 const STEPS_MAX = 200
@@ -9,20 +9,27 @@ function rebase (stack, remote) {
   return stack.filter(delta => delta.length > 0)
 }
 
-function moveStep (from, to, text) {
-  const delta = from.pop()
-  if (delta) to.push(invert(text, delta))
-  return delta
-}
-
 /** Records only local edits, so that undo preserves the edits of other users. */
 export class EditHistory {
   #undo = []
   #redo = []
+  #invert
+
+  /** A rich text editor passes `invertOnSpans`, and then passes spans as each `text`. */
+  constructor (invertDelta = invert) { this.#invert = invertDelta }
+
+  get canUndo () { return this.#undo.length > 0 }
+  get canRedo () { return this.#redo.length > 0 }
+
+  #moveStep (from, to, text) {
+    const delta = from.pop()
+    if (delta) to.push(this.#invert(text, delta))
+    return delta
+  }
 
   /** Records a local edit of `text`. If `isContinuation` is set, the edit becomes a part of the previous step. */
   record (text, delta, isContinuation) {
-    const step = compose(invert(text, delta), (isContinuation && this.#undo.pop()) || [])
+    const step = compose(this.#invert(text, delta), (isContinuation && this.#undo.pop()) || [])
     if (step.length > 0) this.#undo.push(step)
     if (this.#undo.length > STEPS_MAX) this.#undo.shift()
     this.#redo = []
@@ -35,8 +42,8 @@ export class EditHistory {
   }
 
   /** Returns the delta that undoes the last step in `text`, or undefined if there is no step. */
-  undo (text) { return moveStep(this.#undo, this.#redo, text) }
+  undo (text) { return this.#moveStep(this.#undo, this.#redo, text) }
 
   /** Returns the delta that repeats the last undone step in `text`, or undefined if there is no step. */
-  redo (text) { return moveStep(this.#redo, this.#undo, text) }
+  redo (text) { return this.#moveStep(this.#redo, this.#undo, text) }
 }

@@ -1,0 +1,265 @@
+// Connects one ProseMirror view to a `TextBinding`.
+import { EditorState, PluginKey, Selection, TextSelection } from 'prosemirror-state'
+import { TextBinding } from './binding.js'
+import { CursorTracker } from './cursors.js'
+import { mapPosition, mapSelection } from './delta.js'
+import { PleachError, invalid } from './error.js'
+import { EditHistory } from './history.js'
+import { BlockList } from './prosemirror-blocks.js'
+import { cursorDecorations } from './prosemirror-cursors.js'
+import { correctionOf, editOf } from './prosemirror-edits.js'
+import { Decoder, paragraphOf } from './prosemirror-format.js'
+import { hasTrailingParagraph, isInlineChange, renderAll, renderInline } from './prosemirror-render.js'
+import { invertOnSpans } from './spans.js'
+
+/** The plugin's state is the queue of local transactions. The meta value is `RENDER`, 'undo' or 'redo'. */
+export const key = new PluginKey('pleach')
+export const RENDER = 'render'
+
+/** The transactions of the queue that a view has processed. Transactions that no view displays are never stored. */
+const processed = new WeakSet()
+export const unprocessed = queue => queue.filter(tr => !processed.has(tr))
+
+/** The longest pause between two edits of one undo step. */
+const UNDO_PAUSE_MILLIS = 500
+
+const WRITING_ROLES = ['write', 'admin', 'owner']
+
+const isAppended = tr => Boolean(tr.getMeta('appendedTransaction'))
+const endOf = delta => delta.reduce((sum, op) => sum + (op.retain ?? op.insert?.length ?? 0), 0)
+
+function addsTrailingParagraph ({ before, doc }) {
+  const paragraph = paragraphOf(doc.type.schema)
+  return before.lastChild.type !== paragraph && doc.content.eq(before.content.addToEnd(paragraph.create()))
+}
+
+export class ViewBinding {
+  #options
+  #list
+  #binding
+  #tracker
+  #stopObservingRole
+  #doc // the document that corresponds to `list`
+  #lastEdit // the last transaction of the current undo step
+  #imagePlaces = new Set() // the indexes at which images will be inserted
+  #mayWrite = true
+  #hasEdited = false
+  #hasHadContent = false
+  #wasFocused = false
+  #wasComposing = false
+  #isDispatching = false
+  #isStopped = false
+  history = new EditHistory(invertOnSpans)
+
+  constructor (view, text, options) {
+    const { database, cursors, schemes, onSaved, failed } = this.#options = options
+    this.view = view
+    this.#list = new BlockList(new Decoder(view.state.schema, schemes))
+    this.#binding = new TextBinding(text, {
+      value: [],
+      applyRemote: delta => this.#receive(delta),
+      loaded: () => this.#finishLoading(),
+      synced: () => this.refreshCursors(),
+      savedChanged: isSaved => onSaved?.(isSaved),
+      reverted: () => { this.history = new EditHistory(invertOnSpans) },
+      isComposing: () => view.composing && (this.#wasComposing = true),
+      failed
+    })
+    this.#tracker = cursors && new CursorTracker(text, cursors, {
+      isSynced: () => this.#binding.isSynced && !view.isDestroyed,
+      selection: () => (this.#wasFocused ||= view.hasFocus()) ? this.#selection : undefined,
+      render: () => this.#redraw(),
+      failed
+    })
+    if (database?.isPrivate) this.#observeRole(database, JSON.parse(String(text)).collection)
+  }
+
+  get isEditable () { return Boolean(this.#doc) && this.#mayWrite && !this.#isStopped }
+
+  get #selection () {
+    const { $anchor, $head } = this.view.state.selection
+    return { anchor: this.#list.indexAt($anchor), head: this.#list.indexAt($head) }
+  }
+
+  #observeRole (database, collection) {
+    this.#stopObservingRole = database.observeMembers(members => {
+      const self = members.find(member => member.isSelf)
+      this.#mayWrite = WRITING_ROLES.includes(self?.role) && (self.collections.length === 0 || self.collections.includes(collection))
+      this.#redraw()
+    }, this.#options.failed)
+  }
+
+  #finishLoading () {
+    if (this.view.isDestroyed) return
+    this.#replaceDocument()
+    this.#options.onLoaded?.()
+  }
+
+  #replaceDocument () {
+    const { tr } = this.view.state
+    renderAll(tr, this.#list.blocks, false)
+    this.#dispatch(tr.setSelection(Selection.findFrom(tr.doc.resolve(0), 1, true) ?? Selection.atStart(tr.doc)))
+  }
+
+  /** Returns true if a transaction of another plugin or of the application may change the document. */
+  accepts (tr, state) {
+    const isDirect = state === this.view.state
+    if (!this.isEditable) {
+      if (isDirect) this.#options.failed(this.#refusal())
+      return false
+    }
+    // Every editor would store the same reaction of a plugin to a remote change or to the opened document.
+    const isReaction = !isDirect && (this.#isDispatching || !this.#hasEdited) && unprocessed(key.getState(state)).every(isAppended)
+    return !isReaction || addsTrailingParagraph(tr)
+  }
+
+  #refusal () {
+    return this.#mayWrite
+      ? new PleachError('InvalidState', 'the edit was refused, because the text is not loaded: edit after onLoaded, and before the editor is destroyed')
+      : new PleachError('NotAllowed', 'the edit was refused, because this member may not write to the collection')
+  }
+
+  /** Processes the transactions that the view has displayed. */
+  update (previous) {
+    const { state } = this.view
+    const queue = unprocessed(key.getState(state))
+    for (const tr of queue) processed.add(tr)
+    if (!this.#doc) return
+    const edits = queue.filter(tr => tr.docChanged)
+    if (!(edits[0]?.before ?? state.doc).eq(this.#doc)) this.#replaceDocument() // The application has set another state.
+    else if (edits.length > 0) this.#storeTransactions(edits)
+    else if (!this.#isDispatching && !state.selection.eq(previous.selection)) {
+      if (!this.view.composing) this.#lastEdit = undefined
+      this.refreshCursors()
+    }
+    for (const tr of queue) if (tr.getMeta(key)) this.applyHistory(tr.getMeta(key))
+    this.resumeAfterComposition()
+  }
+
+  #storeTransactions (transactions) {
+    let change
+    for (const tr of transactions) {
+      const { delta, isInline } = editOf(tr, this.#list)
+      change = this.#store(delta, tr)
+      if (!isInline || transactions.length > 1) change = undefined
+    }
+    const doc = this.#doc = this.view.state.doc
+    if (!change && !transactions.every(isAppended)) this.#store(correctionOf(doc, this.#list), transactions.at(-1))
+    this.#render(change, this.#selection, hasTrailingParagraph(doc, this.#list.blocks))
+  }
+
+  #store (delta, tr) {
+    if (delta.length === 0) return undefined
+    const root = tr.getMeta('appendedTransaction') ?? tr
+    if (root.getMeta('addToHistory') === false) this.history.map(delta)
+    else {
+      const last = this.#lastEdit
+      const isSameComposition = root.getMeta('composition') !== undefined && root.getMeta('composition') === last?.getMeta('composition')
+      this.history.record(this.#binding.displayed, delta, isSameComposition || root.time - last?.time < UNDO_PAUSE_MILLIS)
+      this.#lastEdit = root
+    }
+    this.#hasEdited = true
+    this.#options.images?.addReferences(delta, !this.#hasHadContent).catch(this.#options.failed)
+    this.#binding.edit(delta)
+    return this.#apply(delta)
+  }
+
+  #apply (delta) {
+    this.#hasHadContent = true
+    this.#tracker?.map(delta)
+    for (const place of this.#imagePlaces) place.index = mapPosition(place.index, delta, true)
+    return this.#list.apply(delta)
+  }
+
+  #receive (delta) {
+    this.history.map(delta)
+    if (!this.#doc || this.view.isDestroyed) return this.#apply(delta)
+    const { doc, selection } = this.view.state
+    const hasParagraph = hasTrailingParagraph(doc, this.#list.blocks)
+    const mapped = hasParagraph && selection.from === doc.content.size - 1 ? undefined : mapSelection(this.#selection, delta)
+    this.#render(this.#apply(delta), mapped, hasParagraph)
+  }
+
+  /** Undoes or redoes one step. The name is 'undo' or 'redo'. */
+  applyHistory (name) {
+    const delta = this.isEditable && this.history[name](this.#binding.displayed)
+    if (!delta) return
+    const hasParagraph = hasTrailingParagraph(this.#doc, this.#list.blocks)
+    const selection = delta.every(op => op.retain) ? this.#selection : { anchor: endOf(delta), head: endOf(delta) }
+    this.#lastEdit = undefined
+    this.#binding.edit(delta)
+    this.#render(this.#apply(delta), selection, hasParagraph, this.view.state.tr.scrollIntoView())
+  }
+
+  /** Displays the blocks. Without a selection, the caret is placed at the end of the document. */
+  #render (change, selection, hasParagraph, tr = this.view.state.tr) {
+    const { state } = this.view
+    if (change && isInlineChange(change)) renderInline(tr, change)
+    else renderAll(tr, this.#list.blocks, hasParagraph)
+    if (!tr.docChanged) return
+    const resolve = index => tr.doc.resolve(this.#list.positionAt(tr.doc, index))
+    if (state.selection instanceof TextSelection) {
+      tr.setSelection(selection ? TextSelection.between(resolve(selection.anchor), resolve(selection.head)) : Selection.atEnd(tr.doc))
+    }
+    this.#dispatch(tr.setStoredMarks(state.storedMarks))
+  }
+
+  #dispatch (tr) {
+    const [{ state }, wasDispatching] = [this.view, this.#isDispatching]
+    this.#doc = tr.doc
+    this.#isDispatching = true
+    try {
+      this.view.dispatch(tr.setMeta(key, RENDER).setMeta('addToHistory', false))
+      // A plugin has rejected the transaction, for example to limit the length. Later edits would have wrong positions.
+      if (this.view.state === state) this.view.updateState(EditorState.create({ doc: tr.doc, selection: tr.selection, plugins: state.plugins }))
+    } finally {
+      this.#isDispatching = wasDispatching
+    }
+  }
+
+  #redraw () { if (!this.view.isDestroyed && !this.view.composing) this.view.updateState(this.view.state) }
+
+  resumeAfterComposition () {
+    if (!this.#wasComposing || this.view.composing) return
+    this.#wasComposing = false
+    this.#binding.edit([])
+  }
+
+  refreshCursors () { this.#tracker?.refresh() }
+
+  /** Returns the remote cursors. The view calls this method before `update`. */
+  decorations (state) {
+    if (!this.#doc || !this.#tracker?.cursors.length) return undefined
+    return unprocessed(key.getState(state))
+      .reduce((set, tr) => set.map(tr.mapping, tr.doc), cursorDecorations(this.#doc, this.#list, this.#tracker.cursors))
+  }
+
+  /** Stores files, and inserts their images where a position is by then. */
+  async insertImages (files, pos, attrs) {
+    const [{ images }, type] = [this.#options, this.view.state.schema.nodes.image]
+    if (!images || !type) throw invalid("images need the options 'pleach' and 'database', and a node named 'image' in the schema")
+    if (!this.isEditable) throw this.#refusal()
+    const place = { index: this.#list.indexAt(this.#doc.resolve(pos)) }
+    const original = this.#doc
+    this.#imagePlaces.add(place)
+    try {
+      for (const file of files) {
+        const src = await images.put(file, !this.#hasHadContent)
+        if (!this.isEditable) throw this.#refusal()
+        const { tr, selection } = this.view.state
+        const at = tr.doc === original ? pos : this.#list.positionAt(tr.doc, place.index)
+        const node = type.create({ ...attrs, src })
+        this.view.dispatch(selection.empty && selection.head === at ? tr.replaceSelectionWith(node) : tr.replaceRangeWith(at, at, node))
+      }
+    } finally {
+      this.#imagePlaces.delete(place)
+    }
+  }
+
+  stop () {
+    this.#isStopped = true
+    this.#stopObservingRole?.()
+    this.#tracker?.stop()
+    this.#binding.stop()
+  }
+}

@@ -1,0 +1,130 @@
+// Converts a ProseMirror transaction to a delta. The transaction's steps determine which characters remain.
+//
+// A token is `{ pos, text, length, marks }`. A token is one character, or the whole content of an unchanged block. The
+// first token of a block also has the block's `node`, and has the length 0 if the text has no character for the token.
+import { isEqual, normalize } from './delta.js'
+import { blockNumberAt, listBlocks } from './prosemirror-blocks.js'
+import { BLOCK, NODE, OBJECT, PATH, encodeText, inlineMarksOf, paragraphOf } from './prosemirror-format.js'
+import { buildContent, hasTrailingParagraph } from './prosemirror-render.js'
+import { diffMarks } from './spans.js'
+
+const structureOf = marks => Object.fromEntries(Object.entries(marks).filter(([name]) => name === BLOCK || name === PATH))
+
+/** Returns the sizes of the unchanged start and end of the document. */
+function unchangedEnds ({ steps, docs }) {
+  let [head, tail] = [Infinity, Infinity]
+  steps.forEach((step, i) => {
+    const { size } = docs[i].content
+    head = Math.min(head, step.from ?? step.pos ?? 0)
+    tail = Math.min(tail, size - (step.to ?? (step.pos === undefined ? size : step.pos + 1)))
+  })
+  return [head, tail]
+}
+
+function contentTokens (content, start) {
+  const tokens = []
+  content.forEach(node => {
+    const marks = inlineMarksOf(node)
+    for (const text of node.isText ? encodeText(node.text) : OBJECT) {
+      tokens.push({ pos: start, text, length: text.length, marks })
+      start += text.length
+    }
+  })
+  return tokens
+}
+
+function documentTokens (doc, head, tail, hasCharacter) {
+  return listBlocks(doc).flatMap(({ node, pos, marks }, number, blocks) => {
+    const start = { pos, text: node.isLeaf ? OBJECT : '\n', length: hasCharacter(number) ? 1 : 0, marks, node, previous: blocks[number - 1]?.node }
+    if (node.content.size === 0) return start
+    const isUnchanged = pos + node.nodeSize <= head || pos >= doc.content.size - tail
+    return [start].concat(isUnchanged ? { pos: pos + 1, text: '', length: node.content.size, marks: {} } : contentTokens(node.content, pos + 1))
+  })
+}
+
+/** Returns true if a step that replaces one token with the other only changes the type or the attributes of a node. */
+const isSameNode = (old, now) => old.text === now.text && (old.text === '\n' ||
+  (old.text === OBJECT && old.marks[NODE]?.type === now.marks[NODE]?.type && old.marks[NODE]?.attrs?.src === now.marks[NODE]?.attrs?.src))
+
+/** Returns the pairs `[old, now]` of tokens. An inserted token lacks `old`, and a deleted token lacks `now`. */
+function align (old, now, mapping) {
+  const pairs = []
+  let [i, j] = [0, 0]
+  function replaceUpTo (oldEnd, nowEnd) {
+    let kept = 0
+    while (i + kept < oldEnd && j + kept < nowEnd && isSameNode(old[oldEnd - kept - 1], now[nowEnd - kept - 1])) kept++
+    while (i + kept < oldEnd && j + kept < nowEnd && isSameNode(old[i], now[j])) pairs.push([old[i++], now[j++]])
+    while (j + kept < nowEnd) pairs.push([undefined, now[j++]])
+    while (i + kept < oldEnd) pairs.push([old[i++]])
+    while (i < oldEnd) pairs.push([old[i++], now[j++]])
+  }
+  const indexes = new Map(now.map(({ pos }, index) => [pos, index]))
+  old.forEach(({ pos, text }, index) => {
+    const mapped = mapping.mapResult(pos, 1)
+    const target = indexes.get(mapped.pos)
+    if (mapped.deleted || !(target >= j) || now[target].text !== text) return
+    replaceUpTo(index, target)
+    pairs.push([old[i++], now[j++]])
+  })
+  replaceUpTo(old.length, now.length)
+  return pairs
+}
+
+/** Returns true if a block needs no first character. Several editors would otherwise each insert the same line break. */
+function isImplicit (tr, old, { node, pos, marks, previous }) {
+  if (!node || Object.keys(marks).length > 0) return false
+  if (node.content.size > 0) return old?.node.content.size > 0 && (!previous || previous.isLeaf)
+  if (pos + node.nodeSize < tr.doc.content.size) return false
+  const followsParagraph = tr.doc.maybeChild(tr.doc.childCount - 2)?.type === node.type
+  return Boolean(old || tr.getMeta('appendedTransaction')) && !(followsParagraph && tr.selection.head > pos)
+}
+
+/** Returns the marks that the schema lacks and that surround an index. Typing must not divide such a mark. */
+function unknownMarksAt (list, index) {
+  const [before, after] = [list.marksAt(index - 1), list.marksAt(index)]
+  return Object.fromEntries(Object.entries(before).filter(([name, value]) =>
+    !name.startsWith('pm:') && !list.decoder.schema.marks[name] && isEqual(value, after[name])))
+}
+
+function toDelta (tr, list, index, old, now) {
+  const ops = [{ retain: index }]
+  let inherited
+  for (const [before, after] of align(old, now, tr.mapping)) {
+    if (before?.length > 0) {
+      ops.push(after ? { retain: before.length, attributes: diffMarks(before.marks, after.marks) } : { delete: before.length })
+      index += before.length
+      inherited = undefined
+    } else if (after && !isImplicit(tr, before, after)) {
+      inherited ??= unknownMarksAt(list, index)
+      ops.push({ insert: after.text, attributes: { ...inherited, ...after.marks } })
+    }
+  }
+  return normalize(ops)
+}
+
+const splitsPair = $pos => /^[\udc00-\udfff]/.test($pos.nodeAfter?.text ?? '')
+
+/** Returns the delta of a transaction, and `isInline`, which is true if only the content of one block has changed. */
+export function editOf (tr, list) {
+  const [head, tail] = unchangedEnds(tr)
+  const ranges = [tr.before, tr.doc].map(doc => [doc.resolve(head), doc.resolve(doc.content.size - tail)])
+  const isInline = ranges.every(([$from, $to]) => $from.parent.isTextblock && $from.sameParent($to) && !splitsPair($from) && !splitsPair($to) &&
+    ($from.parent.content.size > 0 || list.blocks[blockNumberAt($from)]?.start))
+  const tokens = isInline
+    ? ranges.map(([$from, $to]) => contentTokens($from.parent.content.cut($from.parentOffset, $to.parentOffset), head))
+    : [documentTokens(tr.before, head, tail, number => list.blocks[number]?.start), documentTokens(tr.doc, head, tail, () => true)]
+  return { delta: toDelta(tr, list, isInline ? list.indexAt(ranges[0][0]) : 0, ...tokens), isInline }
+}
+
+/**
+ * Returns the delta that stores the blocks as the user sees them. A merge can leave marks that are not displayed, and an
+ * edit of a nearby block would reveal those marks. Blocks with unknown types are not changed.
+ */
+export function correctionOf (doc, { blocks, decoder }) {
+  const built = buildContent(decoder.schema, blocks)
+  if (doc.content.eq(hasTrailingParagraph(doc, blocks) ? built.addToEnd(paragraphOf(decoder.schema).create()) : built)) return []
+  const displayed = listBlocks(doc)
+  return normalize(blocks.flatMap(({ start, marks, length }, i) => start && decoder.knowsBlock(marks)
+    ? [{ retain: 1, attributes: diffMarks(structureOf(marks), structureOf(displayed[i].marks)) }, { retain: length - 1 }]
+    : { retain: length }))
+}

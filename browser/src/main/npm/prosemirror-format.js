@@ -1,0 +1,164 @@
+// Converts between single ProseMirror nodes and the characters and marks of docs/spec/rich-text.md.
+import { Mark } from 'prosemirror-model'
+import { isEqual } from './delta.js'
+import { invalid } from './error.js'
+
+export const BLOCK = 'pm:block'
+export const PATH = 'pm:path'
+export const NODE = 'pm:node'
+
+/** The character of a node without content, such as an image. */
+export const OBJECT = '\ufffc'
+
+/** The character of a line break that does not start a block, as in a code block. */
+const INNER_BREAK = '\u2028'
+
+const SCHEMES = ['http', 'https', 'ftp', 'ftps', 'mailto', 'tel', 'callto', 'sms', 'cid', 'xmpp', 'attachment']
+const ADDRESS_ATTRIBUTES = ['href', 'src']
+
+/** The number of ancestors of a block that are displayed. */
+const DEPTH_MAX = 64
+
+const isObject = value => typeof value === 'object' && value !== null
+
+export const paragraphOf = schema => schema.topNodeType.contentMatch.defaultType
+
+/** Returns `{ type, attrs }` of a node or mark, without the attributes that have their default values. */
+export function encode ({ type, attrs }) {
+  const own = Object.entries(attrs).filter(([name, value]) => value !== undefined && !isEqual(value, type.spec.attrs[name].default))
+  return own.length > 0 ? { type: type.name, attrs: JSON.parse(JSON.stringify(Object.fromEntries(own))) } : { type: type.name }
+}
+
+export const encodeText = text => text.replaceAll('\n', INNER_BREAK).toWellFormed()
+
+/** Returns the marks of the characters of an inline node. */
+export function inlineMarksOf (node) {
+  const marks = Object.fromEntries(node.marks.map(mark => [mark.type.name, encode(mark).attrs ?? true]))
+  return node.isText ? marks : { ...marks, [NODE]: encode(node) }
+}
+
+/** Returns the marks of the first character of a block. */
+export function blockMarksOf (node, path) {
+  const marks = path.length > 0 ? { [PATH]: path } : {}
+  const value = encode(node)
+  if (node.type !== paragraphOf(node.type.schema) || value.attrs) marks[node.isLeaf ? NODE : BLOCK] = value
+  return marks
+}
+
+/** Returns the states of a type's content expression after at least one child. */
+function statesOf (type) {
+  const successors = state => Array.from({ length: state.edgeCount }, (_, i) => state.edge(i).next)
+  const states = new Set(successors(type.contentMatch))
+  for (const state of states) for (const next of successors(state)) states.add(next)
+  return [...states]
+}
+
+/** Returns the reason why some merged texts have no valid document with a node type, or false if there is no reason. */
+function problemOf (type) {
+  const top = type.schema.topNodeType
+  const paragraph = paragraphOf(type.schema)
+  const fitsTop = child => [top.contentMatch, ...statesOf(top)].every(state => state.matchType(child))
+  if (type.spec.tableRole) return 'concurrent edits cannot keep a table rectangular'
+  if (type.isInline && !type.isLeaf) return 'an inline node must not have content'
+  if (type.isInline) return !paragraph?.contentMatch.matchType(type) && 'a paragraph must accept every inline node'
+  if (type.isLeaf) return !fitsTop(type) && 'the document must accept a block without content at every position'
+  if (statesOf(type).some(state => !state.validEnd)) return 'a node must not require more than one child'
+  if (type === top) return !(paragraph?.isTextblock && fitsTop(paragraph)) && 'the document must accept a paragraph at every position'
+  if (type.isTextblock) return !type.contentMatch.validEnd && 'a block of text must be allowed to be empty'
+  return type.contentMatch.validEnd && 'a node that contains blocks must require one child'
+}
+
+/** Throws if a schema has a node or mark that a text cannot store. */
+export function validateSchema (schema) {
+  const refuse = (subject, reason) => { throw invalid(`a shared text cannot store the ${subject}, because ${reason}; change the editor's schema`) }
+  for (const type of [schema.topNodeType, ...Object.values(schema.nodes)]) {
+    if (problemOf(type)) refuse(`node '${type.name}'`, problemOf(type))
+  }
+  for (const type of Object.values(schema.marks)) {
+    if (!type.excludes(type) && Object.keys(type.spec.attrs ?? {}).length > 0) refuse(`mark '${type.name}'`, 'two marks of one type must not overlap')
+  }
+}
+
+/** Creates nodes from marks, which other users have written and which may have any value. */
+export class Decoder {
+  #schemes
+
+  constructor (schema, schemes = []) {
+    this.schema = schema
+    this.#schemes = [...SCHEMES, ...schemes]
+  }
+
+  #typeOf (value) { return typeof value?.type === 'string' ? this.schema.nodes[value.type] : undefined }
+
+  #isSafe (name, address) {
+    if (typeof address !== 'string') return address === null
+    if (name === 'src' && /^data:image\/(png|jpeg|gif|webp|avif)[;,]/.test(address)) return true
+    // Browsers ignore white space and control characters before and inside a scheme.
+    const scheme = /^([a-z][a-z\d+.-]*):/i.exec(address.replace(/[\s\p{Cc}]/gu, ''))?.[1]
+    return !scheme || this.#schemes.includes(scheme.toLowerCase())
+  }
+
+  /** Returns the attributes for a node type or mark type. The defaults replace attributes that the type rejects. */
+  #attrsOf (type, given) {
+    const specs = Object.entries(type.spec.attrs ?? {})
+    const defaults = Object.fromEntries(specs.map(([name, spec]) => [name, 'default' in spec ? spec.default : '']))
+    if (!isObject(given)) return defaults
+    const attrs = { ...defaults }
+    try {
+      for (const [name, { validate }] of specs.filter(([name]) => Object.hasOwn(given, name))) {
+        const value = attrs[name] = ADDRESS_ATTRIBUTES.includes(name) && !this.#isSafe(name, given[name]) ? '' : given[name]
+        if (typeof validate === 'function') validate(value)
+        else if (validate && !validate.split('|').includes(value === null ? 'null' : typeof value)) return defaults
+        String(value) // The DOM converts attributes to strings, which fails for some objects.
+      }
+      type.spec.toDOM?.(type.create(attrs), true)
+      return attrs
+    } catch {
+      return defaults
+    }
+  }
+
+  /** Returns true if the character `OBJECT` with the given marks is a block, such as a horizontal rule. */
+  isLeafBlock (marks) {
+    const type = this.#typeOf(marks?.[NODE])
+    return Boolean(type?.isBlock && type.isLeaf)
+  }
+
+  /** Returns true if the schema has all types and attributes that the marks of a block name. */
+  knowsBlock (marks) {
+    const knows = value => this.#typeOf(value) && Object.keys(value.attrs ?? {}).every(name => this.#typeOf(value).spec.attrs?.[name])
+    return [marks[BLOCK] ?? [], marks[PATH] ?? []].flat().every(knows)
+  }
+
+  /** Returns the known ancestors of a block as `{ type, attrs, start }`. */
+  pathOf (marks) {
+    return (Array.isArray(marks[PATH]) ? marks[PATH].slice(0, DEPTH_MAX) : []).flatMap(value => {
+      const type = this.#typeOf(value)
+      return type && !type.isLeaf && !type.inlineContent ? { type, attrs: this.#attrsOf(type, value.attrs), start: value.start === true } : []
+    })
+  }
+
+  /** Returns the nodes that can display a block. The best node is first, and the last node fits into every document. */
+  nodesOf ({ marks, content, isLeaf }) {
+    const value = marks[isLeaf ? NODE : BLOCK]
+    const type = this.#typeOf(value)
+    if (isLeaf) return [type.create(this.#attrsOf(type, value.attrs))]
+    const create = (type, attrs) => type.create(this.#attrsOf(type, attrs), content.flatMap(span => this.#inlineNodes(type, span)))
+    const own = type?.isTextblock && create(type, value.attrs)
+    const paragraph = create(paragraphOf(this.schema))
+    return own && type.validContent(own.content) ? [own, paragraph] : [paragraph]
+  }
+
+  #inlineNodes (parent, { insert, attributes = {} }) {
+    let marks = Mark.none
+    for (const name of Object.keys(attributes).sort()) {
+      const [type, value] = [this.schema.marks[name], attributes[name]]
+      if (!type || value === false || !parent.allowsMarkType(type)) continue
+      marks = type.create(this.#attrsOf(type, typeof value === 'string' ? { href: value } : value)).addToSet(marks)
+    }
+    const text = part => this.schema.text(part.replaceAll(INNER_BREAK, '\n'), marks)
+    const type = this.#typeOf(attributes[NODE])
+    if (!type?.isInline || type.isText) return text(insert)
+    return [...insert].map(part => part === OBJECT ? type.create(this.#attrsOf(type, attributes[NODE].attrs), null, marks) : text(part))
+  }
+}

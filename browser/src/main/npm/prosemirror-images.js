@@ -1,0 +1,103 @@
+// Stores the images of a text as attachments, and displays those images.
+import { DOMSerializer } from 'prosemirror-model'
+import { PleachError, describe, invalid } from './error.js'
+import { NODE } from './prosemirror-format.js'
+import { read } from './values.js'
+
+/** Other types, such as SVG, can contain scripts, which would run in the page's origin if a user opened the image. */
+const TYPES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif', 'image/bmp']
+const RETRY_MILLIS = 5000
+
+/** The references that each peer has displayed, by key, so that an image can be pasted into another document. */
+const references = new WeakMap()
+
+const isImage = file => TYPES.includes(file?.type)
+const keyOf = src => typeof src === 'string' ? /^attachment:([\w-]{1,100})$/.exec(src)?.[1] : undefined
+
+/**
+ * The images of one text. Pleach delivers and keeps only the attachments that a field references, so a field beside the
+ * text references each image. Deleting an image keeps the reference, because any user may undo the deletion.
+ */
+export class ImageStore {
+  #pleach
+  #collection
+  #filter
+  #field
+  #known
+  #writtenKeys = new Set()
+  #failedKeys = []
+
+  constructor (pleach, database, text) {
+    const { collection, id, path } = read(String(text))
+    this.#pleach = pleach
+    this.#collection = database.collection(collection)
+    this.#filter = { _id: id }
+    this.#field = `${path}Images`
+    if (!references.has(pleach)) references.set(pleach, new Map())
+    this.#known = references.get(pleach)
+  }
+
+  /** Stores a file and its reference, and returns the `src` of the image. */
+  async put (file, mayCreateDocument) {
+    if (!isImage(file)) throw invalid(`an image must be a file of the type ${TYPES.join(', ')}; got ${describe(file?.type ?? file)}`)
+    const key = crypto.randomUUID()
+    this.#known.set(key, await this.#pleach.putAttachment(file))
+    await this.#writeReference(key, mayCreateDocument)
+    return `attachment:${key}`
+  }
+
+  /** Makes the document reference the images that a delta pastes from other documents. Retries earlier failures. */
+  async addReferences (delta, mayCreateDocument) {
+    const keys = [...this.#failedKeys.splice(0), ...delta.map(op => keyOf(op.attributes?.[NODE]?.attrs?.src))]
+    await Promise.all(keys.filter(key => this.#known.has(key) && !this.#writtenKeys.has(key)).map(key =>
+      this.#writeReference(key, mayCreateDocument).catch(error => {
+        if (error.kind !== 'NotAllowed') this.#failedKeys.push(key)
+        throw error
+      })))
+  }
+
+  async #writeReference (key, upsert) {
+    const update = { $set: { [`${this.#field}.${key}`]: this.#known.get(key) } }
+    const { matchedCount } = await this.#collection.updateOne(this.#filter, update, { upsert })
+    if (!matchedCount && !upsert) throw new PleachError('InvalidState', `the image was not stored, because document ${describe(this.#filter._id)} was deleted`)
+    this.#writtenKeys.add(key)
+  }
+
+  async #load (key) {
+    const path = `${this.#field}.${key}`.split('.')
+    const document = await this.#collection.findOne(this.#filter, { projection: { [path[0]]: 1 } })
+    const attachment = path.reduce((value, name) => value?.[name], document) ?? this.#known.get(key)
+    if (!attachment) throw new PleachError('Unavailable', `the document has no field '${path.join('.')}'`)
+    if (!isImage(attachment)) throw invalid(`the field '${path.join('.')}' is not an image`)
+    this.#known.set(key, attachment)
+    return this.#pleach.getAttachment(attachment)
+  }
+
+  /** Returns the node view of an attached image, or undefined for any other image. Retries until a peer has the bytes. */
+  createView (node, document) {
+    const key = keyOf(node.attrs.src)
+    if (!key) return undefined
+    const { dom } = DOMSerializer.renderSpec(document, node.type.spec.toDOM(node.type.create({ ...node.attrs, src: '' })))
+    const image = dom.querySelector('img') ?? dom
+    let [url, timer, isDestroyed] = []
+    const load = () => this.#load(key).then(blob => {
+      if (isDestroyed) return
+      image.src = url = URL.createObjectURL(blob)
+      image.dataset.state = 'loaded'
+    }, error => {
+      image.dataset.state = 'unavailable'
+      if (!isDestroyed && error.kind !== 'InvalidArgument') timer = setTimeout(load, RETRY_MILLIS)
+    })
+    image.removeAttribute('src')
+    image.dataset.state = 'loading'
+    load()
+    return {
+      dom,
+      destroy () {
+        isDestroyed = true
+        clearTimeout(timer)
+        if (url) URL.revokeObjectURL(url)
+      }
+    }
+  }
+}
