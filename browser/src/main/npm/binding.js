@@ -164,6 +164,7 @@ export class TextBinding {
     } finally {
       this.#isBusy = false
       if (this.#isStopped) this.#unwatch()
+      else if (this.#hasUsableEvent) this.#startSync() // the event arrived just after a failure
     }
   }
 
@@ -197,7 +198,7 @@ export class TextBinding {
     if (this.isSaved) return
     this.#watch()
     const queue = this.#queue
-    if (queue.events.length > 0 && !this.#isInDoubt) return
+    if (this.#hasUsableEvent) return
     if (!queue.latest || this.#isConfirmed) await queue.awaitEventAfter(queue.latest)
     else if (this.#sent.length > 0) await this.#checkFailedWrite(queue)
     else await this.#write(queue)
@@ -216,6 +217,8 @@ export class TextBinding {
       else await queue.awaitEventAfter(version)
     }
   }
+
+  get #hasUsableEvent () { return this.#queue?.events.length > 0 && !this.#isInDoubt }
 
   /** True if a failed write has an event. The engine may have sent the event, and then have failed to store the edit. */
   get #isInDoubt () {
@@ -247,8 +250,8 @@ export class TextBinding {
   }
 
   #receiveEvents () {
-    const events = this.#queue?.events ?? []
-    while (events.length > 0 && !this.#isInDoubt) {
+    const events = this.#queue?.events
+    while (this.#hasUsableEvent) {
       const { spans, patches, isOwnEdit } = events.shift()
       if (spans) this.#receiveSpans(normalize(spans))
       else if (!isOwnEdit || this.#sent.length === 0) {

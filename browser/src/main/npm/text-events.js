@@ -11,6 +11,7 @@ export class TextEventQueue {
   #failed
   #stopWatching
   #endWait
+  #failure
 
   /** The unprocessed events, oldest first. */
   events = []
@@ -37,7 +38,9 @@ export class TextEventQueue {
       this.#onEvent()
     }, error => {
       if (isMissingCall(error)) return this.#watch(new LegacyText(this.#text))
+      this.#failure = error
       this.close()
+      this.#endWait?.()
       this.#failed(error)
     })
   }
@@ -54,6 +57,7 @@ export class TextEventQueue {
     let timer
     await new Promise(resolve => { timer = setTimeout(this.#endWait = resolve, CHECK_MILLIS) })
     clearTimeout(timer)
+    if (this.#failure) throw this.#failure
     if (this.latest === version) await this.#text.spans()
   }
 

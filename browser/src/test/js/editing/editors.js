@@ -156,10 +156,10 @@ const commonTests = {
 
   async failedWrites_areStoredOnce (create, { texts: [text] }) {
     const kinds = []
-    const editor = create(withEdit(text, async (edits, seen) => {
+    const editor = create(withEdit(text, async (version, edits) => {
       if (kinds.length === 0) throw failure('Store')
-      const spans = await text.edit(edits, seen)
-      if (seen !== '') return spans
+      const result = await text.editAt(version, edits)
+      if (version.number > 0 || edits.length === 0) return result
       await text.insert(0, '!')
       throw failure('Interrupted')
     }), { failed: e => kinds.push(e.kind) })

@@ -3,10 +3,11 @@
 import { tests as deltaTests } from './deltas.js'
 import { tests as editorTests } from './editors.js'
 import { tests as lifecycleTests } from './lifecycle.js'
+import { tests as loopTests } from './loop.js'
 import { tests as reactTests } from './react.jsx'
 import { assertEqual, cleanups } from './support.js'
 
-export const tests = { ...deltaTests, ...editorTests, ...lifecycleTests, ...reactTests }
+export const tests = { ...deltaTests, ...editorTests, ...lifecycleTests, ...loopTests, ...reactTests }
 
 export async function run (name, context) {
   const errors = []

@@ -97,7 +97,7 @@ const commonTests = {
 
   async boundToOtherTextDuringWrite_keepsTextsSeparate (create, { texts: [text], databases: [database], id }) {
     const { promise, resolve } = Promise.withResolvers()
-    const editor = await openEditor(create, text, withEdit(text, (...args) => promise.then(() => text.edit(...args))))
+    const editor = await openEditor(create, text, withEdit(text, (...args) => promise.then(() => text.editAt(...args))))
     const other = database.collection('todos').text(id, 'other')
     await other.insert(0, 'other\n')
     editor.type('a')
@@ -112,7 +112,7 @@ const commonTests = {
   async reboundAfterFailedWrite_keepsEditAndReportsOnce (create, { texts: [text] }) {
     let isFull = true
     const kinds = []
-    const bound = withEdit(text, (...args) => isFull ? Promise.reject(failure('Store')) : text.edit(...args))
+    const bound = withEdit(text, (...args) => isFull ? Promise.reject(failure('Store')) : text.editAt(...args))
     const failed = e => kinds.push(e.kind)
     const editor = await openEditor(create, text, bound, failed)
     editor.type('a')
@@ -182,6 +182,25 @@ export const tests = {
     await assertStored(editor, text, '[ab]\n')
     assertEqual(editor.quill.getContents().diff(new (Quill.import('delta'))(await text.spans())).ops, [])
     assertEqual(errors, [['InvalidArgument', 'image'], ['InvalidArgument', 'video']])
+  },
+
+  async bindQuill_remoteChangesOfFinalLineBreak_keepOneLineBreak ({ texts: [text] }) {
+    const editor = await openEditor(createQuill, text)
+    const steps = [
+      [[{ retain: 2 }, { delete: 1 }, { insert: 'a' }], [{ insert: '[]a\n' }]],
+      [[{ retain: 3 }, { insert: 'b' }], [{ insert: '[]ab\n' }]],
+      [[{ retain: 4 }, { insert: '\n', attributes: { header: 1 } }], [{ insert: '[]ab' }, { attributes: { header: 1 }, insert: '\n' }]],
+      [[{ retain: 5 }, { insert: 'c\n' }], [{ insert: '[]ab' }, { attributes: { header: 1 }, insert: '\n' }, { insert: 'c\n' }]],
+      [[{ insert: 'd\n' }, { delete: 7 }], [{ insert: 'd\n' }]],
+      [[{ delete: 2 }], [{ insert: '\n' }]]
+    ]
+    for (const [edits, expected] of steps) {
+      await text.edit(edits)
+      await awaitEqual(() => editor.quill.getContents().diff(new (Quill.import('delta'))(expected)).ops, [])
+    }
+    assertEqual(await text.read(), '')
+    editor.type('e')
+    await assertStored(editor, text, 'e\n')
   },
 
   async bindQuill_silentInsertion_keepsPositions ({ texts: [text] }) {

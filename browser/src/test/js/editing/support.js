@@ -35,7 +35,7 @@ export function typeInto (input, text) {
 }
 
 /** Returns a text that writes through another function. */
-export const withEdit = (text, edit) => ({ edit, spans: () => text.spans(), observe: (...callbacks) => text.observe(...callbacks) })
+export const withEdit = (text, editAt) => ({ editAt, spans: () => text.spans(), watch: (...callbacks) => text.watch(...callbacks) })
 
 export const failure = kind => Object.assign(new Error(kind), { kind })
 

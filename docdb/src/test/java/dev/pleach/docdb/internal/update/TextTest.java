@@ -4,6 +4,8 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.crdt.Patch;
+import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -13,10 +15,13 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.NodePair;
 import dev.pleach.docdb.Returned;
 import dev.pleach.docdb.TextChange;
+import dev.pleach.docdb.TextEvent;
+import dev.pleach.docdb.TextWatch;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.Watch;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +64,22 @@ class TextTest {
     assertThat(bobCollection.findById("note").orElseThrow().toJson())
         .isEqualTo("{\"_id\":\"note\",\"text\":\"get milk and eggs\"}");
     assertThat(aliceCollection.conflicts("note", "text")).hasSize(1);
+  }
+
+  @Test
+  void watchText_editAtLatestVersion_reportsPatch() throws InterruptedException {
+    insertAndSyncNote("milk");
+    Collection notes = aliceCollection;
+    BlockingQueue<TextEvent> events = new LinkedBlockingQueue<>();
+    TextWatch watch = notes.watchText("note", "text", events::add);
+    TextEvent first = events.take(); // Display first.text() or first.spans().
+    List<Document> edits = List.of(Document.of("retain", 4), Document.of("insert", "!"));
+    OptionalLong next = watch.edit(first.version(), edits);
+    List<Patch> patches = events.take().patches(); // One SpliceText inserts "!" at position 4.
+    watch.close();
+    assertThat(next).hasValue(1);
+    assertThat(patches).containsExactly(new Patch.SpliceText(Path.of("text"), 4, 0, "!"));
+    assertThat(noteText()).isEqualTo("milk!");
   }
 
   @Test
