@@ -1,9 +1,9 @@
 // Synchronizes the contents of an editor with a stored text. All editor bindings share this loop.
 import { apply, compose, isEqual, normalize, transform, withoutMarks } from './delta.js'
 import { diff, joinReplacements } from './diff.js'
-import { isMissingCall } from './legacy-text.js'
+import { isMissingCall } from './legacy.js'
 import { applyToSpans, diffSpans, fromPatches, inheritMarks, invertOnSpans } from './spans.js'
-import { TextEventQueue } from './text-events.js'
+import { TextEventQueue } from './events.js'
 import { isSameText, textOf } from './text.js'
 
 /** Maps each running sync to its `TextBinding`. */

@@ -1,5 +1,5 @@
 // Queues the events of a watched text, so that a binding can process the events between two writes.
-import { LegacyText, isMissingCall } from './legacy-text.js'
+import { LegacyText, isMissingCall } from './legacy.js'
 
 /** The time without an expected event after which a read checks whether the engine is available. */
 const CHECK_MILLIS = 500
