@@ -7,11 +7,12 @@ const READ_ONLY = new Set([
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
   'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
-  'syncState', 'storagePeers', 'rules', 'newestSchemaVersion'
+  'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
+  'recoveryLink' // A receipt would store the secret of this call's result.
 ])
 
 /** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */
-const IDEMPOTENT_WRITES = new Set(['createIndex', 'compact', 'hostAt', 'fetch'])
+const IDEMPOTENT_WRITES = new Set(['createIndex', 'compact', 'hostAt', 'stopHostingAt', 'fetch'])
 
 /** The calls whose effect is outside the store, so that a receipt cannot record the effect. */
 const NEVER_RETRIED = new Set(['publish', 'writeAttachment', 'writeRestore'])

@@ -139,6 +139,8 @@ export class Collection {
     return this.#call('erase', { filter: filterOf(filter) })
   }
 
+  async deletedIds (filter = {}) { return this.#call('deletedIds', { filter: filterOf(filter) }) }
+
   async #purge (call, filter, options) {
     optionsOf(call, options, {})
     return (await this.#call('forgetHistory', { filter: filterOf(filter) })).forgottenCount

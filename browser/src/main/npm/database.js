@@ -61,6 +61,7 @@ export class Database {
   }
 
   async dropCollectionEverywhere (name) { await this.#call('dropCollectionEverywhere', { collection: name }) }
+  async eraseCollection (name) { await this.#call('eraseCollection', { collection: name }) }
 
   async dropCollection (name, options) {
     return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG, discardUnsent: FLAG }), collection: name })
@@ -75,6 +76,11 @@ export class Database {
   backup () { return backUp(this.#client, this.address) }
   async hostAt (address, token) { return this.#call('hostAt', { address: addressOf(address), token }) }
 
+  async stopHostingAt (address, token, given) {
+    const options = optionsOf('stopHostingAt', given, { discardUnsent: FLAG })
+    await this.#call('stopHostingAt', { ...options, address: addressOf(address), token })
+  }
+
   async syncState () { return syncStateOf(await this.#call('syncState')) }
   observeSyncState (next, failed) { return this.#observe('observeSyncState', {}, () => ([state]) => next(syncStateOf(state)), failed) }
 
@@ -83,6 +89,7 @@ export class Database {
     return new UndoManager(this.#client, { ...options, database: this.address })
   }
 
+  name () { return this.#call('databaseName') }
   async setName (name) { await this.#call('setName', { name }) }
   async delete (options) { return this.#call('deleteDatabase', optionsOf('delete', options, { discardUnsent: FLAG })) }
   async leave (options) { return this.#call('leave', optionsOf('leave', options, { discardUnsent: FLAG })) }
@@ -107,6 +114,9 @@ export class Database {
   }
 
   async inviteOwnDevice (terms) { return this.#link('inviteOwnDevice', termsOf('inviteOwnDevice', terms)) }
+  async inviteDevice (member, terms) { return this.#link('inviteDevice', { ...termsOf('inviteDevice', terms), member }) }
+  async signOut () { await this.#call('signOut') }
+  isRecoverable () { return this.#call('isRecoverable') }
   members () { return this.#call('members') }
   observeMembers (next, failed) { return this.#observe('observeMembers', {}, () => next, failed) }
 

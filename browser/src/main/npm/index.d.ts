@@ -296,6 +296,8 @@ export interface Collection<T = any> {
    * admin role.
    */
   erase (filter: Filter<T>): Promise<{ erasedCount: number }>
+  /** Returns the `_id` of each deleted document that matched the filter before its deletion, and is not erased. */
+  deletedIds (filter?: Filter<T>): Promise<any[]>
   /**
    * Permanently removes the former values of the matching documents on all devices. Their current contents, conflicts,
    * commits and concurrent edits are preserved, and deleted documents are skipped. A short value can still be guessed
@@ -560,6 +562,12 @@ export interface Database {
    */
   dropCollectionEverywhere (name: string): Promise<void>
   /**
+   * Permanently erases a collection and its name on all devices, including concurrent writes. Using the name again creates
+   * an empty collection. Requires the admin role in a private database. Fails with `UnknownCollection` if the collection
+   * is unknown or already erased.
+   */
+  eraseCollection (name: string): Promise<void>
+  /**
    * Evicts a collection, or drops the collection everywhere. Returns false if the collection does not exist.
    * @deprecated Use {@link evictCollection} or {@link dropCollectionEverywhere}.
    */
@@ -570,6 +578,8 @@ export interface Database {
   setRules (name: string, rules: CollectionRules): Promise<void>
   /** Stops syncing the database on this device. Changes that no peer has are sent first, unless `discardUnsent` is set. */
   leave (options?: { discardUnsent?: boolean }): Promise<void>
+  /** Returns the name of the database on this device, or null if the database has no name. Names are not synced. */
+  name (): Promise<string | null>
   /** Sets the name by which `pleach.database(name)` opens the database on this device. The name must be unused. */
   setName (name: string): Promise<void>
   /**
@@ -592,6 +602,12 @@ export interface Database {
    * database, or with `isFull` if the quota of the token's user is exhausted. Fails with `NotHosted` if the node refuses.
    */
   hostAt (address: string, token: string): Promise<{ name: string, databases: number, bytes: number, bytesMax: number, isFull: boolean }>
+  /**
+   * Asks a node to delete its hosted copy, which frees the quota. The token must belong to the user who first called
+   * `hostAt`. This device first downloads the data that only the node has, unless `discardUnsent` is set. Fails with
+   * `NotHosted` if the download is incomplete or the node refuses. Repeating the call is safe.
+   */
+  stopHostingAt (address: string, token: string, options?: { discardUnsent?: boolean }): Promise<void>
 
   /** Returns what this device has not sent or received, and why. Does not wait for peers. */
   syncState (): Promise<SyncState>
@@ -607,6 +623,18 @@ export interface Database {
   invite (terms: { role: Role, name?: string, collections?: string[] } & Validity): Promise<string>
   /** Returns a link with which another of your own devices joins. */
   inviteOwnDevice (validity?: Validity): Promise<string>
+  /**
+   * Returns a link with which one device joins an existing member, identified by name or id. Fails with `NotAllowed` if
+   * the member was removed, or if this device may not invite a member with that role.
+   */
+  inviteDevice (member: string, validity?: Validity): Promise<string>
+  /**
+   * Removes this device from its member, so that the device can join with any member's invite. Sync first. The writes of
+   * this device stay in effect, and the documents stay readable here. Fails with `NotAllowed` on the only owner device.
+   */
+  signOut (): Promise<void>
+  /** Returns true if the database has a recovery link. Returns false until a joining device has synced with a member. */
+  isRecoverable (): Promise<boolean>
   members (): Promise<Member[]>
   observeMembers (next: (members: Member[]) => void, failed?: (error: PleachError) => void): Stop
   /** Changes the role of a member, identified by name or id. */
@@ -715,6 +743,12 @@ export interface Pleach {
   room (secret: string): Promise<Database>
   /** Creates a private database, which has members with roles. `owner` is the name of its first member. */
   createPrivateDatabase (owner?: string): Promise<Database>
+  /**
+   * Creates a private database with a recovery link. A device that joins with the link becomes an owner device that
+   * outranks all others. The link is not stored, never expires, and cannot be revoked or obtained again. If the call fails
+   * or the page closes during the call, an empty database may remain whose link nobody has.
+   */
+  createRecoverableDatabase (owner?: string): Promise<{ database: Database, recoveryLink: string }>
   /** Creates a public database. Anyone who has its link may read and write. */
   createDatabase (): Promise<Database>
   /** @deprecated Use {@link createPrivateDatabase}, or omit the options. */
@@ -722,6 +756,7 @@ export interface Pleach {
   /**
    * Joins a database by an invite, or by the address of a public database. Joining again returns the same database.
    * With `collections`, only those collections are synced until another collection is used or subscribed to.
+   * A recovery link is not stored: join again if this page closes before the device has reached a member or a host.
    */
   join (invite: string, options?: { device?: string, collections?: string[] }): Promise<Database>
   /** Keeps the peer at an address, such as `wss://example.org` or `/dns4/example.org/tcp/443/wss`, up to date from now on. */
@@ -766,6 +801,11 @@ export interface Pleach {
    * Retries while no peer has the bytes. No attempt starts after the timeout in ms, by default 10,000.
    */
   getAttachment (attachment: Attachment, options?: { timeout?: number }): Promise<Blob>
+  /**
+   * Permanently deletes the bytes of an attachment from this device, which never fetches them again. `compact` then removes
+   * the bytes from the files. Other devices keep their copies while a document references the attachment.
+   */
+  eraseAttachment (attachment: Attachment): Promise<void>
   /**
    * Removes erased data from this device's files. This also happens automatically half a minute after an erasure, or
    * after the next start.

@@ -9,6 +9,8 @@ import { Attachment, original } from './values.js'
 /** The number of bytes of a file that are passed to the engine in one call. */
 const PART_BYTES = 1 << 20
 
+const RECOVERY_SECRET_BYTES = 32
+
 /**
  * The default time to wait for an attachment. A document often arrives before an intermediate node has fetched the
  * bytes of its attachment.
@@ -54,9 +56,25 @@ export class Pleach {
     return this.createDatabase({ closed: true, owner })
   }
 
+  /** This tab generates the secret, so that the link survives a change of the engine although no engine stores the link. */
+  async createRecoverableDatabase (owner = '') {
+    if (typeof owner !== 'string') throw invalid(`createRecoverableDatabase takes the name of the owner, such as 'Alice'; got ${describe(owner)}`)
+    const secret = crypto.getRandomValues(new Uint8Array(RECOVERY_SECRET_BYTES))
+    const database = new Database(this.#client, await this.#client.call('createRecoverableDatabase', { owner, secret }))
+    return { database, recoveryLink: await this.#client.call('recoveryLink', { database: database.address, secret }) }
+  }
+
   async join (invite, given) {
     const options = optionsOf('join', given, { device: TEXT, collections: LIST })
-    return new Database(this.#client, await this.#client.call('join', { ...options, invite }))
+    const joined = await this.#client.call('join', { ...options, invite })
+    if (joined.isRecovery) this.#resumeRecoveryAfterTakeover(invite, options.device)
+    return new Database(this.#client, joined)
+  }
+
+  /** Passes a recovery link to each new engine until the recovery has ended, because no engine stores the link. */
+  #resumeRecoveryAfterTakeover (invite, device) {
+    const failed = e => e.kind === 'UnknownDatabase' || reportFailure(e) // The device may have left the database.
+    const stop = this.#client.observe('resumeRecovery', { invite, device }, () => () => stop(), failed)
   }
 
   async addPeer (address) { return this.#client.call('addPeer', { address: addressOf(address) }) }
@@ -155,6 +173,12 @@ export class Pleach {
         }
       }, reject, e => e.kind === 'Unavailable' && performance.now() < end)
     })
+  }
+
+  async eraseAttachment (given) {
+    const attachment = original(given)
+    if (!(attachment instanceof Attachment)) throw invalid(`eraseAttachment takes an attachment of a document, got ${describe(attachment)}`)
+    await this.#client.call('eraseAttachment', { attachment })
   }
 
   close () {

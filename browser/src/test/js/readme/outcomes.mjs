@@ -3,6 +3,13 @@ import { open } from 'pleach'
 
 /** Maps a heading of the README to the check of its example, and to the example's variables that the check reads. */
 export const outcomes = {
+  Accounts: {
+    variables: 'recovered',
+    async check ({ recovered }) {
+      assert.deepEqual(await recovered.collection('todos').distinct('title'), ['water the hedge'])
+      assert.equal((await recovered.members()).find(member => member.isSelf).role, 'owner')
+    }
+  },
   'A part of a collection': {
     variables: 'database',
     async check ({ database }) {

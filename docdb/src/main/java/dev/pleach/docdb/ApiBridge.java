@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.executor.Waiter;
@@ -267,6 +268,16 @@ public final class ApiBridge {
   public static CompletionStage<HostedUser> hostAt(
       Database database, String node, String token, Executor steps) {
     return database.hostAt(node, token, Waiter.on(steps));
+  }
+
+  public static CompletionStage<Void> stopHostingAt(
+      Database database, String node, String token, UnsentChanges unsent, Executor steps) {
+    return database.stopHostingAt(node, token, unsent, Waiter.on(steps));
+  }
+
+  public static Database createRecoverableDatabase(
+      Pleach pleach, String owner, InviteSecret secret) {
+    return pleach.createRecoverableDatabase(owner, false, secret).database();
   }
 
   public static CompletionStage<Coverage> awaitComplete(

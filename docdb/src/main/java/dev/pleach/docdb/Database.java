@@ -24,11 +24,11 @@ import dev.pleach.docdb.internal.history.ConflictResolver;
 import dev.pleach.docdb.internal.history.ValidatedConflictHandler;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
+import dev.pleach.docdb.internal.network.HostRemoval;
 import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteFactory;
 import dev.pleach.docdb.internal.network.InviteRelays;
 import dev.pleach.docdb.internal.network.ServerAddress;
-import dev.pleach.docdb.internal.network.UnhostRequest;
 import dev.pleach.docdb.internal.revert.WriteReverter;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
@@ -221,12 +221,17 @@ public final class Database implements JsonConvertible {
    * @throws dev.pleach.port.TransportException if the node cannot be reached
    */
   public void stopHostingAt(String node, String token, UnsentChanges unsent) {
-    try {
-      setDroppedJoined(unsent == UnsentChanges.KEEP);
-      UnhostRequest.send(replica, executor, this, ServerAddress.withoutTokens(node), token, unsent);
-    } finally {
-      setDroppedJoined(false);
-    }
+    Waiter.runBlocking(executor, waiter -> stopHostingAt(node, token, unsent, waiter));
+  }
+
+  CompletionStage<Void> stopHostingAt(
+      String node, String token, UnsentChanges unsent, Waiter waiter) {
+    HostRemoval removal =
+        new HostRemoval(replica, executor, waiter, this, ServerAddress.withoutTokens(node));
+    return CompletableFuture.completedFuture(unsent == UnsentChanges.KEEP)
+        .thenAccept(this::setDroppedJoined)
+        .thenCompose(joined -> removal.start(token, unsent))
+        .whenComplete((done, failure) -> setDroppedJoined(false));
   }
 
   private void setDroppedJoined(boolean isJoined) {

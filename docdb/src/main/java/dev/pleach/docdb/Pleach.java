@@ -522,6 +522,11 @@ public final class Pleach implements AutoCloseable {
    */
   public RecoverableDatabase createRecoverableDatabase(String owner, boolean hasKeyPerCollection) {
     InviteSecret secret = Members.newSecret(options.entropy()).withKind(InviteSecret.Kind.RECOVERY);
+    return createRecoverableDatabase(owner, hasKeyPerCollection, secret);
+  }
+
+  RecoverableDatabase createRecoverableDatabase(
+      String owner, boolean hasKeyPerCollection, InviteSecret secret) {
     return executor.runWrite(
         () -> {
           Database database =

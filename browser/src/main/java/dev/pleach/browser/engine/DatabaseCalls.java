@@ -3,6 +3,7 @@ package dev.pleach.browser.engine;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -21,7 +22,12 @@ final class DatabaseCalls {
 
   /** The calls that name a collection but do not open it. */
   static final Set<String> CALLS_WITHOUT_OPENING =
-      Set.of("awaitCollection", "dropCollection", "evictCollection", "dropCollectionEverywhere");
+      Set.of(
+          "awaitCollection",
+          "dropCollection",
+          "evictCollection",
+          "dropCollectionEverywhere",
+          "eraseCollection");
 
   private final Pleach pleach;
   private final DatabaseDiscovery discovery;
@@ -50,6 +56,8 @@ final class DatabaseCalls {
         Map.entry("dropCollection", this::dropCollection),
         Map.entry("evictCollection", this::evictCollection),
         Map.entry("dropCollectionEverywhere", this::dropCollectionEverywhere),
+        Map.entry("eraseCollection", this::eraseCollection),
+        Map.entry("databaseName", in -> CallResults.stringOrNull(database(in).name())),
         Map.entry("namedDatabase", in -> onJoined(pleach.database(in.string("name")))),
         Map.entry("setName", in -> toDocument(database(in).setName(in.string("name"))).toValue()),
         Map.entry("room", in -> onJoined(pleach.room(in.string("secret")))),
@@ -110,10 +118,15 @@ final class DatabaseCalls {
   private Value join(Arguments in) {
     Invite invite = Invite.parse(in.string("invite"));
     String device = in.optionalString("device").orElse("");
-    return onJoined(
+    Database joined =
         in.has("collections")
             ? pleach.join(invite, device, in.strings("collections"))
-            : pleach.join(invite, device));
+            : pleach.join(invite, device);
+    discovery.join(joined.id());
+    Document result = toDocument(joined);
+    boolean isRecovery =
+        invite.secret().filter(secret -> secret.kind() == InviteSecret.Kind.RECOVERY).isPresent();
+    return (isRecovery ? result.with("isRecovery", true) : result).toValue();
   }
 
   private Value leave(Arguments in) {
@@ -134,7 +147,7 @@ final class DatabaseCalls {
     return Value.of(isDeleted);
   }
 
-  private static UnsentChanges unsentChanges(Arguments in) {
+  static UnsentChanges unsentChanges(Arguments in) {
     return in.isSet("discardUnsent") ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
   }
 
@@ -144,6 +157,11 @@ final class DatabaseCalls {
 
   private Value dropCollectionEverywhere(Arguments in) {
     database(in).dropCollectionEverywhere(in.string("collection"));
+    return CallHandler.noResult();
+  }
+
+  private Value eraseCollection(Arguments in) {
+    database(in).eraseCollection(in.string("collection"));
     return CallHandler.noResult();
   }
 

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Handles the calls that permanently erase documents or their history, and that compact the store's
- * files.
+ * Handles the calls that permanently erase documents, their history or attachments, and that
+ * compact the store's files.
  */
 final class ErasingCalls implements AutoCloseable {
   private final Pleach pleach;
@@ -40,6 +40,10 @@ final class ErasingCalls implements AutoCloseable {
     return Map.of(
         "erase",
         this::erase,
+        "deletedIds",
+        in -> Value.of(collections.apply(in).deletedIds(in.document("filter"))),
+        "eraseAttachment",
+        this::eraseAttachment,
         "forgetHistory",
         this::forgetHistory,
         "retention",
@@ -57,6 +61,11 @@ final class ErasingCalls implements AutoCloseable {
   private Value erase(Arguments in) {
     Document filter = in.document("filter");
     return Document.of("erasedCount", collections.apply(in).erase(filter)).toValue();
+  }
+
+  private Value eraseAttachment(Arguments in) {
+    pleach.attachments().erase(in.attachment("attachment"));
+    return CallHandler.noResult();
   }
 
   private Value forgetHistory(Arguments in) {

@@ -30,19 +30,28 @@ final class InviteLinks {
   }
 
   Value of(Invite invite) {
-    if (!invite.peers().isEmpty()) {
-      return Value.of(invite.link());
-    }
-    List<Replicator> replicators =
-        pleach.replica().status().toCompletableFuture().join().replicators();
-    if (!discovery.isAvailable() && replicators.stream().allMatch(Replicator::isConnected)) {
+    if (invite.peers().isEmpty()
+        && !discovery.isAvailable()
+        && replicators().stream().allMatch(Replicator::isConnected)) {
       LOG.warn(
           "no peer of this page has the database yet: a device that joins by this link"
               + " receives nothing until a node has joined the database too; see \"Sharing\" in"
               + " the package's README");
     }
+    return withoutWarning(invite);
+  }
+
+  private List<Replicator> replicators() {
+    return pleach.replica().status().toCompletableFuture().join().replicators();
+  }
+
+  /** Returns the link of an invite whose database need not be on another peer yet. */
+  Value withoutWarning(Invite invite) {
+    if (!invite.peers().isEmpty()) {
+      return Value.of(invite.link());
+    }
     List<PeerAddress> peers =
-        replicators.stream()
+        replicators().stream()
             .sorted(Comparator.comparingLong(Replicator::failures))
             .limit(ADDRESSES_MAX)
             .map(InviteLinks::addressWithPeerId)

@@ -41,6 +41,8 @@ final class MemberCalls {
         this::invite,
         "inviteOwnDevice",
         in -> links.of(members(in).inviteOwnDevice(validFor(in))),
+        "inviteDevice",
+        in -> links.of(members(in).inviteDevice(in.string("member"), validFor(in))),
         "grant",
         this::grant,
         "revoke",

@@ -58,6 +58,7 @@ public final class PageEngine implements AutoCloseable {
     TextCalls texts = new TextCalls(databases, observations, pleach.replica().partialSync());
     calls.putAll(databases.handlers());
     calls.putAll(new MemberCalls(databases::database, observations, links).handlers());
+    calls.putAll(new AccountCalls(pleach, databases, observations, links).handlers());
     calls.putAll(new QueryCalls(databases::collection, observations).handlers());
     calls.putAll(documents.handlers());
     calls.putAll(new HistoryCalls(databases::collection).handlers());

@@ -69,6 +69,8 @@ final class SyncCalls {
         this::awaitPeers,
         "hostAt",
         this::hostAt,
+        "stopHostingAt",
+        this::stopHostingAt,
         "setOnline",
         this::setOnline);
   }
@@ -103,6 +105,16 @@ final class SyncCalls {
                         "isFull",
                         user.isFull())
                     .toValue());
+  }
+
+  private CompletionStage<Value> stopHostingAt(Arguments in) {
+    return ApiBridge.stopHostingAt(
+            databases.database(in),
+            dialable(in).text(),
+            in.string("token"),
+            DatabaseCalls.unsentChanges(in),
+            observations::runLater)
+        .thenApply(done -> CallHandler.noResult());
   }
 
   private Value observeStatus(Arguments in) {

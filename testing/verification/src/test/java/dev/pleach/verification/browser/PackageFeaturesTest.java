@@ -10,18 +10,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code features.mjs}, which tests the npm package under Node against a hosting node. */
+/** Runs the scripts that test the npm package under Node against a hosting node. */
 @Tag("interop")
 class PackageFeaturesTest {
   private static final Path ROOT =
       Path.of(System.getProperty("pleach.root", "..")).toAbsolutePath();
   private static final String SECRET = "a secret that is only for this test";
 
-  @Test
-  void features_underNode_pass(@TempDir Path folder) throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"features.mjs", "accounts.mjs"})
+  void script_underNode_passes(String name, @TempDir Path folder) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node");
     assumeTrue(Files.exists(node), "needs the Node version that .ci/interop-setup installs");
     String token = new HostTokens(List.of(SECRET)).issue("alice");
@@ -33,7 +35,7 @@ class PackageFeaturesTest {
       Process script =
           new ProcessBuilder(
                   node.toString(),
-                  "browser/src/test/js/features.mjs",
+                  "browser/src/test/js/" + name,
                   folder.toString(),
                   url,
                   token,

@@ -1,0 +1,142 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.CollectionState;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.Waiter;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Replica;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Asks a hosting node to delete a database. Must not be used on the engine thread. */
+public final class HostRemoval {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final Replica replica;
+  private final EngineInvoker executor;
+  private final Waiter waiter;
+  private final Database local;
+  private final PeerAddress node;
+  private final ScopeId common;
+  private final DatabaseHosts hosts;
+
+  public HostRemoval(
+      Replica replica, EngineInvoker executor, Waiter waiter, Database local, PeerAddress node) {
+    this.replica = replica;
+    this.executor = executor;
+    this.waiter = waiter;
+    this.local = local;
+    this.node = node;
+    this.common = JoinedDatabase.commonScopeOf(local.id());
+    this.hosts = new DatabaseHosts(replica, local.id());
+  }
+
+  /** Sends an {@link UnhostRequest}, and removes the node from the hosts of the database. */
+  public CompletionStage<Void> start(String token, UnsentChanges unsent) {
+    return waiter
+        .waitFor(replica.connect(node))
+        .thenCompose(
+            peer ->
+                unsent == UnsentChanges.KEEP
+                    ? download(peer)
+                        .thenCompose(digest -> requestDeletion(peer, token, digest))
+                        .thenCompose(this::uploadToSuccessor)
+                    : requestDeletion(peer, token, Value.NULL).thenAccept(hasSuccessor -> {}));
+  }
+
+  /** Downloads the data that only the node has, and completes with the digest of the local copy. */
+  private CompletionStage<Value> download(PeerId peer) {
+    requireNoPartialCollection();
+    return waiter
+        .waitFor(replica.syncOnce(TIMEOUT))
+        .thenCompose(synced -> downloadAttachments(peer));
+  }
+
+  private CompletionStage<Value> downloadAttachments(PeerId peer) {
+    Set<ScopeId> scopes = local.scopes();
+    // The digest comes first, so that the host refuses if a later document adds an attachment.
+    Value digest =
+        executor.await(() -> executor.call(() -> UnhostRequest.digestOf(replica, scopes)));
+    return waiter
+        .waitFor(replica.syncStates().keepLastCopies(peer, common, scopes))
+        .thenApply(
+            hasAll -> {
+              if (!hasAll) {
+                throw ApiBridge.newNotHostedException(
+                    node
+                        + " may have the last copy of an attachment that this device could not"
+                        + " download: free disk space and repeat the call, call hostAt for"
+                        + " another host, or use UnsentChanges.DISCARD (--discard-unsent)");
+              }
+              return digest;
+            });
+  }
+
+  /** Completes after the deletion, with true if the database has another host. */
+  private CompletionStage<Boolean> requestDeletion(PeerId peer, String token, Value digest) {
+    Optional<PeerAddress> successor =
+        executor.await(() -> hosts.listWithout(peer)).stream().findFirst();
+    byte[] request = new UnhostRequest(token, local.id(), digest, successor).encode();
+    return waiter
+        .waitFor(replica.requests().ask(peer, request, TIMEOUT))
+        .thenAccept(this::requireDeleted)
+        // The connection would still report the deleted scopes as in sync. A replicator reconnects.
+        .thenCompose(deleted -> waiter.waitFor(replica.disconnect(peer)))
+        .thenApply(
+            disconnected -> {
+              executor.await(() -> replica.syncStates().withdrawConfirmations(peer, common));
+              executor.await(() -> hosts.remove(peer, node));
+              return successor.isPresent();
+            });
+  }
+
+  private CompletionStage<Void> uploadToSuccessor(boolean hasSuccessor) {
+    return hasSuccessor
+        ? waiter.waitFor(replica.syncOnce(TIMEOUT)).thenAccept(synced -> {})
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private void requireDeleted(Optional<byte[]> encoded) {
+    Value response =
+        encoded
+            .flatMap(bytes -> HostRequest.decodeList(bytes).stream().findFirst())
+            .orElse(Value.NULL);
+    if (!response.equals(Value.of(true))) {
+      throw ApiBridge.newNotHostedException(node + describeFailure(response));
+    }
+  }
+
+  /** Even a partial device that has all documents may evict them, relying on the host. */
+  private void requireNoPartialCollection() {
+    for (String name : local.localCollections()) {
+      if (local.collectionState(name) == CollectionState.PARTIAL) {
+        throw ApiBridge.newNotHostedException(
+            "collection '"
+                + name
+                + "' has subscriptions, so this device is no copy: call Subscriptions.syncAll first, or use UnsentChanges.DISCARD (--discard-unsent)");
+      }
+    }
+  }
+
+  private static String describeFailure(Value response) {
+    if (response instanceof Value.Text reason) {
+      return " refuses: " + reason.value().replaceAll("\\p{Cntrl}", " ");
+    }
+    return response.equals(Value.of(false))
+        ? " may have changes that this device lacks: sync all collections first,"
+            + " or use UnsentChanges.DISCARD (--discard-unsent)"
+        : " did not respond within "
+            + TIMEOUT.toSeconds()
+            + " s: repeat the call to learn whether the database is deleted";
+  }
+}
