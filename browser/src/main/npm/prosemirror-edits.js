@@ -46,6 +46,18 @@ function documentTokens (doc, head, tail, hasCharacter) {
 const isSameNode = (old, now) => old.text === now.text && (old.text === '\n' ||
   (old.text === OBJECT && old.marks[NODE]?.type === now.marks[NODE]?.type && old.marks[NODE]?.attrs?.src === now.marks[NODE]?.attrs?.src))
 
+/** Returns `{ index, count, key }` of each block with content that lies completely in a range of tokens. */
+function wholeBlocks (tokens, from, to) {
+  const blocks = []
+  for (let index = from, end; index < to; index = end) {
+    for (end = index + 1; end < tokens.length && end <= to && !tokens[end].node;) end++
+    const { node } = tokens[index]
+    if (!node || end > to || (end === index + 1 && !node.isLeaf)) continue
+    blocks.push({ index, count: end - index, key: JSON.stringify(tokens.slice(index, end).map(({ text, marks }) => marks[NODE] ?? text)) })
+  }
+  return blocks
+}
+
 /** Returns the pairs `[old, now]` of tokens. An inserted token lacks `old`, and a deleted token lacks `now`. */
 function align (old, now, mapping) {
   const pairs = []
@@ -58,15 +70,28 @@ function align (old, now, mapping) {
     while (i + kept < oldEnd) pairs.push([old[i++]])
     while (i < oldEnd) pairs.push([old[i++], now[j++]])
   }
+  // Some commands replace blocks with their copies, as when Tiptap converts a bullet list to a task list.
+  function keepCopiesUpTo (oldEnd, nowEnd) {
+    if (i < oldEnd && j < nowEnd) {
+      const copies = Map.groupBy(wholeBlocks(now, j, nowEnd), block => block.key)
+      for (const { index, count, key } of wholeBlocks(old, i, oldEnd)) {
+        const copy = copies.get(key)?.find(block => block.index >= j)
+        if (!copy) continue
+        replaceUpTo(index, copy.index)
+        while (i < index + count) pairs.push([old[i++], now[j++]])
+      }
+    }
+    replaceUpTo(oldEnd, nowEnd)
+  }
   const indexes = new Map(now.map(({ pos }, index) => [pos, index]))
   old.forEach(({ pos, text }, index) => {
     const mapped = mapping.mapResult(pos, 1)
     const target = indexes.get(mapped.pos)
     if (mapped.deleted || !(target >= j) || now[target].text !== text) return
-    replaceUpTo(index, target)
+    keepCopiesUpTo(index, target)
     pairs.push([old[i++], now[j++]])
   })
-  replaceUpTo(old.length, now.length)
+  keepCopiesUpTo(old.length, now.length)
   return pairs
 }
 

@@ -15,8 +15,8 @@ const isImage = file => TYPES.includes(file?.type)
 const keyOf = src => typeof src === 'string' ? /^attachment:([\w-]{1,100})$/.exec(src)?.[1] : undefined
 
 /**
- * The images of one text. Pleach delivers and keeps only the attachments that a field references, so a field beside the
- * text references each image. Deleting an image keeps the reference, because any user may undo the deletion.
+ * The images of one text. A field beside the text references each attachment, so copied HTML never contains the key that
+ * decrypts an image. Deleting an image keeps the reference, because any user may undo the deletion.
  */
 export class ImageStore {
   #pleach
