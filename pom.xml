@@ -563,6 +563,62 @@
         <artifactId>jackson-dataformat-xml</artifactId>
         <version>${jackson3.version}</version>
       </dependency>
+      <!-- The editor of "pleach demo" for web pages. No published artifact contains these libraries. -->
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>orderedmap</artifactId>
+        <version>2.1.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-commands</artifactId>
+        <version>1.7.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-inputrules</artifactId>
+        <version>1.5.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-keymap</artifactId>
+        <version>1.2.3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-model</artifactId>
+        <version>1.25.4</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-schema-basic</artifactId>
+        <version>1.2.4</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-schema-list</artifactId>
+        <version>1.5.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-state</artifactId>
+        <version>1.4.4</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-transform</artifactId>
+        <version>1.11.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>prosemirror-view</artifactId>
+        <version>1.41.5</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>w3c-keyname</artifactId>
+        <version>2.2.8</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

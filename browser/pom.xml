@@ -221,6 +221,66 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The demo page gets its editor from WebJars, so that the demo needs neither npm nor a CDN. -->
+            <id>demo-libraries</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <skip>${exec.skip}</skip>
+              <outputDirectory>${project.build.directory}/demo-libraries</outputDirectory>
+              <includes>**/dist/index.js,**/w3c-keyname/*/index.js,**/prosemirror.css,**/webjars/*/*/LICENSE</includes>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>orderedmap</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-commands</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-inputrules</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-keymap</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-model</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-schema-basic</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-schema-list</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-state</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-transform</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>prosemirror-view</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>w3c-keyname</artifactId>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- NpmLicensesTest reads this list. -->
             <id>npm-dependencies</id>
             <phase>generate-test-resources</phase>

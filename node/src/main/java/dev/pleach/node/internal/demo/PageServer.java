@@ -5,23 +5,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.pleach.dag.Digest;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/** Serves the files of the demo page that runs as a peer, and the files of the npm package. */
+/** Serves the files of the demo page that runs as a peer, and the files of its libraries. */
 final class PageServer implements AutoCloseable {
   /**
    * The preferred port. The port stays the same between demos, because a browser stores a separate
@@ -30,47 +31,55 @@ final class PageServer implements AutoCloseable {
   private static final int PREFERRED_PORT = 8765;
 
   private static final String RESOURCES = "/dev/pleach/node/web/page/";
-  private static final String PACKAGE = "/pleach/";
+  private static final Pattern IMPORT_MAP = Pattern.compile("<script type=\"importmap\">([^<]*)");
   private static final Pattern NAME = Pattern.compile("[a-zA-Z-]+\\.[a-z]+");
 
   private static final Map<String, String> TYPES =
       Map.of(
-          "html", "text/html; charset=utf-8",
-          "js", "text/javascript; charset=utf-8",
-          "json", "application/json",
-          "svg", "image/svg+xml",
-          "webmanifest", "application/manifest+json",
-          "wasm", "application/wasm");
-
-  /** The policy allows {@code wasm-unsafe-eval}, because the engine is WebAssembly. */
-  private static final String POLICY =
-      "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'unsafe-inline';"
-          + " connect-src *; base-uri 'none'; frame-ancestors 'none'";
+          "css",
+          "text/css; charset=utf-8",
+          "txt",
+          "text/plain; charset=utf-8",
+          "html",
+          "text/html; charset=utf-8",
+          "js",
+          "text/javascript; charset=utf-8",
+          "json",
+          "application/json",
+          "svg",
+          "image/svg+xml",
+          "webmanifest",
+          "application/manifest+json",
+          "wasm",
+          "application/wasm");
 
   private final HttpServer server;
-  private final Path npmPackage;
+  private final PageLibraries libraries;
   private final byte[] settings;
 
-  private PageServer(HttpServer server, Path npmPackage, String signals) {
+  private PageServer(HttpServer server, PageLibraries libraries, String signals) {
     this.server = server;
-    this.npmPackage = npmPackage;
-    this.settings =
-        Json.object("signals", List.of(signals), "files", files(npmPackage)).getBytes(UTF_8);
+    this.libraries = libraries;
+    // The page caches the listed files for offline use.
+    List<String> files = libraries.files().keySet().stream().sorted().toList();
+    this.settings = Json.object("signals", List.of(signals), "files", files).getBytes(UTF_8);
   }
 
   /**
-   * Returns the JavaScript and WebAssembly files of the package. The page caches these files for
-   * offline use.
+   * Returns the content security policy of a response. The policy allows WebAssembly, and the
+   * import map of the given HTML, because browsers accept only inline import maps.
    */
-  private static List<String> files(Path npmPackage) {
-    try (Stream<Path> all = Files.list(npmPackage)) {
-      return all.map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".js") || name.endsWith(".wasm"))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + npmPackage, e);
+  private static String policy(String html) {
+    Matcher map = IMPORT_MAP.matcher(html.replace("\r\n", "\n"));
+    String scripts = "'self' 'wasm-unsafe-eval'";
+    if (map.find()) {
+      byte[] hash = Digest.sha256(map.group(1).getBytes(UTF_8)).bytes();
+      scripts += " 'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
     }
+    return "default-src 'self'; script-src "
+        + scripts
+        + "; style-src 'self' 'unsafe-inline'; connect-src *; base-uri 'none';"
+        + " frame-ancestors 'none'";
   }
 
   /**
@@ -80,13 +89,8 @@ final class PageServer implements AutoCloseable {
    * @param signals the URL of the signalling server on which pages find each other
    */
   static PageServer start(InetAddress host, Path npmPackage, String signals) {
-    if (!Files.exists(npmPackage.resolve("pleach.wasm"))) {
-      throw new Failures.FailedException(
-          "the WebAssembly engine is missing from "
-              + npmPackage
-              + "; build the engine with './mvnw -pl browser -am -Dmaven.test.skip package'");
-    }
-    PageServer page = new PageServer(bind(host), npmPackage, signals);
+    PageLibraries libraries = new PageLibraries(npmPackage);
+    PageServer page = new PageServer(bind(host), libraries, signals);
     page.server.createContext("/", page::handle);
     page.server.start();
     return page;
@@ -130,7 +134,8 @@ final class PageServer implements AutoCloseable {
       String extension = name.endsWith("/") ? "html" : name.substring(name.lastIndexOf('.') + 1);
       Headers headers = exchange.getResponseHeaders();
       headers.set("Content-Type", TYPES.getOrDefault(extension, "application/octet-stream"));
-      headers.set("Content-Security-Policy", POLICY);
+      String html = extension.equals("html") ? new String(file.get(), UTF_8) : "";
+      headers.set("Content-Security-Policy", policy(html));
       headers.set("Cache-Control", "no-cache");
       headers.set("X-Content-Type-Options", "nosniff");
       exchange.sendResponseHeaders(200, file.get().length);
@@ -139,10 +144,10 @@ final class PageServer implements AutoCloseable {
   }
 
   private Optional<byte[]> file(String path) throws IOException {
-    boolean isPackageFile = path.startsWith(PACKAGE);
-    String name = path.substring(isPackageFile ? PACKAGE.length() : 1);
-    if (name.isEmpty()) {
-      name = "index.html";
+    String name = path.equals("/") ? "index.html" : path.substring(1);
+    Path library = libraries.files().get(name);
+    if (library != null) {
+      return Optional.of(Files.readAllBytes(library));
     }
     if (!NAME.matcher(name).matches()) {
       return Optional.empty();
@@ -150,9 +155,8 @@ final class PageServer implements AutoCloseable {
     if (path.equals("/settings.json")) {
       return Optional.of(settings);
     }
-    if (isPackageFile) {
-      Path file = npmPackage.resolve(name);
-      return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
+    if (path.equals("/licenses.txt")) {
+      return Optional.of(libraries.readLicenses().getBytes(UTF_8));
     }
     try (InputStream in = PageServer.class.getResourceAsStream(RESOURCES + name)) {
       return in == null ? Optional.empty() : Optional.of(in.readAllBytes());

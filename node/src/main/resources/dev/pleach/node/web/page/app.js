@@ -2,6 +2,7 @@
 // other peers whenever those peers are reachable.
 import { bindNotes } from './notes.js'
 import { open } from './pleach/index.js'
+import { SavedIndicator } from './saved.js'
 
 const NAMES = ['Alder', 'Birch', 'Cedar', 'Elm', 'Hazel', 'Holly', 'Linden', 'Maple', 'Oak', 'Rowan', 'Willow', 'Yew']
 
@@ -15,6 +16,8 @@ function fail (e) {
   $('error').textContent = e.message
   console.error(e)
 }
+
+const saved = new SavedIndicator($('saved'), fail)
 
 /** Returns the list of the invite in the link, otherwise a list that is stored locally, otherwise a new list. */
 async function listOf (pleach) {
@@ -37,18 +40,24 @@ function row (todos, todo) {
   done.setAttribute('aria-label', 'Done')
   title.setAttribute('aria-label', 'Entry')
   const byId = { _id: todo._id }
-  done.onchange = () => todos.updateOne(byId, { $set: { done: done.checked } }).catch(fail)
-  title.onchange = () => todos.updateOne(byId, { $set: { title: title.value } }).catch(fail)
+  done.onchange = () => saved.track(todos.updateOne(byId, { $set: { done: done.checked } }), done).catch(fail)
   title.onkeydown = e => {
     if (e.key !== 'Enter' || e.isComposing) return
     e.preventDefault()
     title.blur()
   }
-  title.oninput = () => { field.dataset.value = title.value }
-  remove.onclick = () => todos.deleteOne(byId).catch(fail)
+  title.oninput = () => {
+    field.dataset.value = title.value
+    saved.track(todos.updateOne(byId, { $set: { title: title.value } }), title).catch(fail)
+  }
+  remove.onclick = () => saved.track(todos.deleteOne(byId)).catch(fail)
   field.append(title)
   item.append(done, field, remove)
-  return { item, done, title, field, todo: {} }
+  const parts = { item, done, title, field, todo: {} }
+  title.onblur = () => { // Displays a remote title that has arrived during the editing.
+    if (saved.isStored(title)) field.dataset.value = title.value = parts.todo.title ?? ''
+  }
+  return parts
 }
 
 function show (todos, rows, list) {
@@ -79,22 +88,20 @@ function userName () {
 }
 
 function describeState ({ isOnline, peers }, { reason, remedy }, names) {
-  if (!isOnline) return 'Offline. Edits are saved here.'
-  if (peers.length === 0) return 'Not connected. Edits are saved here.'
+  if (!isOnline) return 'Offline'
+  if (peers.length === 0) return 'Not connected'
   if (reason) return remedy
   return names.length === 0 ? 'Nobody else is here.' : `Connected to ${new Intl.ListFormat('en').format(names)}`
 }
 
-/** Displays the connection state and the sync state. The text names the other pages, and omits the node. */
+/** Displays the connection state. The text names the other pages, and omits the node. */
 function bindState (pleach, database, name) {
   let status = { isOnline: true, peers: [] }
-  let sync = { isSaved: false, reason: null }
+  let sync = { reason: null }
   let names = []
   const render = () => {
     const description = describeState(status, sync, names)
     if ($('state').textContent !== description) $('state').textContent = description // screen readers announce each write
-    $('state').classList.toggle('good', sync.isSaved && !sync.reason)
-    $('state').title = sync.isSaved ? 'All edits are saved on another device.' : 'Some edits are only on this device.'
   }
   pleach.observeStatus(now => {
     if (now.isOnline !== status.isOnline) $('online').checked = now.isOnline
@@ -156,14 +163,15 @@ async function start () {
     const title = $('title').value.trim()
     $('title').value = ''
     if (!title) return
-    todos.insertOne({ title, done: false, made: new Date() }).catch(e => {
+    saved.track(todos.insertOne({ title, done: false, made: new Date() })).catch(e => {
       $('title').value ||= title
       fail(e)
     })
   }
   const name = userName()
   $('name').textContent = `· you are ${name}`
-  bindNotes(database, $('notes'), name, fail)
+  saved.start(database)
+  bindNotes(database, { element: $('notes'), toolbar: $('formats'), name, saved, failed: fail })
   bindState(pleach, database, name)
   for (const element of document.querySelectorAll('[inert]')) element.inert = false
   await bindSharing(database)

@@ -1,29 +1,20 @@
-// Binds the shared text. A text area cannot draw other cursors, so each cursor is drawn in an invisible copy of the text.
-import { bindInput } from './pleach/input.js'
+// Binds a ProseMirror editor to the shared notes.
+import { keymap } from 'prosemirror-keymap'
+import { EditorState } from 'prosemirror-state'
+import { EditorView } from 'prosemirror-view'
+import { formatPlugins, schema } from './formats.js'
+import { redo, sharedText, undo } from './pleach/prosemirror.js'
 
-const element = (tag, properties) => Object.assign(document.createElement(tag), properties)
-
-function createLayer (value, { name, color, anchor, head }) {
-  const [from, to] = [Math.min(anchor, head), Math.max(anchor, head)]
-  const selection = element('mark', { textContent: value.slice(from, to) })
-  const caret = element('span', { className: 'caret' })
-  caret.dataset.name = name
-  const layer = element('div', { className: 'layer', ariaHidden: 'true' })
-  layer.style.setProperty('--color', color)
-  layer.append(value.slice(0, from), ...head < anchor ? [caret, selection] : [selection, caret], value.slice(to) + ' ')
-  return layer
-}
-
-export function bindNotes (database, input, name, failed) {
-  let layers = []
-  const onCursors = cursors => {
-    input.parentElement.dataset.value = input.value
-    for (const layer of layers) layer.remove()
-    layers = cursors.map(cursor => createLayer(input.value, cursor))
-    input.after(...layers)
-    for (const caret of input.parentElement.querySelectorAll('.caret')) {
-      caret.classList.toggle('right', caret.offsetLeft > input.clientWidth / 2)
+export function bindNotes (database, { element, toolbar, name, saved, failed }) {
+  const shared = sharedText(database.collection('notes').text('notes', 'text'), {
+    database,
+    cursors: { name },
+    onSaved: isStored => saved.setStored(element, isStored),
+    failed (error) {
+      saved.setFailed(element)
+      failed(error)
     }
-  }
-  bindInput(database.collection('notes').text('notes', 'text'), input, { cursors: { database, name }, onCursors, failed })
+  })
+  const plugins = [shared, keymap({ 'Mod-z': undo, 'Mod-y': redo, 'Shift-Mod-z': redo }), ...formatPlugins(toolbar)]
+  return new EditorView({ mount: element }, { state: EditorState.create({ schema, plugins }) })
 }

@@ -1,11 +1,11 @@
 // Caches the files of the page, so that the page opens offline. A timely network response takes precedence over the cache.
 const FILES = 'list'
 const PATIENCE_MILLIS = 2000
-const OWN = ['./', 'app.js', 'notes.js', 'settings.json', 'icon.svg', 'manifest.webmanifest']
+const OWN = ['./', 'app.js', 'notes.js', 'formats.js', 'saved.js', 'licenses.txt', 'settings.json', 'icon.svg', 'manifest.webmanifest']
 
 async function keepAll () {
   const { files } = await (await fetch('settings.json')).json()
-  await (await caches.open(FILES)).addAll([...OWN, ...files.map(file => `pleach/${file}`)])
+  await (await caches.open(FILES)).addAll([...OWN, ...files])
   await self.skipWaiting()
 }
 

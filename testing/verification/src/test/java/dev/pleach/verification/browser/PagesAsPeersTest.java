@@ -27,8 +27,17 @@ class PagesAsPeersTest {
       "[...document.querySelectorAll('li textarea')].map(x => x.value).sort().join()";
 
   private static final String STATE = "document.getElementById('state').textContent";
-  private static final String STATE_TITLE = "document.getElementById('state').title";
+  private static final String SAVED = "document.getElementById('saved').textContent";
   private static final String NOTES = "document.getElementById('notes')";
+
+  /** The blocks of the notes with their tags, without the names at the cursors. */
+  private static final String BLOCKS =
+      """
+      [...document.getElementById('notes').cloneNode(true).children].map(block => {
+        for (const caret of block.querySelectorAll('.pleach-remote-caret')) caret.remove()
+        return `${block.localName}: ${block.textContent}`
+      }).join()
+      """;
 
   /**
    * A script that inserts documents continuously through a second handle on the page's peer, as
@@ -63,8 +72,21 @@ class PagesAsPeersTest {
     return seen.equals("undefined") ? 0 : Integer.parseInt(seen);
   }
 
-  private static void type(BrowserTab tab, int position, String text) throws Exception {
-    tab.run("%1$s.focus(); %1$s.setSelectionRange(%2$d, %2$d)".formatted(NOTES, position));
+  /** Types at the start ({@code backward}) or the end ({@code forward}) of the notes. */
+  private static void type(BrowserTab tab, String direction, String text) throws Exception {
+    tab.await(NOTES + ".isContentEditable", "true");
+    tab.sendCommand("Emulation.setFocusEmulationEnabled", Json.node("enabled", true));
+    tab.run(NOTES + ".focus()");
+    // ProseMirror reverts a selection that it has not read yet, and a move to the start just after
+    // the focus.
+    tab.await(
+        """
+        (getSelection().modify('move', '%1$s', 'documentboundary'),
+          document.dispatchEvent(new Event('selectionchange')),
+          '%1$s' === 'forward' || getSelection().anchorOffset === 0)
+        """
+            .formatted(direction),
+        "true");
     tab.sendCommand("Input.insertText", Json.node("text", text));
   }
 
@@ -79,22 +101,48 @@ class PagesAsPeersTest {
   }
 
   private static void checkOfflineEditing(BrowserTab ann, BrowserTab bob) throws Exception {
-    type(ann, 0, "hedge");
-    bob.await(NOTES + ".value", "hedge");
-    ann.run(NOTES + ".setSelectionRange(1, 5)");
-    bob.await("document.querySelector('.layer mark')?.textContent", "edge");
+    type(ann, "forward", "hedge");
+    bob.await(BLOCKS, "p: hedge");
+    ann.run(
+        """
+        for (let i = 0; i < 4; i++) getSelection().modify('extend', 'backward', 'character')
+        document.dispatchEvent(new Event('selectionchange'))
+        """);
+    bob.await("document.querySelector('.pleach-remote-selection')?.textContent", "edge");
+    bob.await(SAVED, "All saved");
 
     bob.run("document.getElementById('online').click()");
-    bob.await(STATE, "Offline. Edits are saved here.");
-    type(ann, 0, "the ");
-    type(bob, 5, " grows");
-    ann.await(NOTES + ".value", "the hedge");
-    bob.await(NOTES + ".value", "hedge grows");
-    bob.await(STATE_TITLE, "Some edits are only on this device.");
+    bob.await(STATE, "Offline");
+    type(ann, "backward", "the ");
+    ann.run("document.querySelector('[name=Heading]').click()");
+    bob.run(
+        """
+        window.states = []
+        new MutationObserver(() => states.push(%s))
+          .observe(document.getElementById('saved'), { childList: true })
+        """
+            .formatted(SAVED));
+    type(bob, "forward", " grows");
+    assertThat(bob.run("return " + SAVED)).isNotEqualTo("All saved");
+    ann.await(BLOCKS, "h2: the hedge");
+    bob.await(BLOCKS, "p: hedge grows");
+    bob.await(SAVED, "Saved only on this device");
+    assertThat(bob.run("return states.slice(states.indexOf('Saving…')).join()"))
+        .startsWith("Saving…")
+        .doesNotContain("All saved");
     bob.run("document.getElementById('online').click()");
-    ann.await(NOTES + ".value", "the hedge grows");
-    bob.await(NOTES + ".value", "the hedge grows");
-    bob.await(STATE_TITLE, "All edits are saved on another device.");
+    ann.await(BLOCKS, "h2: the hedge grows");
+    bob.await(BLOCKS, "h2: the hedge grows");
+    bob.await(SAVED, "All saved");
+  }
+
+  private static void checkRefusedWrite(BrowserTab tab) throws Exception {
+    String edit =
+        "const title = document.querySelector('li textarea'); title.value = %s; title.oninput()";
+    tab.run(edit.formatted("'x'.repeat(300_000)"));
+    tab.await(SAVED, "Not saved");
+    tab.run(edit.formatted("'hedge'"));
+    tab.await(SAVED, "All saved");
   }
 
   @Test
@@ -117,6 +165,9 @@ class PagesAsPeersTest {
         ann.awaitValue(TITLES, "eggs,hedge");
         ann.await(STATE + ".startsWith('Connected to')", "true");
         checkCopyButton(ann);
+        checkRefusedWrite(ann);
+        assertThat(ann.run("return (await fetch('licenses.txt')).text()"))
+            .contains("# prosemirror-view", "Permission is hereby granted");
         checkOfflineEditing(ann, bob);
         ann.run("window.peer = await (await import('./pleach/index.js')).open({ name: 'list' })");
         ann.await("(await peer.status()).peers.length", "2");
@@ -134,6 +185,7 @@ class PagesAsPeersTest {
           BrowserTab bob =
               again.open(link)) { // the web server has stopped, so the page loads from its cache
         bob.awaitValue(TITLES + ".includes('milk')", "true");
+        bob.await(BLOCKS, "h2: the hedge grows");
         String titles = bob.evaluateToString(TITLES);
         for (int i = 0; i < last; i++) {
           assertThat(titles.split(",")).contains("n" + i);
