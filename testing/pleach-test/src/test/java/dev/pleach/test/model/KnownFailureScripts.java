@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.member.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ final class KnownFailureScripts {
       case COPIED_CHARACTER -> revertDeletionTwice(script);
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
+      case REPLACED_JOIN -> replaceReceivedJoin(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -66,5 +68,33 @@ final class KnownFailureScripts {
     script.write(script.writer);
     script.meet(script.writer, script.admin);
     script.meet(script.owner, script.admin);
+  }
+
+  private static void replaceReceivedJoin(Script script) {
+    Run run = script.run;
+    run.log("phone joins with an invite from " + script.owner);
+    Peer phone = run.join("phone", Role.WRITE, "*");
+    // The second invite follows the first invite in the member log, so the first join wins.
+    script.meet(script.owner, script.admin);
+    SignIns.Invitation second = AccountActions.inviteWriter(run, script.admin, "user");
+    deliverJoinWithoutConfirmation(run, phone, script.owner);
+    run.log("phone signs in as user with an invite from " + script.admin);
+    AccountActions.signIn(run, phone, second);
+    script.meet(phone, script.admin);
+  }
+
+  /** Ends the connection as soon as the inviter has the join, before any answer can arrive. */
+  private static void deliverJoinWithoutConfirmation(Run run, Peer peer, Peer inviter) {
+    run.log(peer + " meets " + inviter + " until " + inviter + " has the join");
+    run.network.heal();
+    run.network.partition(peer.device, inviter.device);
+    Duration deadline = run.network.elapsed().plusMinutes(1);
+    while (!AccountActions.isActive(inviter, peer)) {
+      if (run.network.elapsed().compareTo(deadline) > 0) {
+        throw new AssertionError(inviter + " has not received the join of " + peer);
+      }
+      run.network.pass(Duration.ofMillis(1));
+    }
+    run.network.disconnectAll();
   }
 }
