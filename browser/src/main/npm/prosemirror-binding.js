@@ -62,12 +62,18 @@ export class ViewBinding {
       synced: () => this.refreshCursors(),
       savedChanged: isSaved => onSaved?.(isSaved),
       reverted: () => { this.history = new EditHistory(invertOnSpans) },
-      isComposing: () => view.composing && (this.#wasComposing = true),
+      isComposing: () => {
+        this.#wasComposing ||= view.composing
+        return view.composing
+      },
       failed
     })
     this.#tracker = cursors && new CursorTracker(text, cursors, {
       isSynced: () => this.#binding.isSynced && !view.isDestroyed,
-      selection: () => (this.#wasFocused ||= view.hasFocus()) ? this.#selection : undefined,
+      selection: () => {
+        this.#wasFocused ||= view.hasFocus()
+        return this.#wasFocused ? this.#selection : undefined
+      },
       render: () => this.#redraw(),
       failed
     })

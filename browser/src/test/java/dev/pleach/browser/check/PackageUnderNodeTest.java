@@ -51,6 +51,18 @@ class PackageUnderNodeTest {
     assertScriptPasses("lifecycle.mjs", folder.toString());
   }
 
+  @Test
+  @Timeout(300)
+  void richTextFormats_underNode_pass() throws Exception {
+    assertScriptPasses("rich-text/formats.mjs");
+  }
+
+  @Test
+  @Timeout(300)
+  void richTextHistories_ofThreeEditors_keepAllContent() throws Exception {
+    assertScriptPasses("rich-text/random.mjs", "1", "4");
+  }
+
   private static void assertScriptPasses(String script, String... arguments) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node").toAbsolutePath();
     assumeTrue(

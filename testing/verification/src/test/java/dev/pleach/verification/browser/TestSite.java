@@ -46,11 +46,15 @@ final class TestSite implements AutoCloseable {
   private final Map<String, String> headers = new ConcurrentHashMap<>();
 
   TestSite(Path folder) throws IOException {
+    this(folder, Settings.NONE);
+  }
+
+  TestSite(Path folder, Settings transport) throws IOException {
     assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
     NodeAdapters parts =
         new NodeAdapters(
             new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE),
-            List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, Settings.NONE)),
+            List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, transport)),
             List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0/ws")));
     node =
         NodeRuntime.open(

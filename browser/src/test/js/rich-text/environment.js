@@ -1,0 +1,17 @@
+// Provides a DOM under Node, and resolves the built package and its peer dependencies. Import this module first.
+import { registerHooks } from 'node:module'
+import { JSDOM } from 'jsdom'
+
+const PACKAGE = new URL('../../../../target/npm/', import.meta.url).href
+
+registerHooks({
+  resolve (specifier, context, next) {
+    if (specifier.startsWith('pleach/')) return next(`${PACKAGE}${specifier.slice('pleach/'.length)}.js`, context)
+    const isPeerDependency = context.parentURL?.startsWith(PACKAGE) && /^(@tiptap|prosemirror-)/.test(specifier)
+    return next(specifier, isPeerDependency ? { ...context, parentURL: import.meta.url } : context)
+  }
+})
+
+const { window } = new JSDOM('<body></body>', { pretendToBeVisual: true })
+const { document, getComputedStyle, requestAnimationFrame, KeyboardEvent, Node } = window
+Object.assign(globalThis, { window, document, getComputedStyle, requestAnimationFrame, KeyboardEvent, Node, ClipboardEvent: window.Event })
