@@ -57,6 +57,7 @@ function roomOf(room) {
 const isInSync = ({ saved, complete, reason }) => saved && complete && (!reason || reason === 'no_route');
 
 function describeSyncState(sync) {
+  if (isInSync(sync) && !sync.lastSync) return 'nothing to sync yet';
   return [
     sync.saved ? 'all saved' : 'unsent changes',
     sync.unsentDocuments && many(sync.unsentDocuments, 'unsent document') + ' (including deletions)',
