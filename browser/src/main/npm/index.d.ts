@@ -432,7 +432,8 @@ export interface Text {
   watch (next: (event: TextEvent) => void, failed?: (error: PleachError) => void): Stop
   /**
    * Applies the edits if a version of a running watch is still the latest, and returns the resulting version. Otherwise
-   * changes nothing and returns null: adjust the positions to the next events, and try again.
+   * changes nothing and returns null: adjust the positions to the next events, and try again. Only the result confirms that
+   * the edits are stored; an event may come earlier.
    */
   editAt (version: TextVersion, edits: readonly TextEdit[]): Promise<TextVersion | null>
 }
