@@ -44,6 +44,7 @@ export class TextBinding {
   #earlierSyncs // the running syncs of stopped bindings of the text, whose edits the first event must include
   #lastFailure
   #hasRead = false
+  #hasSeenDocument = false
   #isLoaded = false
   #isInexact = false // true if `deferred` includes the result of a comparison
   #isReverted = false // true if `deferred` reverts forbidden edits
@@ -102,6 +103,9 @@ export class TextBinding {
 
   /** True if the editor has received the stored text. */
   get isLoaded () { return this.#isLoaded }
+
+  /** True if an event has reported that the document exists. */
+  get hasSeenDocument () { return this.#hasSeenDocument }
 
   /** True if all edits are stored on this device. */
   get isSaved () { return this.#sent.length === 0 && this.#pending.length === 0 }
@@ -252,7 +256,8 @@ export class TextBinding {
   #receiveEvents () {
     const events = this.#queue?.events
     while (this.#hasUsableEvent) {
-      const { spans, patches, isOwnEdit } = events.shift()
+      const { spans, patches, isOwnEdit, exists } = events.shift()
+      if (exists) this.#hasSeenDocument = true
       if (spans) this.#receiveSpans(normalize(spans))
       else if (!isOwnEdit || this.#sent.length === 0) {
         this.#finishWrite(false)

@@ -147,9 +147,10 @@ function withoutOverridden (op, { attributes }) {
 /**
  * Transforms two concurrent deltas. Returns the local delta for the text after the remote delta, and the remote delta
  * for the text after the local delta. Of two insertions at one position, the local insertion comes first, unless the
- * local insertion replaces the following characters. Of two values of one mark, the local value wins.
+ * local insertion replaces the following characters. Of two values of one mark, the local value wins, unless
+ * `prefersRemoteMarks` is set.
  */
-export function transform (local, remote) {
+export function transform (local, remote, { prefersRemoteMarks = false } = {}) {
   const [left, right] = [new DeltaReader(local), new DeltaReader(remote)]
   const [localOps, remoteOps] = [[], []]
   while (!left.isDone || !right.isDone) {
@@ -161,8 +162,8 @@ export function transform (local, remote) {
       remoteOps.push(right.read())
     } else {
       const [localOp, remoteOp] = readPair(left, right)
-      if (remoteOp.retain) localOps.push(localOp)
-      if (localOp.retain) remoteOps.push(withoutOverridden(remoteOp, localOp))
+      if (remoteOp.retain) localOps.push(prefersRemoteMarks ? withoutOverridden(localOp, remoteOp) : localOp)
+      if (localOp.retain) remoteOps.push(prefersRemoteMarks ? remoteOp : withoutOverridden(remoteOp, localOp))
     }
   }
   return [normalize(localOps), normalize(remoteOps)]

@@ -5,7 +5,7 @@ const STEPS_MAX = 200
 
 /** Rebases a stack of deltas, whose last delta applies to the current text. Removes deltas that become empty. */
 function rebase (stack, remote) {
-  for (let i = stack.length - 1; i >= 0; i--) [stack[i], remote] = transform(stack[i], remote)
+  for (let i = stack.length - 1; i >= 0; i--) [stack[i], remote] = transform(stack[i], remote, { prefersRemoteMarks: true })
   return stack.filter(delta => delta.length > 0)
 }
 

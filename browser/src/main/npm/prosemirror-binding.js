@@ -45,6 +45,7 @@ export class ViewBinding {
   #mayWrite = true
   #hasEdited = false
   #hasHadContent = false
+  #wasSaved = true
   #wasFocused = false
   #wasComposing = false
   #isDispatching = false
@@ -52,7 +53,7 @@ export class ViewBinding {
   history = new EditHistory(invertOnSpans)
 
   constructor (view, text, options) {
-    const { database, cursors, schemes, onSaved, failed } = this.#options = options
+    const { database, cursors, schemes, failed } = this.#options = options
     this.view = view
     this.#list = new BlockList(new Decoder(view.state.schema, schemes))
     this.#binding = new TextBinding(text, {
@@ -60,7 +61,7 @@ export class ViewBinding {
       applyRemote: delta => this.#receive(delta),
       loaded: () => this.#finishLoading(),
       synced: () => this.refreshCursors(),
-      savedChanged: isSaved => onSaved?.(isSaved),
+      savedChanged: () => this.#notifySaved(),
       reverted: () => { this.history = new EditHistory(invertOnSpans) },
       isComposing: () => {
         this.#wasComposing ||= view.composing
@@ -82,6 +83,8 @@ export class ViewBinding {
 
   get isEditable () { return Boolean(this.#doc) && this.#mayWrite && !this.#isStopped }
 
+  get #mayCreateDocument () { return !this.#hasHadContent && !this.#binding.hasSeenDocument }
+
   get #selection () {
     const { $anchor, $head } = this.view.state.selection
     return { anchor: this.#list.indexAt($anchor), head: this.#list.indexAt($head) }
@@ -93,6 +96,14 @@ export class ViewBinding {
       this.#mayWrite = WRITING_ROLES.includes(self?.role) && (self.collections.length === 0 || self.collections.includes(collection))
       this.#redraw()
     }, this.#options.failed)
+  }
+
+  #notifySaved () {
+    const { images, onSaved } = this.#options
+    const isSaved = this.#binding.isSaved && this.#imagePlaces.size === 0 && !images?.hasUnsavedReferences(this.#binding.displayed)
+    if (isSaved === this.#wasSaved) return
+    this.#wasSaved = isSaved
+    onSaved?.(isSaved)
   }
 
   #finishLoading () {
@@ -165,7 +176,11 @@ export class ViewBinding {
       this.#lastEdit = root
     }
     this.#hasEdited = true
-    this.#options.images?.addReferences(delta, !this.#hasHadContent).catch(this.#options.failed)
+    return this.#write(delta)
+  }
+
+  #write (delta) {
+    this.#options.images?.addReferences(delta, this.#mayCreateDocument).catch(this.#options.failed).finally(() => this.#notifySaved())
     this.#binding.edit(delta)
     return this.#apply(delta)
   }
@@ -193,8 +208,7 @@ export class ViewBinding {
     const hasParagraph = hasTrailingParagraph(this.#doc, this.#list.blocks)
     const selection = delta.every(op => op.retain) ? this.#selection : { anchor: endOf(delta), head: endOf(delta) }
     this.#lastEdit = undefined
-    this.#binding.edit(delta)
-    this.#render(this.#apply(delta), selection, hasParagraph, this.view.state.tr.scrollIntoView())
+    this.#render(this.#write(delta), selection, hasParagraph, this.view.state.tr.scrollIntoView())
   }
 
   /** Displays the blocks. Without a selection, the caret is placed at the end of the document. */
@@ -249,8 +263,9 @@ export class ViewBinding {
     const original = this.#doc
     this.#imagePlaces.add(place)
     try {
+      this.#notifySaved()
       for (const file of files) {
-        const src = await images.put(file, !this.#hasHadContent)
+        const src = await images.put(file, this.#mayCreateDocument)
         if (!this.isEditable) throw this.#refusal()
         const { tr, selection } = this.view.state
         const at = tr.doc === original ? pos : this.#list.positionAt(tr.doc, place.index)
@@ -259,6 +274,7 @@ export class ViewBinding {
       }
     } finally {
       this.#imagePlaces.delete(place)
+      this.#notifySaved()
     }
   }
 

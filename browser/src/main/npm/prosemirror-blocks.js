@@ -114,6 +114,9 @@ export class BlockList {
     return { first, removed, added }
   }
 
+  /** Returns the block that has the character at an index. */
+  blockAt (index) { return this.blocks[this.#find(index).number] }
+
   /** Returns the marks of the character at an index. */
   marksAt (index) {
     const { number, start } = this.#find(index)

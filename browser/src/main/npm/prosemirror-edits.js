@@ -111,17 +111,26 @@ function unknownMarksAt (list, index) {
     !name.startsWith('pm:') && !list.decoder.schema.marks[name] && isEqual(value, after[name])))
 }
 
+/** Returns the marks that change at an index. A changed value keeps the parts that the schema lacks. */
+function changedMarksAt (list, index, before, after) {
+  const changed = diffMarks(before.marks, after.marks)
+  return Object.values(changed).some(value => value && value !== true) ? list.decoder.withUnknownParts(changed, list.marksAt(index)) : changed
+}
+
 function toDelta (tr, list, index, old, now) {
   const ops = [{ retain: index }]
   let inherited
-  for (const [before, after] of align(old, now, tr.mapping)) {
+  const pairs = align(old, now, tr.mapping)
+  for (const [i, [before, after]] of pairs.entries()) {
     if (before?.length > 0) {
-      ops.push(after ? { retain: before.length, attributes: diffMarks(before.marks, after.marks) } : { delete: before.length })
+      ops.push(after ? { retain: before.length, attributes: changedMarksAt(list, index, before, after) } : { delete: before.length })
       index += before.length
       inherited = undefined
     } else if (after && !isImplicit(tr, before, after)) {
       inherited ??= unknownMarksAt(list, index)
-      ops.push({ insert: after.text, attributes: { ...inherited, ...after.marks } })
+      const isSplit = after.text === '\n' && pairs[i + 1]?.length === 2 && pairs[i + 1].every(token => token && !token.node)
+      const marks = isSplit ? list.decoder.marksAfterSplit(after.marks, list.blockAt(index).marks) : after.marks
+      ops.push({ insert: after.text, attributes: { ...inherited, ...marks } })
     }
   }
   return normalize(ops)

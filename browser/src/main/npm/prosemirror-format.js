@@ -79,6 +79,12 @@ export function validateSchema (schema) {
   }
 }
 
+/** Returns the attributes that a node type or mark type lacks, or undefined if there are no such attributes. */
+function unknownAttrs (type, attrs) {
+  const entries = Object.entries(isObject(attrs) ? attrs : {}).filter(([name]) => !type.spec.attrs?.[name])
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined
+}
+
 /** Creates nodes from marks, which other users have written and which may have any value. */
 export class Decoder {
   #schemes
@@ -111,8 +117,10 @@ export class Decoder {
         else if (validate && !validate.split('|').includes(value === null ? 'null' : typeof value)) return defaults
         String(value) // The DOM converts attributes to strings, which fails for some objects.
       }
-      type.spec.toDOM?.(type.create(attrs), true)
-      return attrs
+      // An attribute can be a part of the tag name, as in 'h1'. A space in a tag name would select any other element.
+      const tagOf = values => type.spec.toDOM?.(type.create(values), true)?.[0]
+      const tag = tagOf(attrs)
+      return typeof tag !== 'string' || /^[a-z][\w:.-]*$/i.test(tag) || tagOf(defaults).includes(' ') ? attrs : defaults
     } catch {
       return defaults
     }
@@ -128,6 +136,39 @@ export class Decoder {
   knowsBlock (marks) {
     const knows = value => this.#typeOf(value) && Object.keys(value.attrs ?? {}).every(name => this.#typeOf(value).spec.attrs?.[name])
     return [marks[BLOCK] ?? [], marks[PATH] ?? []].flat().every(knows)
+  }
+
+  /** Extends marks that replace the stored marks by the stored attributes and ancestors that the schema lacks. */
+  withUnknownParts (marks, stored) {
+    return Object.fromEntries(Object.entries(marks).map(([name, value]) => {
+      if (name === PATH) return [name, this.#extendPath(value, stored[name])]
+      if (name === BLOCK || name === NODE) return [name, this.#extendNode(value, stored[name])]
+      const unknown = value && unknownAttrs(this.schema.marks[name], stored[name])
+      return [name, unknown ? { ...unknown, ...value } : value]
+    }))
+  }
+
+  #extendNode (value, stored) {
+    const unknown = value && value.type === stored?.type && unknownAttrs(this.#typeOf(value), stored.attrs)
+    return unknown ? { ...value, attrs: { ...unknown, ...value.attrs } } : value
+  }
+
+  /** Extends only a path that keeps the types of the known ancestors. Any other path reformats the block. */
+  #extendPath (path, stored) {
+    if (!Array.isArray(stored)) return path
+    const typesOf = values => values.filter(value => this.#typeOf(value)).map(({ type }) => type)
+    if (!isEqual(typesOf(stored), typesOf(path ?? []))) return path
+    let next = 0
+    return stored.map(value => this.#typeOf(value) ? this.#extendNode(path[next++], value) : value)
+  }
+
+  /** Returns the marks of a block that receives content from a split block, with the formats that the schema lacks. */
+  marksAfterSplit (marks, stored) {
+    if (this.knowsBlock(stored)) return marks
+    const extended = this.withUnknownParts({ [PATH]: null, ...marks }, stored)
+    const type = this.#typeOf(stored[BLOCK])
+    if (!type || type === paragraphOf(this.schema)) extended[BLOCK] ??= stored[BLOCK]
+    return Object.fromEntries(Object.entries(extended).filter(([, value]) => value))
   }
 
   /** Returns the known ancestors of a block as `{ type, attrs, start }`. */

@@ -13,6 +13,7 @@ const references = new WeakMap()
 
 const isImage = file => TYPES.includes(file?.type)
 const keyOf = src => typeof src === 'string' ? /^attachment:([\w-]{1,100})$/.exec(src)?.[1] : undefined
+const keysOf = ops => ops.map(op => keyOf(op.attributes?.[NODE]?.attrs?.src))
 
 /**
  * The images of one text. A field beside the text references each attachment, so copied HTML never contains the key that
@@ -24,8 +25,9 @@ export class ImageStore {
   #filter
   #field
   #known
-  #writtenKeys = new Set()
+  #newKeys = new Set() // the keys that `put` has written, until their images are inserted
   #failedKeys = []
+  #runningWrites = 0
 
   constructor (pleach, database, text) {
     const { collection, id, path } = read(String(text))
@@ -43,24 +45,30 @@ export class ImageStore {
     const key = crypto.randomUUID()
     this.#known.set(key, await this.#pleach.putAttachment(file))
     await this.#writeReference(key, mayCreateDocument)
+    this.#newKeys.add(key)
     return `attachment:${key}`
   }
 
-  /** Makes the document reference the images that a delta pastes from other documents. Retries earlier failures. */
+  /** Returns true if a reference is being added, or if adding the reference of an image in the spans has failed. */
+  hasUnsavedReferences (spans) { return this.#runningWrites > 0 || this.#failedKeys.some(key => keysOf(spans).includes(key)) }
+
+  /** Makes the document reference the images that a delta pastes or restores. Retries earlier failures. */
   async addReferences (delta, mayCreateDocument) {
-    const keys = [...this.#failedKeys.splice(0), ...delta.map(op => keyOf(op.attributes?.[NODE]?.attrs?.src))]
-    await Promise.all(keys.filter(key => this.#known.has(key) && !this.#writtenKeys.has(key)).map(key =>
-      this.#writeReference(key, mayCreateDocument).catch(error => {
-        if (error.kind !== 'NotAllowed') this.#failedKeys.push(key)
-        throw error
-      })))
+    const keys = [...new Set([...this.#failedKeys.splice(0), ...keysOf(delta)])].filter(key => this.#known.has(key) && !this.#newKeys.delete(key))
+    const errors = []
+    this.#runningWrites += keys.length
+    await Promise.all(keys.map(key => this.#writeReference(key, mayCreateDocument).catch(error => {
+      if (error.kind !== 'NotAllowed') this.#failedKeys.push(key)
+      errors.push(error)
+    })))
+    this.#runningWrites -= keys.length
+    if (errors.length > 0) throw errors[0]
   }
 
   async #writeReference (key, upsert) {
     const update = { $set: { [`${this.#field}.${key}`]: this.#known.get(key) } }
     const { matchedCount } = await this.#collection.updateOne(this.#filter, update, { upsert })
     if (!matchedCount && !upsert) throw new PleachError('InvalidState', `the image was not stored, because document ${describe(this.#filter._id)} was deleted`)
-    this.#writtenKeys.add(key)
   }
 
   async #load (key) {

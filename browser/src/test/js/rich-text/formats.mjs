@@ -111,6 +111,25 @@ test('unknown content survives nearby edits, and a deletion that is undone', asy
   assert.deepEqual(await spansOf(name), spansWith('a!b', block('heading'), { insert: 'c' }))
 })
 
+test('changing an attribute keeps unknown attributes and ancestors', async ({ name }) => {
+  const spansWith = (task, address) => [
+    { insert: '\n', attributes: { 'pm:path': [{ type: 'callout' }, { type: 'taskList' }, { type: 'taskItem', start: true, attrs: { due: 1, ...task } }] } },
+    { insert: 'a', attributes: { link: { href: address, preview: true } } },
+    object('image', { src: 'a.png', alt: address, caption: 'c' })
+  ]
+  const [editor] = await openTwo(name, spansWith({}, '/a'))
+  editor.chain().selectAll().updateAttributes('taskItem', { checked: true }).updateAttributes('image', { alt: '/b' }).run()
+  on('a', 'setLink', { href: '/b' })(editor)
+  assert.deepEqual(await spansOf(name), spansWith({ checked: true }, '/b'))
+})
+
+test('both parts of a split block keep the unknown formats', async ({ name }) => {
+  const start = { insert: '\n', attributes: { 'pm:block': { type: 'title' }, 'pm:path': [{ type: 'callout' }] } }
+  const [editor] = await openTwo(name, [start, { insert: 'ab' }])
+  before('b', 'splitBlock')(editor)
+  assert.deepEqual(await spansOf(name), [start, { insert: 'a' }, start, { insert: 'b' }])
+})
+
 test('malformed marks give a valid document with all characters', async ({ name }) => {
   const random = createRandom(1)
   const pick = list => list[random(list.length)]
@@ -124,6 +143,15 @@ test('malformed marks give a valid document with all characters', async ({ name 
   left.state.doc.check()
   await awaitHtml(right, htmlOf(left))
   assert.equal(right.state.doc.textContent.replaceAll('\ufffc', ''), 'a'.repeat(100))
+})
+
+test('the level of a heading cannot select another element or an invalid tag name', async ({ name }) => {
+  const heading = Node.create({
+    name: 'heading', group: 'block', content: 'inline*', addAttributes: () => ({ level: { default: 1 } }), renderHTML: ({ node }) => [`h${node.attrs.level}`, 0]
+  })
+  const spans = [2, 'ttp://www.w3.org/1999/xhtml script', 1e21].map(level => block('heading', { level }))
+  const [editor] = await openTwo(name, spans, { extensions: [...extensionsWith({ heading: false }), heading] })
+  assert.equal(htmlOf(editor), '<h2></h2><h1></h1><h1></h1>')
 })
 
 test('addresses with other schemes never reach the document', async ({ name }) => {
@@ -157,6 +185,16 @@ for (const [kind, runUndo] of [['Tiptap', editor => editor.commands.undo()], ['p
     await awaitHtml(right, '<h2>ab!c</h2>')
   })
 }
+
+test('an undo keeps a format that another user has chosen later', async ({ name }) => {
+  const [left, right] = await openTwo(name, [{ insert: '\na' }])
+  left.chain().setHeading({ level: 1 }).insertContent('b').run()
+  await awaitHtml(right, '<h1>ba</h1>')
+  before('a', 'setHeading', { level: 3 })(right)
+  await awaitHtml(left, '<h3>ba</h3>')
+  left.commands.undo()
+  await awaitHtml(right, '<h3>a</h3>')
+})
 
 test('the selection stays with its characters', async ({ name }) => {
   const [left, right] = await openTwo(name, [{ insert: '\nabcd' }])
@@ -230,6 +268,36 @@ test('concurrent images reach the other device, survive an undo, and can be past
   copy.view.pasteHTML(left.getHTML())
   await awaitEqual(async () => Object.keys((await devices.notes(1).findOne({ _id: 'copy' }))?.bodyImages ?? {}).length, 2)
   await assert.rejects(insertImage(left.view, new Blob(['<svg/>'], { type: 'image/svg+xml' })), { kind: 'InvalidArgument' })
+})
+
+test('an editor is not saved while an image is being stored', async ({ name }) => {
+  const states = []
+  const editor = await devices.editor(0, name, { onSaved: isSaved => states.push(isSaved) })
+  const insertion = insertImage(editor.view, png('a'))
+  assert.deepEqual(states, [false])
+  await insertion
+  await awaitEqual(() => states, [false, true])
+})
+
+test('redoing or pasting an image restores a removed reference', async ({ name }) => {
+  const editor = await devices.editor(0, name)
+  const references = async () => Object.keys((await devices.notes(0).findOne({ _id: name })).bodyImages ?? {})
+  await insertImage(editor.view, png('a'))
+  const [html, expected] = [editor.getHTML(), await references()]
+  for (const restore of [() => editor.commands.redo(), () => editor.view.pasteHTML(html)]) {
+    editor.commands.undo()
+    await devices.notes(0).updateOne({ _id: name }, { $unset: { bodyImages: 1 } })
+    restore()
+    await awaitEqual(references, expected)
+  }
+})
+
+test('an image does not recreate a deleted document that had no text', async ({ name }) => {
+  await devices.notes(0).insertOne({ _id: name })
+  const editor = await devices.editor(0, name)
+  await devices.notes(0).deleteOne({ _id: name })
+  await assert.rejects(insertImage(editor.view, png('a')), /was deleted/)
+  assert.equal(await devices.notes(0).findOne({ _id: name }), null)
 })
 
 test('a reader cannot edit before getting the role of a writer', async ({ name }) => {
