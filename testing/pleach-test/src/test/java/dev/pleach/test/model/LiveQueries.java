@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Patch;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,9 @@ final class LiveQueries {
   private final Map<DocumentId, DocumentSnapshot> states = new HashMap<>();
   private final List<String> wrongChanges = new ArrayList<>();
   private final List<Document> list = new ArrayList<>();
+
+  /** The texts that the patches of {@link Collection#watchText} have built, by {@code _id}. */
+  private final Map<Value, StringBuilder> texts = new LinkedHashMap<>();
 
   private LiveQueries(Run run, Peer peer, Collection collection) {
     this.run = run;
@@ -57,6 +62,34 @@ final class LiveQueries {
         queries.subscribe(peer.database().scope(name).scopeId());
       }
     }
+    if (run.has(Feature.TEXTS)) {
+      List.copyOf(peer.liveQueries.values()).forEach(LiveQueries::watchNewTexts);
+    }
+  }
+
+  private void watchNewTexts() {
+    for (Document document : collection.find().limit(8).toList()) {
+      Value id = document.id().orElseThrow();
+      StringBuilder text = new StringBuilder();
+      if (texts.putIfAbsent(id, text) == null) {
+        collection.watchText(
+            id, "text", event -> event.patches().forEach(patch -> apply(patch, text)));
+      }
+    }
+  }
+
+  private static void apply(Patch patch, StringBuilder text) {
+    if (patch instanceof Patch.SpliceText splice) {
+      text.replace(splice.index(), splice.end(), splice.inserted());
+    }
+  }
+
+  private void checkText(Value id, StringBuilder text) {
+    String stored = collection.findById(id).flatMap(document -> document.text("text")).orElse("");
+    require(
+        stored.contentEquals(text),
+        Invariant.LIVE_EQUALS_QUERY,
+        () -> "the text watch of " + peer + " has '" + text + "' instead of '" + stored + "'");
   }
 
   private void subscribe(ScopeId scope) {
@@ -134,6 +167,7 @@ final class LiveQueries {
         new HashSet<>(all).equals(new HashSet<>(watched.values())),
         Invariant.LIVE_EQUALS_QUERY,
         () -> "the watch of " + peer + " has " + watched.values() + " instead of " + all);
+    texts.forEach(this::checkText);
     List<Document> first = listQuery().toList();
     require(
         first.equals(list),
