@@ -20,7 +20,7 @@ public enum CollectionState {
 
   /**
    * This device stores only the documents of its {@link Subscriptions}. Queries and writes see only
-   * those documents.
+   * those documents, but a write by {@code _id} first fetches its document.
    */
   PARTIAL
 }

@@ -211,8 +211,9 @@ public final class Members {
   /**
    * Returns the {@code _id} of each document that contains revoked local writes, grouped by
    * collection name. A write is revoked if this device was removed, or lost write access, before
-   * other members received the write. Revoked writes remain visible on this device, but have no
-   * effect on any other device. They take effect again if this device regains write access.
+   * the deciding admin's device received the write. Revoked writes remain visible on this device,
+   * but have no effect on any other device. They take effect again if this device regains write
+   * access.
    */
   public Map<String, List<Value>> revokedLocalWrites() {
     return idsByCollection(await(members::ownUncounted));
@@ -445,8 +446,9 @@ public final class Members {
 
   /**
    * Changes the role of a member. Granting a role to a removed member reinstates the member, and
-   * all writes that the member has ever made take effect if the role may write. Revoked erasures
-   * and purges stay void. An admin who loses that role also loses its open invites.
+   * all writes that the member has ever made take effect if the role may write, except that the
+   * writes of a removed device need {@code acceptWrites}. Revoked erasures and purges stay void. An
+   * admin who loses that role also loses its open invites.
    *
    * @param member the id of the member, a prefix of the id, or the name of the member
    * @param collections the collections to which the role is restricted; see {@link
