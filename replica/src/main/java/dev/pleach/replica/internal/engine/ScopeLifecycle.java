@@ -100,6 +100,7 @@ public final class ScopeLifecycle {
     if (scopes.find(scope).isPresent()) {
       List<StateRecord> records = new ArrayList<>(DeferredLeaves.deletions(scope));
       records.add(Scopes.removal(scope));
+      stored.summaryDeletion(scope).ifPresent(records::add);
       records.add(stored.completeness().initialize(scope, ScopeCompleteness.State.COMPLETE));
       records.addAll(partial.deletions(scope));
       authorization.recordAtLeave(scope).ifPresent(records::add);

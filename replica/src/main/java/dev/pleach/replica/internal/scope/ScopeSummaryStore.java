@@ -145,6 +145,14 @@ final class ScopeSummaryStore {
     writtenCheck = check;
   }
 
+  /**
+   * Returns the deletion of a scope's record, if there is a record. The caller's commit may fail.
+   */
+  Optional<StateRecord> deletion(ScopeId scope) {
+    return Optional.ofNullable(written.replace(scope, Written.UNKNOWN))
+        .map(any -> StateRecord.delete(RECORD + scope.hex()));
+  }
+
   private static SavedSummary read(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value, Long.BYTES, HEADER_BYTES - Long.BYTES);
     long documents = in.getLong();

@@ -399,6 +399,11 @@ public final class StoredReplica implements ReplicaView {
     }
   }
 
+  /** Returns the deletion of a stored summary, for the commit that leaves its scope. */
+  public Optional<StateRecord> summaryDeletion(ScopeId id) {
+    return summaries.deletion(id);
+  }
+
   public void leave(ScopeId id) {
     joined.remove(id);
     sketches.evict(id);
