@@ -13,12 +13,14 @@ import dev.pleach.docdb.UnsentChanges;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that devices and attachments follow a database to another host. */
+@Tag("long")
 class HostMoveTest extends HostFixture {
   private final TestDevice next = newHost("next", 1_000_000);
 

@@ -28,11 +28,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the core and a database each read and edit what the other has written. */
+@Tag("long")
 class LocalDocumentRoundTripTest {
   private static final Filter ID = Filter.eq("_id", "x");
   private static final Path FIELD = Path.of("f");
