@@ -71,7 +71,7 @@ export class Text {
   watch (next, failed = reportFailure) {
     const args = { ...this.#place }
     const listen = () => {
-      args.key = crypto.randomUUID() // each engine numbers the versions anew
+      args.key = crypto.randomUUID() // each engine numbers the versions from 0
       return ([key, number, exists, isOwnEdit, changes]) => {
         if (key !== args.key) return
         this.#hasSeenDocument ||= exists

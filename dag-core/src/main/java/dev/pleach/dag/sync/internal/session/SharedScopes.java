@@ -54,7 +54,7 @@ public final class SharedScopes {
    */
   private static final int NOTIFY_EACH_MAX = 1_024;
 
-  /** Each round with this distance also names the unshared scopes, in case a claim was lost. */
+  /** One in this many rounds also names the unshared scopes, in case a claim was lost. */
   private static final int FULL_ROUND_DISTANCE = 16;
 
   private final SessionContext context;
