@@ -1,11 +1,14 @@
 package dev.pleach.docdb.internal.update;
 
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongBinaryOperator;
 
 /**
  * One retain, insert or delete operation on a text with marks, in the format of Quill's Delta.
@@ -70,36 +73,28 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
   }
 
   /**
-   * Applies the edits to the current text. A range that extends beyond the end of the text is
-   * truncated.
+   * Creates the ops of a sequence of edits.
+   *
+   * @param codePoints returns the number of code points between two UTF-16 positions of the text
+   *     before the edits, or throws if a position is invalid
    */
-  static void apply(List<SpanEdit> edits, UpdateTarget target, String text) {
-    int from = 0; // position in the old text, in UTF-16 code units
-    int index = 0; // position in the new text, in code points
+  static void apply(
+      List<SpanEdit> edits, DocumentEditor editor, Path path, LongBinaryOperator codePoints) {
+    long from = 0; // The position in the old text, in UTF-16 code units.
+    int index = 0; // The position in the new text, in code points.
     for (SpanEdit edit : edits) {
-      int to = (int) Math.min(text.length(), (long) from + edit.length);
-      TextOperators.requireCodePointBoundary(target, text, to);
-      int count = text.codePointCount(from, to);
-      switch (edit.action) {
-        case INSERT -> {
-          if (!edit.text.isEmpty()) {
-            target.insertText(index, edit.text, edit.marks);
-            index += edit.text.codePointCount(0, edit.text.length());
-          }
-        }
-        case RETAIN -> {
-          if (count > 0) {
-            target.markText(index, count, edit.marks);
-            index += count;
-          }
-        }
-        case DELETE -> {
-          if (count > 0) {
-            target.deleteText(index, count);
-          }
-        }
+      int count = (int) codePoints.applyAsLong(from, from + edit.length);
+      int at = index;
+      if (!edit.text.isEmpty()) {
+        editor.insertText(path, at, edit.text, edit.marks);
+        index += edit.text.codePointCount(0, edit.text.length());
+      } else if (count > 0 && edit.action == Action.DELETE) {
+        editor.deleteText(path, at, count);
+      } else if (count > 0) {
+        edit.marks.forEach((name, value) -> editor.markText(path, at, count, name, value));
+        index += count;
       }
-      from = to;
+      from += edit.length;
     }
   }
 }

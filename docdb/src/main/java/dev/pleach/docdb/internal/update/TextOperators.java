@@ -27,7 +27,7 @@ final class TextOperators {
     }
     if (operand instanceof Value.ListValue list) {
       List<SpanEdit> edits = list.values().stream().map(SpanEdit::parse).toList();
-      return target -> SpanEdit.apply(edits, target, target.text(NAME));
+      return target -> target.editSpans(target.text(NAME), edits);
     }
     Map<String, Value> parts =
         operand instanceof Value.MapValue map ? map.entries() : Map.<String, Value>of();

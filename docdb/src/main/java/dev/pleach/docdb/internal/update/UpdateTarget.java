@@ -267,20 +267,29 @@ public final class UpdateTarget {
     }
   }
 
-  /**
-   * Inserts a string with exactly the given marks. The index counts code points, as in the other
-   * text methods.
-   */
+  /** Inserts a string with exactly the given marks. The index counts code points. */
   void insertText(int index, String text, Map<String, Value> marks) {
     editor.insertText(path, index, text, marks);
   }
 
-  void deleteText(int index, int count) {
-    editor.deleteText(path, index, count);
-  }
-
   void markText(int index, int count, Map<String, Value> marks) {
     marks.forEach((name, value) -> editor.markText(path, index, count, name, value));
+  }
+
+  /**
+   * Applies edits to the text at this path. A range that extends beyond the end of the text is
+   * truncated.
+   */
+  void editSpans(String text, List<SpanEdit> edits) {
+    SpanEdit.apply(
+        edits,
+        editor,
+        path,
+        (from, to) -> {
+          int end = (int) Math.min(text.length(), to);
+          TextOperators.requireCodePointBoundary(this, text, end);
+          return text.codePointCount((int) Math.min(end, from), end);
+        });
   }
 
   /** Returns the text at this path, or an empty string if the value is missing. */
