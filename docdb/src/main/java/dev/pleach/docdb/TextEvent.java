@@ -10,7 +10,9 @@ public interface TextEvent {
 
   /**
    * Returns the changes since the previous event, or since the empty text for the first event. Each
-   * change is a {@link Patch.SpliceText} or a {@link Patch.MarkText}, in UTF-16 code units.
+   * change is a {@link Patch.SpliceText} or a {@link Patch.MarkText}, in UTF-16 code units. If the
+   * listener is 1,024 events behind, one event combines the further changes of other writers, and
+   * its patches can come from a comparison of words.
    */
   List<Patch> patches();
 

@@ -8,7 +8,6 @@ import dev.pleach.crdt.Path;
 import dev.pleach.crdt.TextSnapshot;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.TextEvent;
@@ -23,20 +22,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Numbers the versions of one text, and reports them to a listener. Must be used only on the engine
- * thread, except for the constructor, {@link #newEdit} and {@link #close}.
+ * Detects the changes of one text, and applies edits to its latest version. Must be used only on
+ * the engine thread, except for the constructor, {@link #newEdit} and {@link #close}.
  */
 public final class TextObserver {
-  private static final Logger LOG = LoggerFactory.getLogger(TextObserver.class);
 
   private final Value id;
   private final Path path;
-  private final Consumer<TextEvent> listener;
-  private final Executor events;
+  private final TextEventQueue events;
 
   /**
    * The edits of the current version, by their last blocks. A failed commit may still be published.
@@ -44,36 +39,14 @@ public final class TextObserver {
   private final Map<Cid, Edit> unpublished = new HashMap<>();
 
   private TextSnapshot text = TextSnapshot.EMPTY;
-  private long version = -1;
+
   private boolean exists;
   private boolean hasExisted;
-  private volatile boolean isClosed;
-
-  private record Event(
-      long version,
-      List<Patch> patches,
-      boolean isOwnEdit,
-      boolean documentExists,
-      TextSnapshot content)
-      implements TextEvent {
-    @Override
-    public String text() {
-      return content.text();
-    }
-
-    @Override
-    public List<Document> spans() {
-      return content.spans().stream()
-          .map(span -> ApiBridge.mergedDocument((Value.MapValue) span))
-          .toList();
-    }
-  }
 
   TextObserver(Value id, Path path, Consumer<TextEvent> listener, Executor events) {
     this.id = id;
     this.path = path;
-    this.listener = listener;
-    this.events = events;
+    this.events = new TextEventQueue(path, listener, events);
   }
 
   public Value id() {
@@ -81,7 +54,7 @@ public final class TextObserver {
   }
 
   void close() {
-    isClosed = true;
+    events.close();
   }
 
   /** Reports a state that does not result from a known change, unless the text is unchanged. */
@@ -114,23 +87,13 @@ public final class TextObserver {
 
   private void advance(TextSnapshot next, boolean nextExists, boolean isOwnEdit) {
     List<Patch> patches = List.copyOf(next.patchesSince(text, path));
+    TextSnapshot previous = text;
     text = next;
-    if (version < 0 || isOwnEdit || exists != nextExists || !patches.isEmpty()) {
+    if (events.version() < 0 || isOwnEdit || exists != nextExists || !patches.isEmpty()) {
       exists = nextExists;
       hasExisted |= nextExists;
       unpublished.clear();
-      Event event = new Event(++version, patches, isOwnEdit, nextExists, next);
-      events.execute(() -> notifyListener(event));
-    }
-  }
-
-  private void notifyListener(TextEvent event) {
-    try {
-      if (!isClosed) {
-        listener.accept(event);
-      }
-    } catch (RuntimeException e) {
-      LOG.error("the listener of a text failed", e);
+      events.add(previous, next, patches, nextExists, isOwnEdit);
     }
   }
 
@@ -140,7 +103,7 @@ public final class TextObserver {
    * @param writer creates the ops for the text of that version
    */
   public Edit newEdit(long base, BiConsumer<DocumentEditor, TextSnapshot> writer) {
-    if (isClosed) {
+    if (events.isClosed()) {
       throw new IllegalStateException("the watch of this text is closed; call watchText again");
     }
     return new Edit(base, writer);
@@ -170,13 +133,13 @@ public final class TextObserver {
       hasOps = false;
       result = OptionalLong.empty();
       // An earlier edit of the same commit has no version yet.
-      if (base != version || state.exists() != exists || !before.hasSameContent(text)) {
+      if (base != events.version() || state.exists() != exists || !before.hasSameContent(text)) {
         return;
       }
       requireEditable(state);
       writer.accept(editor, before);
       hasOps = !editor.isEmpty();
-      if (hasOps && !exists) {
+      if (hasOps && !(exists && state.get(Path.of(Document.ID)).equals(Optional.of(id)))) {
         editor.set(Path.of(Document.ID), id);
       }
       result = OptionalLong.of(hasOps ? base + 1 : base);
