@@ -113,6 +113,7 @@ public final class Pleach implements AutoCloseable {
   private final PeerDiscovery peerDiscovery;
   private final RelaySettings relays;
   private final InviteFactory invites;
+  private final PrivateDatabaseFactory privateDatabases;
   private final DatabaseLeaver leaver;
   private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
@@ -183,6 +184,8 @@ public final class Pleach implements AutoCloseable {
       peerDiscovery = new PeerDiscovery(replica);
       relays = new RelaySettings(options.store(), options.transports());
       invites = new InviteFactory(replica, executor, relays);
+      privateDatabases =
+          new PrivateDatabaseFactory(replica, executor, names, invites, options.entropy());
       leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery, relays);
       deleter = new DatabaseDeleter(replica, executor, options.store(), databases, names, leaver);
     } catch (RuntimeException | Error e) {
@@ -402,30 +405,34 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Returns the private database with the given local name, or durably creates a private database
-   * if no database has the name. Only the {@linkplain Database#members members} of the database can
-   * read and write. This device becomes the first device of the owner of a new database. The owner
-   * has no name; {@link #createPrivateDatabase} sets one.
-   *
-   * @param name a name that is local to this device, as for {@link #database(String)}
-   * @throws IllegalStateException if a public database has the name; nothing is changed
+   * Calls {@link #privateDatabase(String, DatabaseOptions)} with the defaults, so a new database
+   * has no recovery link.
    */
   public Database privateDatabase(String name) {
-    return executor.runWrite(() -> getOrJoin(findOrCreatePrivateId(name)));
+    return privateDatabase(name, DatabaseOptions.defaults());
   }
 
-  private DatabaseId findOrCreatePrivateId(String name) {
-    DatabaseId id =
-        names.findOrAssign(
-            name, () -> executor.await(() -> replica.createPrivateDatabase("")).database());
-    if (!id.isPrivate()) {
-      throw new IllegalStateException(
-          "the database '"
-              + name
-              + "' is public and cannot become private: open the database with"
-              + " database(name), or choose another name");
-    }
-    return id;
+  /**
+   * Returns the private database with the given local name, or durably creates a private database
+   * if no database has the name. Only the {@linkplain Database#members members} of the database can
+   * read and write. This device becomes the first device of the owner of a new database.
+   *
+   * <p>Call {@link #setRelay} first, so that the recovery link contains the address of your server.
+   *
+   * @param name a name that is local to this device, as for {@link #database(String)}
+   * @param creation the settings of a new database; an existing database keeps its settings, which
+   *     {@link Members#isRecoverable} and {@link Members#hasKeyPerCollection} report
+   * @throws IllegalStateException if a public database has the name; nothing is changed
+   */
+  public Database privateDatabase(String name, DatabaseOptions creation) {
+    return executor.runWrite(() -> getOrJoin(privateDatabases.findOrCreate(name, creation)));
+  }
+
+  private Database createUnnamed(
+      String owner, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
+    DatabaseOptions creation =
+        DatabaseOptions.defaults().withMemberName(owner).withKeyPerCollection(hasKeyPerCollection);
+    return executor.runWrite(() -> joinDatabase(privateDatabases.create(creation, recovery)));
   }
 
   /**
@@ -464,14 +471,13 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Durably creates a private database. Only its {@linkplain Database#members members} can read and
-   * write, as their roles allow. This device becomes the first device of the owner.
+   * Durably creates another private database at each call, without a local name. Most applications
+   * use {@link #privateDatabase(String, DatabaseOptions)} instead.
    *
    * @param owner the name of the owner, which is visible only to members with read access
    */
   public Database createPrivateDatabase(String owner) {
-    return executor.runWrite(
-        () -> joinDatabase(executor.await(() -> replica.createPrivateDatabase(owner)).database()));
+    return createUnnamed(owner, false, Optional.empty());
   }
 
   /**
@@ -491,10 +497,7 @@ public final class Pleach implements AutoCloseable {
    * database. See {@link #createPrivateDatabase}.
    */
   public Database createPrivateDatabaseWithKeyPerCollection(String owner) {
-    return executor.runWrite(
-        () ->
-            joinDatabase(
-                executor.await(() -> replica.createPrivateDatabase(owner, true)).database()));
+    return createUnnamed(owner, true, Optional.empty());
   }
 
   /**
@@ -511,6 +514,10 @@ public final class Pleach implements AutoCloseable {
    * Durably creates a private database with a recovery link. A device that {@linkplain
    * #join(Invite) joins} with the link outranks all other devices, so its removal of a stolen
    * device or of the founder is final. Releases without recovery links cannot join the database.
+   *
+   * <p>Prefer {@link DatabaseOptions#withRecoveryLink}, which hands out the link before the
+   * database exists. A crash during this method can leave an empty, unnamed database whose link
+   * nobody has.
    */
   public RecoverableDatabase createRecoverableDatabase(String owner) {
     return createRecoverableDatabase(owner, false);
@@ -521,7 +528,7 @@ public final class Pleach implements AutoCloseable {
    * #createPrivateDatabaseWithKeyPerCollection key per collection}.
    */
   public RecoverableDatabase createRecoverableDatabase(String owner, boolean hasKeyPerCollection) {
-    InviteSecret secret = Members.newSecret(options.entropy()).withKind(InviteSecret.Kind.RECOVERY);
+    InviteSecret secret = privateDatabases.newRecoverySecret();
     return createRecoverableDatabase(owner, hasKeyPerCollection, secret);
   }
 
@@ -529,14 +536,7 @@ public final class Pleach implements AutoCloseable {
       String owner, boolean hasKeyPerCollection, InviteSecret secret) {
     return executor.runWrite(
         () -> {
-          Database database =
-              joinDatabase(
-                  executor
-                      .await(
-                          () ->
-                              replica.createPrivateDatabase(
-                                  owner, hasKeyPerCollection, Optional.of(secret)))
-                      .database());
+          Database database = createUnnamed(owner, hasKeyPerCollection, Optional.of(secret));
           return new RecoverableDatabase(database, database.invite().withSecret(secret));
         });
   }

@@ -14,6 +14,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
@@ -446,12 +447,33 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<MembersHandle> createPrivateDatabase(
       String name, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
-    return executor
-        .call(
-            () ->
-                MembersHandle.createGenesisEntry(
-                    ports, authorId(), name, hasKeyPerCollection, recovery))
-        .thenCompose(genesis -> MembersHandle.writeGenesisEntry(this::members, genesis));
+    return createGenesisEntry(name, hasKeyPerCollection, recovery)
+        .thenCompose(this::writeGenesisEntry);
+  }
+
+  /**
+   * Computes the first entry and the id of a private database, and stores nothing.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Founding> createGenesisEntry(
+      String name, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
+    return executor.call(
+        () ->
+            MembersHandle.createGenesisEntry(
+                ports, authorId(), name, hasKeyPerCollection, recovery));
+  }
+
+  /**
+   * Creates a private database from an entry that this replica has computed under its current
+   * author.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<MembersHandle> writeGenesisEntry(Founding genesis) {
+    return MembersHandle.writeGenesisEntry(this::members, genesis);
   }
 
   /**

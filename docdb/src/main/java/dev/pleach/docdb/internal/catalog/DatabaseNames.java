@@ -42,6 +42,11 @@ public final class DatabaseNames {
     this.states = states;
   }
 
+  /** Returns the database with the given name, even if this device has left the database. */
+  public Optional<DatabaseId> find(String name) {
+    return MetadataRecords.databaseName(states, requireValidName(name));
+  }
+
   /**
    * Returns the database with the given name. If no database has the name, first assigns the name
    * to a new id.
@@ -50,7 +55,7 @@ public final class DatabaseNames {
     executor.requireNotOnEngineThread();
     lock.lock();
     try {
-      Optional<DatabaseId> existing = MetadataRecords.databaseName(states, requireValidName(name));
+      Optional<DatabaseId> existing = find(name);
       DatabaseId database = existing.orElseGet(newId);
       if (existing.isEmpty()) {
         put(MetadataRecords.databaseName(name, database));

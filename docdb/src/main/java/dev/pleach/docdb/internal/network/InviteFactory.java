@@ -40,12 +40,28 @@ public final class InviteFactory {
         hasFallbacks
             ? InviteAddresses.selectWithFallbacks(database.commonScope(), own, status)
             : InviteAddresses.select(database.commonScope(), own, status);
-    List<PeerAddress> entries =
-        new ArrayList<>(InviteAddresses.withHosts(peers, hostsOf(database.id(), status)));
+    return withRelayTokens(
+        database.id(), InviteAddresses.withHosts(peers, hostsOf(database.id(), status)), shared);
+  }
+
+  /** Creates an invite for a database that is not stored yet, and therefore has no hosts. */
+  public Invite createForNewDatabase(DatabaseId database) {
+    List<RelayAddress> shared = read(() -> relays.sharedWith(database));
+    List<PeerAddress> peers =
+        InviteAddresses.select(
+            JoinedDatabase.commonScopeOf(database),
+            ownAddresses(shared),
+            executor.await(replica::status));
+    return withRelayTokens(database, peers, shared);
+  }
+
+  private static Invite withRelayTokens(
+      DatabaseId database, List<PeerAddress> peers, List<RelayAddress> shared) {
+    List<PeerAddress> entries = new ArrayList<>(peers);
     shared.stream()
         .filter(relay -> relay.token().isPresent())
         .forEach(relay -> entries.add(new PeerAddress(relay.text())));
-    return new Invite(database.id(), entries);
+    return new Invite(database, entries);
   }
 
   /** Omits the relays of other databases, unless this database has no relay in use. */
