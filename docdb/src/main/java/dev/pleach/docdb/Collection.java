@@ -40,6 +40,32 @@ import java.util.stream.Stream;
  * A named set of documents in a {@link Database}, with methods to insert, update, delete, query and
  * watch the documents. Each document is the merged result of all changes that this node has made or
  * received.
+ * <!-- JavadocExamplesTest: collection -->
+ *
+ * <pre>{@code
+ * Collection todos = database.createCollection("todos");
+ * todos.insertOne(Document.of("_id", "hedge", "hours", 3));
+ * todos.insertOne(Document.of("_id", "lawn", "hours", 1));
+ * todos.updateOne(Filter.eq("_id", "lawn"), Update.inc("hours", 1));
+ * List<Document> quick = todos.find(Filter.lt("hours", 3)).toList(); // Finds the lawn.
+ * }</pre>
+ *
+ * <p><b>Main methods by task.</b>
+ *
+ * <ul>
+ *   <li>Write: {@link #insertOne insertOne}, {@link #insertMany insertMany}, {@link
+ *       #updateOne(Filter, Update) updateOne}, {@link #updateMany(Filter, Update) updateMany},
+ *       {@link #deleteOne(Filter) deleteOne}
+ *   <li>Read: {@link #findById findById}, {@link #find(Filter) find}, {@link
+ *       #countDocuments(Filter) countDocuments}, {@link #aggregate(List) aggregate}
+ *   <li>Update a screen: {@link Find#watch find().watch}, {@link #watch(ChangeListener) watch},
+ *       {@link #watchText watchText}
+ *   <li>Use your own classes: {@link #as as}
+ *   <li>Index and validate: {@link #createIndex createIndex}, {@link #setSchema setSchema}
+ *   <li>Inspect merges: {@link #history(Object) history}, {@link #conflicts(Object, String)
+ *       conflicts}
+ *   <li>Remove data permanently: {@link #eraseById eraseById}, {@link #purgeHistory purgeHistory}
+ * </ul>
  *
  * <p><b>Writing.</b> A write returns once the change is durable on this device. Peers receive the
  * change when they are reachable. Each call is one atomic commit, even if the call changes several

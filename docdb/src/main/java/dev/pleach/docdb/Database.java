@@ -69,6 +69,36 @@ import java.util.function.Function;
  * A set of {@linkplain Collection collections} that peers share under one address. In a
  * <em>public</em> database, anyone who knows the address can join, read and write. A
  * <em>private</em> database is restricted to its {@linkplain #members members}.
+ * <!-- JavadocExamplesTest: database -->
+ *
+ * <pre>{@code
+ * Collection stock = database.createCollection("stock");
+ * database.createCollection("orders");
+ * stock.insertOne(Document.of("_id", "spade", "count", 5));
+ * database.runInTransaction(
+ *     tx -> {
+ *       tx.collection("stock").updateOne(Filter.eq("_id", "spade"), Update.inc("count", -1));
+ *       tx.collection("orders").insertOne(Document.of("item", "spade"));
+ *     });
+ * boolean isSaved = database.syncState().isSaved(); // False until a peer has the writes.
+ * }</pre>
+ *
+ * <p><b>Main methods by task.</b>
+ *
+ * <ul>
+ *   <li>Get a collection: {@link #createCollection createCollection}, {@link #collection(String)
+ *       collection}, {@link #awaitCollection awaitCollection}, {@link #collectionNames
+ *       collectionNames}
+ *   <li>Share the database: {@link #members members}, {@link #setRules setRules}, {@link
+ *       #hostAt(String) hostAt}
+ *   <li>Change several documents together: {@link #runInTransaction runInTransaction}
+ *   <li>Undo: {@link #undoManager undoManager}, {@link #revert(WriteResult) revert}
+ *   <li>Show whether writes are saved: {@link #syncState syncState}, {@link #watchSyncState
+ *       watchSyncState}, {@link #awaitPeers awaitPeers}
+ *   <li>Sync only a part: {@link #setSyncedCollections setSyncedCollections}, {@link #subscriptions
+ *       subscriptions}, {@link #evictCollection(String) evictCollection}
+ *   <li>Back up: {@link #backup(Path) backup}
+ * </ul>
  *
  * <p><b>Syncing.</b> The names of the collections are stored as documents in the <em>catalogue</em>
  * of the database, which is replicated like any collection. A device that joins the database

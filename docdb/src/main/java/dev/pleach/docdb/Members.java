@@ -49,9 +49,36 @@ import org.slf4j.LoggerFactory;
  * written to the member log, which is replicated to all members. All devices therefore eventually
  * agree on the members, even after conflicting concurrent changes. See
  * docs/how-to/access-control.md.
+ * <!-- JavadocExamplesTest: members -->
  *
- * <p>Revoking a right affects only the future. A removed member retains the data that it has
- * already read, and its earlier writes remain in effect.
+ * <pre>{@code
+ * Members members = garden.members();
+ * String link = members.invite(InviteTerms.of(Role.WRITE).withName("Bob")).link();
+ *
+ * // Bob's device joins with the link.
+ * bob.join(link).awaitCollection("todos", Duration.ofMinutes(1));
+ *
+ * // Alice syncs first, because a demotion hides the writes that her device lacks.
+ * if (alice.sync(Duration.ofMinutes(1)).isComplete()) {
+ *   members.grant("Bob", Role.READ, List.of());
+ * }
+ * }</pre>
+ *
+ * <p><b>Main methods by task.</b>
+ *
+ * <ul>
+ *   <li>Add a person or a device: {@link #invite invite}, {@link #inviteDevice inviteDevice},
+ *       {@link #inviteOwnDevice inviteOwnDevice}
+ *   <li>Show the members: {@link #list list}, {@link #self self}, {@link #watch watch}, {@link
+ *       #joinFailure joinFailure}
+ *   <li>Change or end access: {@link #grant grant}, {@link #revoke revoke}, {@link #removeDevice
+ *       removeDevice}, {@link #signOut signOut}
+ *   <li>Restore the writes that a removal has hidden: {@link #revokedWrites revokedWrites}, {@link
+ *       #acceptWrites acceptWrites}
+ * </ul>
+ *
+ * <p>A removed member retains the data that the member has already read. A removal or demotion by
+ * an admin keeps the writes that the admin's device has received, and revokes the others.
  *
  * <p>Thread-safe. Methods block until the change is durable. They throw {@link NotAllowedException}
  * if this device is not allowed to make the change, and {@link IllegalStateException} if they are

@@ -76,9 +76,32 @@ import java.util.function.Consumer;
 
 /**
  * The entry point of the library: a node that stores {@linkplain Database databases} locally and
- * syncs them with peers. Open a node with {@link #open(Path)}, get a database with {@link
- * #privateDatabase(String)} or {@link #join(String)}, and {@linkplain #close close} the node when
- * the application ends.
+ * syncs them with peers. Keep the node open while the application runs, because only an open node
+ * syncs.
+ * <!-- JavadocExamplesTest: node -->
+ *
+ * <pre>{@code
+ * try (Pleach pleach = Pleach.open(folder)) {
+ *   DatabaseOptions options =
+ *       DatabaseOptions.defaults().withMemberName("Alice").withRecoveryLink(this::showToUser);
+ *   Database garden = pleach.privateDatabase("garden", options);
+ *   garden.createCollection("todos").insertOne(Document.of("title", "water the hedge"));
+ * }
+ * }</pre>
+ *
+ * <p><b>Main methods by task.</b>
+ *
+ * <ul>
+ *   <li>Start and stop: {@link #open(Path) open}, {@link #close close}
+ *   <li>Get a database: {@link #privateDatabase(String, DatabaseOptions) privateDatabase}, {@link
+ *       #join(String) join}, {@link #findDatabase findDatabase}
+ *   <li>Sync: {@link #setRelay setRelay}, {@link #sync sync}, {@link #setOnline setOnline}, {@link
+ *       #syncThrough syncThrough}, {@link #watchProblems watchProblems}
+ *   <li>Store files: {@link #attachments attachments}
+ *   <li>Back up: {@link #backup(Path) backup}, {@link #restore(Path) restore}
+ *   <li>Free disk space: {@link #usage usage}, {@link #deleteDatabase deleteDatabase}, {@link
+ *       #compact compact}
+ * </ul>
  *
  * <p><b>Threads.</b> The node merges and syncs on a single thread, the <em>engine thread</em>. The
  * node creates that thread itself, unless the options supply a {@linkplain
