@@ -20,15 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class AccessAndBackupExamplesTest {
   private final InMemNetwork network = InMemNetwork.create();
+  private String linkForPaper = "";
 
   @Test
   void revoke_afterTheOwnerReceivedAWrite_removesTheMemberAndKeepsTheWrite() {
     try (Pleach alice = open();
         Pleach bob = open()) {
       // Alice creates the database, becomes its owner, and invites Bob as a writer.
-      RecoverableDatabase created = alice.createRecoverableDatabase("Alice");
-      String linkForPaper = created.recoveryInvite().link();
-      Database garden = created.database().setName("garden");
+      DatabaseOptions options =
+          DatabaseOptions.defaults().withMemberName("Alice").withRecoveryLink(this::showToUser);
+      Database garden = alice.privateDatabase("garden", options);
       garden.createCollection("plans");
       Members members = garden.members();
       String link = members.invite(InviteTerms.of(Role.WRITE).withName("Bob")).link();
@@ -71,7 +72,7 @@ class AccessAndBackupExamplesTest {
       List<Document> todos = garden.collection("todos").find().toList();
 
       assertThat(todos).containsExactly(Document.of("_id", "hedge"));
-      assertThat(replacement.database("garden").id()).isEqualTo(garden.id());
+      assertThat(replacement.findDatabase("garden").orElseThrow().id()).isEqualTo(garden.id());
     }
   }
 
@@ -81,5 +82,9 @@ class AccessAndBackupExamplesTest {
         PleachOptions.builder(InMemStore.create(), keys)
             .transport(network.transport(keys.peerKey()))
             .build());
+  }
+
+  private void showToUser(String recoveryLink) {
+    linkForPaper = recoveryLink;
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.starter;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
@@ -29,10 +30,13 @@ public final class ShoppingList {
       if (args.length > 1) {
         pleach.join(args[1]).setName("home").awaitCollection("items", Duration.ofMinutes(1));
       }
-      Database database = pleach.privateDatabase("home");
+      DatabaseOptions options =
+          DatabaseOptions.defaults()
+              .withRecoveryLink(link -> output.accept("Keep this recovery link on paper: " + link));
+      Database database = pleach.privateDatabase("home", options);
       Collection items = database.createCollection("items");
       if (database.members().self().flatMap(Member::role).orElse(Role.READ) == Role.OWNER) {
-        output.accept(database.members().invite(InviteTerms.of(Role.WRITE)).link());
+        output.accept("Invite: " + database.members().invite(InviteTerms.of(Role.WRITE)).link());
       }
 
       Watch watch = items.find().watch((documents, changes) -> output.accept(documents.toString()));

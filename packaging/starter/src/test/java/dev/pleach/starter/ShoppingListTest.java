@@ -23,7 +23,9 @@ class ShoppingListTest {
   @Test
   void run_twoDevicesAddTheSameItem_bothPrintTheSum() throws Exception {
     try (Device alice = new Device(folders.resolve("alice").toString());
-        Device bob = new Device(folders.resolve("bob").toString(), alice.awaitLine("pleach:"))) {
+        Device bob =
+            new Device(
+                folders.resolve("bob").toString(), alice.awaitLine("Invite: ").split(" ", 2)[1])) {
       alice.type("milk");
       bob.type("milk");
 

@@ -4,6 +4,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
@@ -34,10 +35,14 @@ public final class Album {
 
   private static void create(Pleach pleach, String server) {
     pleach.setRelay(server);
-    Database album = pleach.privateDatabase("album");
+    DatabaseOptions options =
+        DatabaseOptions.defaults()
+            .withMemberName("Alice")
+            .withRecoveryLink(link -> System.out.println("Recovery link, for paper: " + link));
+    Database album = pleach.privateDatabase("album", options);
     album.createCollection("photos");
     album.hostAt(server);
-    System.out.println(album.members().invite(InviteTerms.of(Role.WRITE)).link());
+    System.out.println("Invite: " + album.members().invite(InviteTerms.of(Role.WRITE)).link());
   }
 
   private static void add(Pleach pleach, Path file) throws IOException {

@@ -64,7 +64,9 @@ class TwoPhonesTutorialTest {
     ByteBuffer hedge = writePhoto("hedge.jpg", 140_000);
     ByteBuffer gate = writePhoto("gate.jpg", 5_000);
 
-    String link = runAlbum("a", "alice", "create", startServer()).get(0);
+    List<String> created = runAlbum("a", "alice", "create", startServer());
+    String recoveryLink = created.get(0).replace("Recovery link, for paper: ", "");
+    String link = created.get(1).replace("Invite: ", "");
     runAlbum("a", "alice", "add", "hedge.jpg");
     runAlbum("b", "bob", "join", link);
     runAlbum("b", "bob", "save", "bob-photos");
@@ -73,6 +75,10 @@ class TwoPhonesTutorialTest {
 
     assertThat(readPhotos("bob-photos")).containsExactly(hedge);
     assertThat(readPhotos("alice-photos")).containsExactlyInAnyOrder(hedge, gate);
+
+    runAlbum("a", "replacement", "join", recoveryLink);
+    runAlbum("a", "replacement", "save", "recovered-photos");
+    assertThat(readPhotos("recovered-photos")).containsExactlyInAnyOrder(hedge, gate);
   }
 
   private String startServer() throws IOException {
