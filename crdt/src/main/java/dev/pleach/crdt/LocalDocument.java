@@ -29,6 +29,33 @@ import org.jspecify.annotations.Nullable;
  * One replica of one JSON-like document, in memory and without I/O or threads. Replicas edit
  * independently, and exchange signed updates as byte arrays. Replicas that have applied the same
  * updates have the same content, whatever the order.
+ * <!-- LocalDocumentExampleTest: merge -->
+ *
+ * <pre>{@code
+ * Path text = Path.of("text");
+ * LocalDocument ann = LocalDocument.create("note", new SecureRandom()::nextBytes);
+ * ann.edit(doc -> doc.insertText(text, 0, "hedge"));
+ * LocalDocument bob = LocalDocument.load(ann.save(), new SecureRandom()::nextBytes);
+ *
+ * ann.edit(doc -> doc.insertText(text, 0, "green "));
+ * bob.edit(doc -> doc.insertText(text, 5, "row"));
+ * ann.apply(bob.updatesSince(ann.version()));
+ * Value merged = ann.read().get(text).orElseThrow(); // "green hedgerow"
+ * }</pre>
+ *
+ * <p><b>Main methods by task.</b>
+ *
+ * <ul>
+ *   <li>Create and store: {@link #create(String, Consumer) create}, {@link #save save}, {@link
+ *       #load load}
+ *   <li>Edit and read: {@link #edit(Consumer) edit}, {@link #read read}
+ *   <li>Sync: {@link #version version}, {@link #updatesSince updatesSince}, {@link #apply(byte[])
+ *       apply}
+ *   <li>Connect an editor: {@link #observe observe}, {@link #observeText observeText}, {@link
+ *       #indexTextBy indexTextBy}, {@link #cursor cursor}, {@link #enableUndo enableUndo}
+ *   <li>Use the history: {@link #history history}, {@link #readAt readAt}, {@link #diff diff},
+ *       {@link #forkAt forkAt}
+ * </ul>
  *
  * <p>Each instance signs with a new random key, unless {@link #signWith} sets a key. Updates are
  * not encrypted.

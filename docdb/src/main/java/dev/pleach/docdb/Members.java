@@ -399,7 +399,7 @@ public final class Members {
   }
 
   /**
-   * Returns true if the database was {@linkplain Pleach#createRecoverableDatabase created with a
+   * Returns true if the database was {@linkplain DatabaseOptions#withRecoveryLink created with a
    * recovery link}. Returns false until this device has first synced with a member.
    */
   public boolean isRecoverable() {

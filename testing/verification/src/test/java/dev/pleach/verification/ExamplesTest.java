@@ -41,7 +41,14 @@ class ExamplesTest {
       }
     }
     assertThat(found)
-        .containsExactlyInAnyOrder("PeerSessionExampleTest: driver", "TypedCollectionTest: tasks");
+        .containsExactlyInAnyOrder(
+            "PeerSessionExampleTest: driver",
+            "TypedCollectionTest: tasks",
+            "LocalDocumentExampleTest: merge",
+            "JavadocExamplesTest: node",
+            "JavadocExamplesTest: database",
+            "JavadocExamplesTest: collection",
+            "JavadocExamplesTest: members");
   }
 
   private static String testCode(String test, String name) throws IOException {
