@@ -12,6 +12,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.TextEvent;
 import dev.pleach.docdb.TextWatch;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.port.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,6 +153,7 @@ class TextWatchTest {
 
   @Example
   void edit_twoEditorsAtOneVersion_appliesOnlyTheFirst() {
+    new Mirror(team.ann, 1).edit(0, insertion("!"));
     Mirror first = new Mirror(team.ann, 1);
     Mirror second = new Mirror(team.ann, 1);
     var one = first.watch.editAsync(0, List.of(insertion("a")));
@@ -159,7 +161,7 @@ class TextWatchTest {
     team.network.pass(Duration.ofSeconds(1));
     assertThat(one).isCompletedWithValue(OptionalLong.of(1));
     assertThat(other).isCompletedWithValue(OptionalLong.empty());
-    assertThat(second.last().text()).isEqualTo("a");
+    assertThat(second.last().text()).isEqualTo("a!");
   }
 
   @Example
@@ -188,5 +190,29 @@ class TextWatchTest {
     ann.notes.insertOne(Document.of("_id", 1, "text", "new"));
     pass();
     assertThat(ann.cells).isEqualTo(cellsOf("new", Map.of()));
+  }
+
+  @Example
+  void edit_betweenAChangeAndItsReversalInOneCommit_isFollowedByAnEvent() {
+    Mirror ann = new Mirror(team.ann, 1);
+    ann.edit(0, insertion("milk"));
+    ann.notes.insertOneAsync(Document.of("_id", 2));
+    ann.notes.updateOneAsync(
+        Filter.eq("_id", 1), Update.set("text", "tea"), UpdateOptions.upsert());
+    var refused = ann.watch.editAsync(1, List.of(insertion("!")));
+    ann.notes.updateOneAsync(
+        Filter.eq("_id", 1), Update.set("text", "milk"), UpdateOptions.upsert());
+    team.network.pass(Duration.ofSeconds(1));
+    assertThat(refused).isCompletedWithValue(OptionalLong.empty());
+    assertThat(ann.last().version()).isEqualTo(2);
+    ann.edit(0, insertion("!"));
+    assertThat(ann.cells).isEqualTo(cellsOf("!milk", Map.of()));
+  }
+
+  @Example
+  void edit_closedWatch_isRefused() {
+    Mirror ann = new Mirror(team.ann, 1);
+    ann.watch.close();
+    assertThatThrownBy(() -> ann.edit(0, insertion("a"))).hasMessageContaining("is closed");
   }
 }

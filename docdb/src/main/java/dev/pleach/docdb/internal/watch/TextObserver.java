@@ -43,6 +43,11 @@ public final class TextObserver {
   private boolean exists;
   private boolean hasExisted;
 
+  /**
+   * True if a caller waits for the next version, even if the next commit leaves the text unchanged.
+   */
+  private boolean isEventDue = true;
+
   TextObserver(Value id, Path path, Consumer<TextEvent> listener, Executor events) {
     this.id = id;
     this.path = path;
@@ -89,9 +94,10 @@ public final class TextObserver {
     List<Patch> patches = List.copyOf(next.patchesSince(text, path));
     TextSnapshot previous = text;
     text = next;
-    if (events.version() < 0 || isOwnEdit || exists != nextExists || !patches.isEmpty()) {
+    if (isEventDue || isOwnEdit || exists != nextExists || !patches.isEmpty()) {
       exists = nextExists;
       hasExisted |= nextExists;
+      isEventDue = false;
       unpublished.clear();
       events.add(previous, next, patches, nextExists, isOwnEdit);
     }
@@ -132,8 +138,13 @@ public final class TextObserver {
       before = textOf(state);
       hasOps = false;
       result = OptionalLong.empty();
-      // An earlier edit of the same commit has no version yet.
-      if (base != events.version() || state.exists() != exists || !before.hasSameContent(text)) {
+      if (base != events.version()) {
+        return;
+      }
+      // An earlier edit of the same commit has no version yet, and a later edit may reverse the
+      // change.
+      if (state.exists() != exists || !before.hasSameContent(text)) {
+        isEventDue = true;
         return;
       }
       requireEditable(state);
@@ -158,7 +169,8 @@ public final class TextObserver {
       throw new IllegalStateException(
           "the edit was not stored, because document "
               + JsonText.abbreviated(id)
-              + " was deleted, or was evicted and cannot be fetched; restore the document, or connect to a peer with the whole collection");
+              + " was deleted, or was evicted and cannot be fetched; restore the document, connect to a peer"
+              + " with the whole collection, or start a new watch to create the document again");
     }
     if (exists && TextSnapshot.at(state, path).isEmpty()) {
       Path existing = path;
