@@ -1,10 +1,12 @@
 // Synchronizes the contents of an editor with a stored text. All editor bindings share this loop.
 import { apply, compose, isEqual, normalize, transform, withoutMarks } from './delta.js'
 import { diff, joinReplacements } from './diff.js'
+import { invalid } from './error.js'
 import { isMissingCall } from './legacy.js'
 import { applyToSpans, diffSpans, fromPatches, inheritMarks, invertOnSpans } from './spans.js'
 import { TextEventQueue } from './events.js'
 import { isSameText, textOf } from './text.js'
+import { write } from './values.js'
 
 /** Maps each running sync to its `TextBinding`. */
 const runningSyncs = new Map()
@@ -27,6 +29,29 @@ function includesEdit (value, before, delta) {
   return edited !== before && distance(before, edited) + distance(edited, value) <= distance(before, value)
 }
 
+/** Returns true if a write was rejected for its size or encoding. Nothing was stored, and a retry would fail again. */
+const isUnstorable = error => /^Invalid/.test(error.kind) && /edit is too large|unpaired surrogate|nested deeper/.test(error.message)
+
+const isChange = op => !op.retain || Boolean(op.attributes)
+
+/** Splits a delta into two consecutive deltas. The first delta has at most `count` insertions, deletions and formats. */
+function splitDelta (delta, count) {
+  const end = delta.findIndex(op => isChange(op) && count-- === 0)
+  if (end < 0) return [delta, []]
+  const head = delta.slice(0, end)
+  const retain = head.reduce((sum, op) => sum + (op.retain ?? op.insert?.length ?? 0), 0)
+  return [normalize(head), normalize([{ retain }, ...delta.slice(end)])]
+}
+
+/** Returns the length of an encoded mark, or the largest number if the mark cannot be encoded. */
+function encodedLengthOf (mark) {
+  try {
+    return write(mark).length
+  } catch {
+    return Number.MAX_VALUE
+  }
+}
+
 /**
  * Stores local edits by compare-and-set, one write at a time. If the stored text has changed, the edits are rebased and
  * written again. `stored` with the deltas `sent` and `pending` always equals `displayed` with the delta `deferred`.
@@ -39,6 +64,7 @@ export class TextBinding {
   #sent = [] // the edits of the last write, until the outcome of the write is processed
   #isConfirmed = false // true if `sent` is known to be durable
   #pending = []
+  #changesMax = Infinity // limits the changes per write while an edit is stored in parts
   #displayed
   #deferred = [] // the changes that the editor has not received yet
   #earlierSyncs // the running syncs of stopped bindings of the text, whose edits the first event must include
@@ -68,7 +94,8 @@ export class TextBinding {
    * @param {() => void} [editor.reverted] is called after `applyRemote` has reverted forbidden edits
    * @param {() => boolean} [editor.isComposing] defers remote changes, but neither writes nor reverts. Call `edit`, with
    *   an empty delta if necessary, when the composition ends.
-   * @param {(error: Error) => void} editor.failed receives errors. The next edit or event retries a failed write.
+   * @param {(error: Error) => void} editor.failed receives errors. The next edit or event retries a failed write. A mark
+   *   that can never be stored is reported, and is reverted through `applyRemote`.
    */
   constructor (text, editor) {
     this.#text = text
@@ -181,7 +208,8 @@ export class TextBinding {
       if (e.kind === 'NotAllowed' && this.#sent.length > 0 && !this.#isConfirmed) {
         refusal = e
         this.#revert()
-      } else if (e.kind !== 'Interrupted' && !isMissingCall(e)) throw e
+      } else if (isUnstorable(e) && this.#sent.length > 0 && !this.#isConfirmed) refusal = this.#reduceWrite(e)
+      else if (e.kind !== 'Interrupted' && !isMissingCall(e)) throw e
     } finally {
       this.#receiveEvents()
       this.#display()
@@ -210,9 +238,11 @@ export class TextBinding {
 
   async #write (queue) {
     const version = queue.latest
-    this.#sent = this.#isPlain ? inheritMarks(this.#stored, this.#pending) : this.#pending
-    this.#pending = []
+    const [part, rest] = splitDelta(this.#pending, this.#changesMax)
+    this.#sent = this.#isPlain ? inheritMarks(this.#stored, part) : part
+    this.#pending = rest
     const result = await queue.edit(this.#sent)
+    if (result) this.#changesMax = rest.length > 0 ? 2 * this.#changesMax : Infinity
     if (result?.number === version.number) this.#receiveOwnEdit([]) // an edit without an effect has no event
     else if (result) this.#isConfirmed = true
     else {
@@ -243,6 +273,36 @@ export class TextBinding {
     else this.#pending = compose(this.#sent, this.#pending)
     this.#sent = []
     this.#isConfirmed = false
+  }
+
+  /**
+   * Makes a rejected write smaller, because the write would block all later edits. Several changes are written in parts.
+   * A single change keeps its characters and loses its largest mark; the result is then the error to report.
+   */
+  #reduceWrite (error) {
+    const changes = this.#sent.filter(isChange)
+    const [{ insert, attributes = {} }] = changes
+    let refusal
+    if (changes.length > 1) this.#changesMax = changes.length >> 1
+    else if (insert?.isWellFormed() === false) this.#amendWrite({ insert: insert.toWellFormed(), attributes })
+    else {
+      const [name] = Object.entries(attributes).sort((a, b) => encodedLengthOf(b) - encodedLengthOf(a))[0] ?? []
+      if (name === undefined || this.#isPlain) throw error
+      this.#amendWrite({ ...changes[0], attributes: { ...attributes, [name]: undefined } })
+      refusal = invalid(`the format '${name}' was not applied, because the format cannot be stored: ${error.message}`)
+    }
+    this.#finishWrite(false)
+    return refusal
+  }
+
+  /** Replaces the only change of a rejected write, also in the editor. */
+  #amendWrite (op) {
+    const amended = normalize(this.#sent.with(-1, op))
+    const correction = diffSpans(applyToSpans(this.#stored, this.#sent), applyToSpans(this.#stored, amended))
+    const [pending, remote] = transform(this.#pending, correction)
+    this.#sent = amended
+    this.#pending = pending
+    this.#defer(remote)
   }
 
   /** Reverts the unsaved edits, which would otherwise appear to be saved. */

@@ -4,11 +4,11 @@ import { assertEqual, awaitEqual, cleanups, createRandom, failure, withEdit } fr
 
 const sortedMarks = marks => Object.fromEntries(Object.entries(marks).filter(([, value]) => value !== null).sort())
 
-/** Applies a delta to an array with one span per character, independently of the package's functions. */
+/** Applies a delta to an array with one span per UTF-16 code unit, independently of the package's functions. */
 function applyToCharacters (characters, delta) {
   const rest = [...characters]
   return delta.flatMap(op => {
-    const spans = op.insert ? [...op.insert].map(insert => ({ insert })) : rest.splice(0, op.retain ?? op.delete)
+    const spans = op.insert ? op.insert.split('').map(insert => ({ insert })) : rest.splice(0, op.retain ?? op.delete)
     return op.delete ? [] : spans.map(({ insert, attributes }) => ({ insert, attributes: sortedMarks({ ...attributes, ...op.attributes }) }))
   }).concat(rest)
 }
@@ -233,6 +233,39 @@ export const tests = {
     assertEqual([editor.characters, editor.failures], [before, ['NotAllowed']])
   },
 
+  async binding_editLargerThanCommit_storesEditInParts ({ texts: [text] }) {
+    const editor = await openEditor(text)
+    const spans = [...'abcdefg'].map(insert => ({ insert, attributes: { link: insert.repeat(100_000) } }))
+    editor.edit(...spans)
+    editor.edit({ retain: 7 }, { insert: '!' })
+    await awaitBindings()
+    assertEqual([editor.failures, editor.savedStates], [[], [false, true]])
+    assertEqual(applyToCharacters([], await text.spans()), applyToCharacters([], [...spans, { insert: '!' }]))
+  },
+
+  async binding_longPasteAndDeletion_storesBoth ({ texts: [text] }) {
+    const editor = await openEditor(text)
+    editor.edit({ insert: `a${'垣'.repeat(100_000)}b` })
+    await awaitBindings()
+    assertEqual((await text.read()).length, 100_002)
+    editor.edit({ retain: 1 }, { delete: 100_000 })
+    await awaitBindings()
+    assertEqual([await text.read(), editor.failures], ['ab', []])
+  },
+
+  async binding_unstorableMarks_revertsOnlyThoseMarks ({ texts: [text] }) {
+    const stored = { insert: 'a', attributes: { link: '/a' } }
+    await text.edit([stored])
+    const editor = await openEditor(text)
+    const links = ['x'.repeat(300_000), '\ud800', JSON.parse('['.repeat(70) + ']'.repeat(70))]
+    editor.edit({ retain: 1, attributes: { link: links[0] } }, ...links.map(link => ({ insert: 'b', attributes: { bold: true, link } })))
+    editor.edit({ retain: 4 }, { insert: '\ud800!' })
+    await awaitBindings()
+    const expected = applyToCharacters([], [stored, { insert: 'bbb', attributes: { bold: true } }, { insert: '\ufffd!' }])
+    assertEqual(editor.failures, Array(4).fill('InvalidArgument'))
+    assertEqual([editor.characters, applyToCharacters([], await text.spans())], [expected, expected])
+  },
+
   async binding_keystrokeInLongText_exchangesOnlyTheChange ({ texts: [text] }) {
     await text.insert(0, 'a'.repeat(10_000))
     const messages = []
@@ -244,6 +277,6 @@ export const tests = {
     messages.length = 0
     editor.edit({ retain: 5000 }, { insert: 'b' })
     await awaitBindings()
-    assertEqual([messages.length, JSON.stringify(messages).length < 500], [2, true])
+    assertEqual([messages.length, JSON.stringify(messages).length < 500, (await text.read()).indexOf('b')], [2, true, 5000])
   }
 }
