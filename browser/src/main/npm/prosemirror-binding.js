@@ -9,7 +9,8 @@ import { BlockList } from './prosemirror-blocks.js'
 import { cursorDecorations } from './prosemirror-cursors.js'
 import { correctionOf, editOf } from './prosemirror-edits.js'
 import { Decoder, paragraphOf } from './prosemirror-format.js'
-import { hasTrailingParagraph, isInlineChange, renderAll, renderInline } from './prosemirror-render.js'
+import { ContentValidator } from './prosemirror-limits.js'
+import { buildContent, hasTrailingParagraph, isInlineChange, renderAll, renderInline } from './prosemirror-render.js'
 import { invertOnSpans } from './spans.js'
 
 /** The plugin's state is the queue of local transactions. The meta value is `RENDER`, 'undo' or 'redo'. */
@@ -36,6 +37,7 @@ function addsTrailingParagraph ({ before, doc }) {
 export class ViewBinding {
   #options
   #list
+  #validator
   #binding
   #tracker
   #stopObservingRole
@@ -56,6 +58,7 @@ export class ViewBinding {
     const { database, cursors, schemes, failed } = this.#options = options
     this.view = view
     this.#list = new BlockList(new Decoder(view.state.schema, schemes))
+    this.#validator = new ContentValidator(options.images)
     this.#binding = new TextBinding(text, {
       value: [],
       applyRemote: delta => this.#receive(delta),
@@ -127,7 +130,10 @@ export class ViewBinding {
     }
     // Every editor would store the same reaction of a plugin to a remote change or to the opened document.
     const isReaction = !isDirect && (this.#isDispatching || !this.#hasEdited) && unprocessed(key.getState(state)).every(isAppended)
-    return !isReaction || addsTrailingParagraph(tr)
+    if (isReaction && !addsTrailingParagraph(tr)) return false
+    const refusal = this.#validator.refusalOf(tr)
+    if (refusal) this.#options.failed(refusal)
+    return !refusal
   }
 
   #refusal () {
@@ -157,8 +163,8 @@ export class ViewBinding {
     let change
     for (const tr of transactions) {
       const { delta, isInline } = editOf(tr, this.#list)
-      change = this.#store(delta, tr)
-      if (!isInline || transactions.length > 1) change = undefined
+      change = this.#store(this.#options.images?.extractFiles(delta) ?? delta, tr)
+      if (!isInline || transactions.length > 1 || delta.some(op => op.retain && op.attributes)) change = undefined
     }
     const doc = this.#doc = this.view.state.doc
     if (!change && !transactions.every(isAppended)) this.#store(correctionOf(doc, this.#list), transactions.at(-1))
@@ -254,7 +260,7 @@ export class ViewBinding {
       .reduce((set, tr) => set.map(tr.mapping, tr.doc), cursorDecorations(this.#doc, this.#list, this.#tracker.cursors))
   }
 
-  /** Stores files, and inserts their images where a position is by then. */
+  /** Stores files, and inserts their images where a position is by then, even if the editor is destroyed meanwhile. */
   async insertImages (files, pos, attrs) {
     const [{ images }, type] = [this.#options, this.view.state.schema.nodes.image]
     if (!images || !type) throw invalid("images need the options 'pleach' and 'database', and a node named 'image' in the schema")
@@ -266,11 +272,17 @@ export class ViewBinding {
       this.#notifySaved()
       for (const file of files) {
         const src = await images.put(file, this.#mayCreateDocument)
-        if (!this.isEditable) throw this.#refusal()
-        const { tr, selection } = this.view.state
+        if (!this.#mayWrite) throw this.#refusal()
+        const isDetached = this.#isStopped || this.view.isDestroyed
+        const { tr, selection } = isDetached ? EditorState.create({ doc: original.copy(buildContent(type.schema, this.#list.blocks)) }) : this.view.state
         const at = tr.doc === original ? pos : this.#list.positionAt(tr.doc, place.index)
         const node = type.create({ ...attrs, src })
-        this.view.dispatch(selection.empty && selection.head === at ? tr.replaceSelectionWith(node) : tr.replaceRangeWith(at, at, node))
+        if (selection.empty && selection.head === at) tr.replaceSelectionWith(node)
+        else tr.replaceRangeWith(at, at, node)
+        const refusal = tr.docChanged ? this.#validator.refusalOf(tr) : invalid('the schema allows no image at the selection')
+        if (refusal) throw refusal
+        if (isDetached) this.#store(editOf(tr, this.#list).delta, tr)
+        else this.view.dispatch(tr)
       }
     } finally {
       this.#imagePlaces.delete(place)

@@ -2,7 +2,7 @@
 //
 // A token is `{ pos, text, length, marks }`. A token is one character, or the whole content of an unchanged block. The
 // first token of a block also has the block's `node`, and has the length 0 if the text has no character for the token.
-import { isEqual, normalize } from './delta.js'
+import { DeltaReader, isEqual, normalize, readPair } from './delta.js'
 import { blockNumberAt, listBlocks } from './prosemirror-blocks.js'
 import { BLOCK, NODE, OBJECT, PATH, encodeText, inlineMarksOf, paragraphOf } from './prosemirror-format.js'
 import { buildContent, hasTrailingParagraph } from './prosemirror-render.js'
@@ -150,15 +150,31 @@ export function editOf (tr, list) {
   return { delta: toDelta(tr, list, isInline ? list.indexAt(ranges[0][0]) : 0, ...tokens), isInline }
 }
 
+/** Returns the retains for the content of a block. The retains remove the hidden marks that an edit would reveal. */
+function removeRevealedMarks (decoder, content, node) {
+  const stored = new DeltaReader(content)
+  const displayed = new DeltaReader(node.children.map(child => ({ retain: child.nodeSize, marks: child.marks })))
+  const ops = []
+  while (!stored.isDone) {
+    const [{ attributes = {} }, { retain, marks = [] }] = readPair(stored, displayed)
+    const isHidden = type => type && !type.isInSet(marks)
+    const isRevealed = decoder.marksOf(node.type, attributes).some(mark => isHidden(mark.type))
+    const names = isRevealed ? Object.keys(attributes).filter(name => isHidden(decoder.schema.marks[name])) : []
+    ops.push({ retain, attributes: Object.fromEntries(names.map(name => [name, null])) })
+  }
+  return ops
+}
+
 /**
  * Returns the delta that stores the blocks as the user sees them. A merge can leave marks that are not displayed, and an
- * edit of a nearby block would reveal those marks. Blocks with unknown types are not changed.
+ * edit of another format would reveal those marks. Unknown types are not changed.
  */
 export function correctionOf (doc, { blocks, decoder }) {
   const built = buildContent(decoder.schema, blocks)
   if (doc.content.eq(hasTrailingParagraph(doc, blocks) ? built.addToEnd(paragraphOf(decoder.schema).create()) : built)) return []
   const displayed = listBlocks(doc)
-  return normalize(blocks.flatMap(({ start, marks, length }, i) => start && decoder.knowsBlock(marks)
-    ? [{ retain: 1, attributes: diffMarks(structureOf(marks), structureOf(displayed[i].marks)) }, { retain: length - 1 }]
-    : { retain: length }))
+  return normalize(blocks.flatMap(({ start, marks, content }, i) => [
+    { retain: start ? 1 : 0, attributes: decoder.knowsBlock(marks) && diffMarks(structureOf(marks), structureOf(displayed[i].marks)) },
+    ...removeRevealedMarks(decoder, content, displayed[i].node)
+  ]))
 }

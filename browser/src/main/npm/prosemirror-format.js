@@ -17,7 +17,7 @@ const SCHEMES = ['http', 'https', 'ftp', 'ftps', 'mailto', 'tel', 'callto', 'sms
 const ADDRESS_ATTRIBUTES = ['href', 'src']
 
 /** The number of ancestors of a block that are displayed. */
-const DEPTH_MAX = 64
+export const DEPTH_MAX = 64
 
 const isObject = value => typeof value === 'object' && value !== null
 
@@ -190,13 +190,19 @@ export class Decoder {
     return own && type.validContent(own.content) ? [own, paragraph] : [paragraph]
   }
 
-  #inlineNodes (parent, { insert, attributes = {} }) {
+  /** Returns the marks that are displayed in a type of block. The type, or another mark, can exclude a stored mark. */
+  marksOf (parent, attributes) {
     let marks = Mark.none
     for (const name of Object.keys(attributes).sort()) {
       const [type, value] = [this.schema.marks[name], attributes[name]]
       if (!type || value === false || !parent.allowsMarkType(type)) continue
       marks = type.create(this.#attrsOf(type, typeof value === 'string' ? { href: value } : value)).addToSet(marks)
     }
+    return marks
+  }
+
+  #inlineNodes (parent, { insert, attributes = {} }) {
+    const marks = this.marksOf(parent, attributes)
     const text = part => this.schema.text(part.replaceAll(INNER_BREAK, '\n'), marks)
     const type = this.#typeOf(attributes[NODE])
     if (!type?.isInline || type.isText) return text(insert)

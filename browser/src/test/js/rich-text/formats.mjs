@@ -3,7 +3,7 @@ import { PleachDevices, extensionsWith, htmlOf } from './devices.js'
 import assert from 'node:assert/strict'
 import { resolveObjectURL } from 'node:buffer'
 import { after, afterEach, test } from 'node:test'
-import { Extension, Node, getSchema } from '@tiptap/core'
+import { Extension, Mark, Node, getSchema } from '@tiptap/core'
 import { TableKit } from '@tiptap/extension-table'
 import { keymap } from '@tiptap/pm/keymap'
 import { undo as historyUndo } from '@tiptap/pm/history'
@@ -22,11 +22,13 @@ afterEach(() => {
   assert.deepEqual(devices.errors.splice(0), [])
 })
 
+const OVERSIZED = 'x'.repeat(300_000)
+
 const withPlugin = spec => [...extensionsWith(), Extension.create({ addProseMirrorPlugins: () => [new Plugin(spec)] })]
 const block = (type, attrs) => ({ insert: '\n', attributes: { 'pm:block': attrs ? { type, attrs } : { type } } })
 const object = (type, attrs) => ({ insert: '\ufffc', attributes: { 'pm:node': { type, attrs } } })
 const png = text => new Blob([text], { type: 'image/png' })
-const imagesOf = editor => Promise.all([...editor.view.dom.querySelectorAll('img')].map(({ src }) => resolveObjectURL(src)?.text()))
+const imagesOf = editor => Promise.all([...editor.view.dom.querySelectorAll('img[data-state]')].map(({ src }) => resolveObjectURL(src)?.text()))
 const awaitHtml = (editor, html) => awaitEqual(() => htmlOf(editor), html)
 
 async function spansOf (id) {
@@ -56,6 +58,7 @@ for (const [name, html] of Object.entries(FORMATS)) {
     let written
     left.once('beforeTransaction', ({ nextState }) => { written = nextState.doc.toJSON() })
     left.commands.setContent(html)
+    assert.equal(left.isEmpty, false)
     await awaitEqual(() => right.getJSON(), written)
     assert.ok(left.commands.undo())
     await awaitHtml(right, '<p></p>')
@@ -65,7 +68,8 @@ for (const [name, html] of Object.entries(FORMATS)) {
 }
 
 test('concurrent edits have the intended or the documented result', async () => {
-  for (const { name, results, intended, actual } of await runPairs(devices)) {
+  for (const { name, results, otherResults, intended, actual } of await runPairs(devices)) {
+    assert.deepEqual(otherResults, results, name)
     for (const html of results) assert.ok([intended, ...actual].includes(html), `${name}: ${html}`)
   }
 })
@@ -277,6 +281,94 @@ test('an editor is not saved while an image is being stored', async ({ name }) =
   assert.deepEqual(states, [false])
   await insertion
   await awaitEqual(() => states, [false, true])
+})
+
+test('a dropped image is inserted at the pointer', async ({ name }) => {
+  const [left, right] = await openTwo(name, [{ insert: '\nab' }])
+  left.view.posAtCoords = () => ({ pos: positionOf(left, 'b') }) // jsdom has no layout.
+  const event = Object.assign(new window.Event('drop', { cancelable: true }), { dataTransfer: { files: [png('1'), png('2')], getData: () => '' } })
+  left.view.dom.dispatchEvent(event)
+  assert.ok(event.defaultPrevented)
+  await awaitEqual(() => imagesOf(right), ['1', '2'])
+  assert.match(htmlOf(right), /^<p>a<\/p>(<img[^>]*>){2}<p>b<\/p>$/)
+})
+
+test('an image is inserted, although the editor is destroyed while the file is stored', async ({ name }) => {
+  const [left, right] = await openTwo(name, [{ insert: '\nab' }])
+  left.commands.setTextSelection(positionOf(left, 'b'))
+  const insertion = insertImage(left.view, png('1'))
+  left.destroy()
+  right.commands.insertContent('!')
+  await insertion
+  await awaitEqual(() => imagesOf(right), ['1'])
+  assert.match(htmlOf(right), /^<p>!a<\/p><img[^>]*><p>b<\/p>$/)
+})
+
+for (const inline of [false, true]) {
+  test(`a large ${inline ? 'inline' : 'block'} image in a data: URL becomes an attachment`, async ({ name }) => {
+    const [extensions, states] = [extensionsWith({}, { inline, allowBase64: true }), []]
+    const left = await devices.editor(0, name, { extensions, onSaved: isSaved => states.push(isSaved) })
+    left.view.pasteHTML(`<p>a</p><img alt="c" src="data:image/png;base64,${btoa(OVERSIZED)}"><p>b</p>`)
+    typeAfter('b', '!')(left)
+    await awaitEqual(() => states, [false, true])
+    const right = await devices.editor(1, name, { extensions })
+    for (const editor of [left, right]) await awaitEqual(() => imagesOf(editor), [OVERSIZED])
+    await awaitHtml(right, htmlOf(left))
+    assert.match(htmlOf(right), /src="attachment:[^"]+" alt="c".*b!/)
+  })
+}
+
+test('content that cannot be stored is refused with a reason, and later typing is saved', async ({ name }) => {
+  const top = Node.create({ name: 'doc', topNode: true, content: 'block+', marks: '_', addAttributes: () => ({ language: { default: 'en' } }) })
+  const marks = Array.from({ length: 33 }, (_, i) => Mark.create({ name: `mark${i}`, renderHTML: () => ['span', 0] }))
+  const [editor] = await openTwo(name, [{ insert: '\na' }], { extensions: [...extensionsWith({ document: false }), top, ...marks] })
+  const { schema, state: { doc } } = editor
+  const addImage = attrs => tr => tr.insert(0, schema.node('image', attrs))
+  const quote = depth => depth > 0 ? schema.node('blockquote', null, quote(depth - 1)) : schema.node('paragraph')
+  for (const [reason, edit] of [
+    [/top node/, tr => tr.setDocAttribute('language', 'de')],
+    [/'bold' on the block 'paragraph'/, tr => tr.addNodeMark(0, schema.mark('bold'))],
+    [/attributes of 'link'/, tr => tr.addMark(1, 2, schema.mark('link', { href: OVERSIZED }))],
+    [/32 marks/, tr => tr.insert(1, schema.text('b', marks.map(mark => schema.mark(mark.name))))],
+    [/64 ancestors/, tr => tr.insert(0, quote(65))],
+    ...['svg+xml;base64,', 'png;base64,?'].map(type => [/attributes of 'image'/, addImage({ src: `data:image/${type}${OVERSIZED}` })]),
+    ...[1n, new Map(), () => {}, '\ud800', Infinity].map(alt => [/'alt' of 'image'/, addImage({ alt })])
+  ]) {
+    editor.view.dispatch(edit(editor.state.tr))
+    assert.match(devices.errors.pop().message, reason)
+    assert.ok(editor.state.doc.eq(doc))
+  }
+  typeAfter('a', '!')(editor)
+  assert.deepEqual(await spansOf(name), [{ insert: '\na!' }])
+})
+
+test('a stored value above the limit of an editor does not prevent typing', async ({ name }) => {
+  const attributes = { link: { href: OVERSIZED.slice(0, 255 * 1024) } }
+  const [editor] = await openTwo(name, [{ insert: 'ab', attributes }])
+  typeAfter('a', '!')(editor)
+  assert.deepEqual(await spansOf(name), [{ insert: 'a!b', attributes }])
+})
+
+test('a paste that exceeds one commit is stored, and can be undone and redone', async ({ name }) => {
+  const [left, right] = await openTwo(name)
+  left.view.pasteHTML(Array.from({ length: 30 }, (_, i) => `<p><a href="/${OVERSIZED.slice(0, 20_000)}">${i}</a></p>`).join(''))
+  const html = htmlOf(left)
+  assert.ok(html.length > 600_000)
+  await awaitHtml(right, html)
+  left.commands.undo()
+  await awaitHtml(right, '<p></p>')
+  left.commands.redo()
+  await awaitHtml(right, html)
+})
+
+test('removing a format does not reveal a mark that the format has hidden', async ({ name }) => {
+  const hidden = { bold: true, code: true }
+  const spans = [{ insert: 'ab', attributes: hidden }, block('codeBlock'), { insert: 'c', attributes: { bold: true, unknown: true } }]
+  const [editor] = await openTwo(name, spans)
+  on('a', 'unsetAllMarks')(editor)
+  before('c', 'setParagraph')(editor)
+  assert.deepEqual(await spansOf(name),
+    [{ insert: 'a' }, { insert: 'b', attributes: hidden }, { insert: '\n' }, { insert: 'c', attributes: { unknown: true } }])
 })
 
 test('redoing or pasting an image restores a removed reference', async ({ name }) => {

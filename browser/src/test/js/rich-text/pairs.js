@@ -5,6 +5,7 @@ import { extensionsWith, htmlOf } from './devices.js'
 export function positionOf (editor, part) {
   let found
   editor.state.doc.descendants((node, pos) => { if (node.text?.includes(part)) found ??= pos + node.text.indexOf(part) })
+  if (found === undefined) throw new Error(`the editor does not display '${part}'`)
   return found
 }
 
@@ -27,7 +28,7 @@ const check = before('b', 'updateAttributes', 'taskItem', { checked: true })
 const older = () => extensionsWith({ heading: false, bold: false })
 
 /** Each pair is `[document, first edit, second edit, intended result, options]`. `actual` lists Pleach's other results. */
-export const PAIRS = {
+const PAIRS = {
   'split; type': [p('ab'), before('b', 'splitBlock'), typeAfter('b', '!'), p('a', 'b!')],
   'join; type': [p('a', 'b'), before('b', 'joinBackward'), typeAfter('b', '!'), p('ab!')],
   'two splits': [p('abc'), before('b', 'splitBlock'), before('c', 'splitBlock'), p('a', 'b', 'c')],
@@ -55,7 +56,10 @@ export const PAIRS = {
   ]
 }
 
-/** Runs each pair with both assignments of the edits to two devices. Returns `{ name, results, intended, actual }` in HTML. */
+/**
+ * Runs each pair with both assignments of the edits to two devices. Returns `{ name, results, otherResults, intended,
+ * actual }` in HTML. `otherResults` come from the device of the second edit.
+ */
 export async function runPairs (devices) {
   const runs = []
   for (const [name, [start, first, second, intended, { extensions = extensionsWith, actual = [] } = {}]] of Object.entries(PAIRS)) {
@@ -73,8 +77,14 @@ export async function runPairs (devices) {
     second(right)
   }
   await devices.settle()
+  for (const run of runs) if (run.extensions !== extensionsWith) run.right = await devices.editor(1 - run.device, run.name + run.device)
   const parser = await devices.editor(0, 'parser')
   const canonical = html => parser.commands.setContent(html) && htmlOf(parser)
-  return [...Map.groupBy(runs, run => run.name)].map(([name, both]) =>
-    ({ name, results: both.map(run => htmlOf(run.left)), intended: canonical(both[0].intended), actual: both[0].actual.map(canonical) }))
+  return [...Map.groupBy(runs, run => run.name)].map(([name, both]) => ({
+    name,
+    results: both.map(run => htmlOf(run.left)),
+    otherResults: both.map(run => htmlOf(run.right)),
+    intended: canonical(both[0].intended),
+    actual: both[0].actual.map(canonical)
+  }))
 }
