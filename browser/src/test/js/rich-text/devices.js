@@ -5,6 +5,7 @@ import { Editor, Extension } from '@tiptap/core'
 import Image from '@tiptap/extension-image'
 import { TaskItem, TaskList } from '@tiptap/extension-list'
 import StarterKit from '@tiptap/starter-kit'
+import { ContentMatch } from 'prosemirror-model'
 
 const { awaitBindings } = await import('pleach/binding')
 const { TestNetwork } = await import('pleach/testing')
@@ -13,6 +14,13 @@ const { sharedText } = await import('pleach/tiptap')
 export const extensionsWith = (kit = {}, image = {}) => [StarterKit.configure(kit), TaskList, TaskItem.configure({ nested: true }), Image.configure(image)]
 
 const createEditor = extensions => new Editor({ extensions, injectCSS: false, editorProps: { handleScrollToSelection: () => true } })
+
+/** Also removes two global references that ProseMirror keeps to a destroyed editor, and thereby to the editor's peer. */
+function destroyEditor (editor) {
+  if (!editor.isDestroyed) document.removeEventListener('selectionchange', editor.view.input.hideSelectionGuard)
+  editor.destroy()
+  ContentMatch.empty.wrapCache.length = 0
+}
 
 /** Returns the HTML of an editor, without the empty paragraph that StarterKit adds after another kind of node. */
 export const htmlOf = editor => editor.getHTML().replace(/(?<=.)(?<!<\/p>)<p><\/p>$/, '')
@@ -57,7 +65,7 @@ export class PleachDevices {
     await awaitBindings()
   }
 
-  closeEditors () { for (const editor of this.editors.splice(0)) editor.destroy() }
+  closeEditors () { this.editors.splice(0).forEach(destroyEditor) }
   close () { return this.network.close() }
 }
 
@@ -111,6 +119,6 @@ export class YjsDevices {
     await nextTurn()
   }
 
-  closeEditors () { for (const editor of this.editors.splice(0)) editor.destroy() }
+  closeEditors () { this.editors.splice(0).forEach(destroyEditor) }
   close () {}
 }

@@ -10,7 +10,7 @@ const COMMANDS_PER_ROUND = 14
 /** The histories of a group run at once on the same devices, which shares the waits for connections. */
 const HISTORIES_PER_GROUP = 25
 
-export const press = (editor, key) => editor.view.someProp('handleKeyDown', handle => handle(editor.view, new KeyboardEvent('keydown', { key })))
+const press = (editor, key) => editor.view.someProp('handleKeyDown', handle => handle(editor.view, new KeyboardEvent('keydown', { key })))
 
 const COMMANDS = {
   type: (editor, fresh) => editor.view.dispatch(editor.state.tr.insertText(fresh())),
@@ -134,6 +134,7 @@ async function * play (devices, history, names) {
     }
     history.checkConvergence([editors[0], await open(1)])
     history.checkContent(editors[0])
+    if (history.editCount === 0) throw new Error('no command has changed a document')
   } catch (e) {
     failed(e)
   }

@@ -66,8 +66,13 @@ class RichTextTest {
           .untilAsserted(
               () -> assertThat(readHeadings(site.todos())).containsExactly("My Plan垣", "Tools"));
 
-      String html = bob.run("return editor.getHTML()");
-      ann.await("editor.getHTML()", html);
+      ann.await("editor.getHTML()", bob.run("return editor.getHTML()"));
+      // The node lacks an offline edit, so only the page's own storage can restore the edit.
+      ann.run("await peer.setOnline(false)");
+      placeCaret(ann, 1);
+      type(ann, "?");
+      ann.await(TITLE, "?My Plan垣");
+      String html = ann.run("return editor.getHTML()");
       ann.await("document.querySelector('output').textContent", "Saved");
       assertThat(ann.run("return errors") + bob.run("return errors")).isEmpty();
       ann.sendCommand("Page.reload", Json.node());
@@ -77,7 +82,7 @@ class RichTextTest {
       ann.await(IMAGE_WIDTH, "3");
       placeCaret(ann, 1);
       type(ann, "!");
-      bob.await(TITLE, "!My Plan垣");
+      bob.await(TITLE, "!?My Plan垣");
       assertThat(ann.run("return errors") + bob.run("return errors")).isEmpty();
     }
   }
@@ -157,6 +162,7 @@ class RichTextTest {
         window.onunhandledrejection = ({ reason }) => errors.push(reason)
         const name = '%s'
         const pleach = await (await import('/index.js')).open({ name, persist: false })
+        window.peer = pleach
         %s
         const { openEditor } = await import('/editor.js')
         window.editor = openEditor({ pleach, database, notes: todos, id: 'note', name })
