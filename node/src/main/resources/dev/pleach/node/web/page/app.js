@@ -73,9 +73,16 @@ function show (todos, rows, list) {
     }
     return one.item
   })
-  if (items.length !== $('list').children.length || items.some((item, i) => item !== $('list').children[i])) {
-    $('list').replaceChildren(...items)
+  const listed = new Set(items)
+  for (const [id, { item }] of rows) {
+    if (listed.has(item)) continue
+    rows.delete(id)
+    item.remove()
   }
+  // The other rows stay in place, because a field loses the focus when its row is inserted again.
+  items.forEach((item, i) => {
+    if (item !== $('list').children[i]) $('list').insertBefore(item, $('list').children[i] ?? null)
+  })
   $('list').hidden = items.length === 0
   $('empty').hidden = items.length > 0
 }
