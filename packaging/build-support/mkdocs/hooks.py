@@ -7,6 +7,7 @@ from pathlib import Path
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.structure.files import Files
 from mkdocs.structure.pages import Page
+from mkdocs.utils import get_relative_url
 
 RELATIVE_LINK = re.compile(r"\[([^\]]+)\]\((?![a-z]+:)([\w./-]+)(?:#[^)]*)?\)")
 
@@ -32,3 +33,11 @@ def on_page_markdown(markdown: str, page: Page, files: Files, **_: object) -> st
         return link[1] if path in link[1] else f"{link[1]} (`{path}`)"
 
     return RELATIVE_LINK.sub(replace, markdown)
+
+
+def on_page_content(html: str, page: Page, **_: object) -> str:
+    """Loads Mermaid only on the pages with a diagram, because the script is large."""
+    if 'class="mermaid"' not in html:
+        return html
+    url = get_relative_url("mermaid/dist/mermaid.min.js", page.url)
+    return f'{html}<script src="{url}"></script>'
