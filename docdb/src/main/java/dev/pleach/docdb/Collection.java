@@ -1093,6 +1093,18 @@ public final class Collection {
   }
 
   /**
+   * Calls a listener whenever the {@linkplain #conflicts(FilterLike) conflicts} of this collection
+   * may have changed. Other watches report only visible changes, and therefore miss the arrival of
+   * a losing value, and a resolution that keeps the winning value.
+   *
+   * <p>The listener runs on the listener thread, and one call may cover several changes. Read the
+   * existing conflicts after this method has returned.
+   */
+  public Watch watchConflicts(Runnable listener) {
+    return await(() -> start(() -> local.observers().watchConflicts(listener)));
+  }
+
+  /**
    * Returns the rich text at a path as spans, each of which has uniform formatting marks. A span
    * has the form {@code {"insert": "word", "attributes": {"bold": true}}}, which is the document
    * format of the Quill editor. Returns an empty list if there is no text at the path. Use {@link

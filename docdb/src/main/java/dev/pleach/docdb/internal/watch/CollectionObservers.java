@@ -45,6 +45,7 @@ public final class CollectionObservers implements DocumentListener {
 
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private final List<WatchedText> texts = new CopyOnWriteArrayList<>();
+  private final List<ConflictWatcher> conflictWatchers = new CopyOnWriteArrayList<>();
   private final CollectionScope scope;
   private final Replica replica;
   private final EngineInvoker executor;
@@ -107,6 +108,7 @@ public final class CollectionObservers implements DocumentListener {
     endWatches();
     observations.clear();
     texts.clear();
+    conflictWatchers.clear();
   }
 
   @Override
@@ -115,7 +117,7 @@ public final class CollectionObservers implements DocumentListener {
   }
 
   public boolean isObserved() {
-    return !observations.isEmpty() || !texts.isEmpty();
+    return !observations.isEmpty() || !texts.isEmpty() || !conflictWatchers.isEmpty();
   }
 
   @Override
@@ -140,6 +142,10 @@ public final class CollectionObservers implements DocumentListener {
   @Override
   public void changed(DocumentChange change) {
     texts.forEach(text -> text.update(Optional.of(change)));
+    if (!conflictWatchers.isEmpty() && ConflictWatcher.mayAffectConflicts(change)) {
+      // The listeners query the view, which may be updated later in the current task.
+      replica.scheduler().run(() -> conflictWatchers.forEach(ConflictWatcher::queueNotification));
+    }
     if (observations.isEmpty()) {
       lastReported.clear();
       return;
@@ -330,6 +336,22 @@ public final class CollectionObservers implements DocumentListener {
               () -> {
                 watcher.close();
                 observations.remove(observation);
+              };
+          return executor.watchEnds().attach(watch, this, scope::isClosed);
+        });
+  }
+
+  /** Starts a watch of the conflicts between two commits. */
+  public CompletionStage<Watch> watchConflicts(Runnable listener) {
+    scope.requireOpen();
+    ConflictWatcher watcher = new ConflictWatcher(listener, events);
+    return executor.call(
+        () -> {
+          conflictWatchers.add(watcher);
+          Watch watch =
+              () -> {
+                watcher.close();
+                conflictWatchers.remove(watcher);
               };
           return executor.watchEnds().attach(watch, this, scope::isClosed);
         });
