@@ -1,12 +1,14 @@
 package dev.pleach.docdb;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
@@ -63,6 +65,34 @@ public final class ApiBridge {
 
   public static boolean hasMissingAttachments(Pleach pleach) {
     return pleach.hasMissingAttachments();
+  }
+
+  // ---------------------------------------------------------------- private databases
+
+  /**
+   * Describes a recoverable database that is not stored yet.
+   *
+   * @param genesis the first entry of the member log, which contains no secret
+   * @param author the only author that can sign the entry
+   * @param recoveryInvite the invite with the recovery secret, which must never be stored
+   */
+  public record DatabaseDraft(Founding genesis, AuthorId author, Invite recoveryInvite) {}
+
+  public static boolean hasPrivateDatabase(Pleach pleach, String name) {
+    return pleach.privateDatabases().find(name).isPresent();
+  }
+
+  public static Optional<Database> openPrivateDatabase(Pleach pleach, String name) {
+    return pleach.privateDatabases().find(name).map(pleach::getOrJoin);
+  }
+
+  public static DatabaseDraft preparePrivateDatabase(Pleach pleach, DatabaseOptions options) {
+    return pleach.privateDatabases().prepare(options);
+  }
+
+  public static Optional<Database> storePrivateDatabase(
+      Pleach pleach, String name, Founding genesis, AuthorId author) {
+    return pleach.storePrivateDatabase(name, genesis, author);
   }
 
   // ---------------------------------------------------------------- documents

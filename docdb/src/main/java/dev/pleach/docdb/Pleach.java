@@ -1,8 +1,10 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
@@ -451,6 +453,15 @@ public final class Pleach implements AutoCloseable {
     return executor.runWrite(() -> getOrJoin(privateDatabases.findOrCreate(name, creation)));
   }
 
+  PrivateDatabaseFactory privateDatabases() {
+    return privateDatabases;
+  }
+
+  Optional<Database> storePrivateDatabase(String name, Founding genesis, AuthorId author) {
+    return executor.runWrite(
+        () -> privateDatabases.store(name, genesis, author).map(this::getOrJoin));
+  }
+
   private Database createUnnamed(
       String owner, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
     DatabaseOptions creation =
@@ -489,7 +500,7 @@ public final class Pleach implements AutoCloseable {
    * Returns a database, joining it first if necessary. Nothing is written for a database that is
    * already joined, so that it can be opened even if the disk is full.
    */
-  private Database getOrJoin(DatabaseId database) {
+  Database getOrJoin(DatabaseId database) {
     return databases.contains(database) ? database(database) : joinDatabase(database);
   }
 

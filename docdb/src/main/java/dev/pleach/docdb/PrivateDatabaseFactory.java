@@ -1,8 +1,10 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.docdb.ApiBridge.DatabaseDraft;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.network.InviteFactory;
@@ -59,14 +61,13 @@ final class PrivateDatabaseFactory {
   private DatabaseId findOrCreateRecoverable(String name, DatabaseOptions options) {
     recoveryLock.lock();
     try {
-      Optional<DatabaseId> existing = find(name);
-      if (existing.isPresent()) {
-        return existing.get();
+      Optional<DatabaseId> database = find(name);
+      while (database.isEmpty()) {
+        DatabaseDraft draft = prepare(options);
+        options.recoveryLinkHandler().orElseThrow().accept(draft.recoveryInvite().link());
+        database = store(name, draft.genesis(), draft.author());
       }
-      InviteSecret secret = newRecoverySecret();
-      Founding genesis = prepare(options, secret);
-      options.recoveryLinkHandler().orElseThrow().accept(recoveryInvite(genesis, secret).link());
-      return store(name, genesis);
+      return database.get();
     } finally {
       recoveryLock.unlock();
     }
@@ -86,26 +87,29 @@ final class PrivateDatabaseFactory {
     return Members.newSecret(entropy).withKind(InviteSecret.Kind.RECOVERY);
   }
 
-  /**
-   * Computes the first entry of a recoverable database, and stores nothing. The entry contains no
-   * secret.
-   */
-  Founding prepare(DatabaseOptions options, InviteSecret recovery) {
-    return executor.await(
-        () ->
-            replica.createGenesisEntry(
-                options.memberName(), options.hasKeyPerCollection(), Optional.of(recovery)));
-  }
-
-  Invite recoveryInvite(Founding genesis, InviteSecret recovery) {
-    return invites.createForNewDatabase(idOf(genesis)).withSecret(recovery);
+  /** Computes the first entry and the recovery link of a database, and stores nothing. */
+  DatabaseDraft prepare(DatabaseOptions options) {
+    InviteSecret secret = newRecoverySecret();
+    AuthorId author = replica.authorId();
+    Founding genesis =
+        executor.await(
+            () ->
+                replica.createGenesisEntry(
+                    options.memberName(), options.hasKeyPerCollection(), Optional.of(secret)));
+    return new DatabaseDraft(
+        genesis, author, invites.createForNewDatabase(idOf(genesis)).withSecret(secret));
   }
 
   /**
-   * Stores a prepared database, and throws {@link IllegalStateException} if another database has
-   * the name.
+   * Stores a prepared database. Returns empty and stores nothing if this device has renewed its
+   * author key meanwhile; the caller must then prepare another database.
+   *
+   * @throws IllegalStateException if another database has the name
    */
-  DatabaseId store(String name, Founding genesis) {
+  Optional<DatabaseId> store(String name, Founding genesis, AuthorId author) {
+    if (!author.equals(replica.authorId()) && names.find(name).isEmpty()) {
+      return Optional.empty();
+    }
     DatabaseId named =
         executor.runWrite(
             () ->
@@ -119,7 +123,7 @@ final class PrivateDatabaseFactory {
               + "' meanwhile, so the new recovery link is invalid: discard the link,"
               + " and open that database or choose another name");
     }
-    return named;
+    return Optional.of(named);
   }
 
   private static DatabaseId idOf(Founding genesis) {
