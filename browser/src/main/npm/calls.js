@@ -8,7 +8,8 @@ const READ_ONLY = new Set([
   'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
   'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
-  'recoveryLink' // A receipt would store the secret of this call's result.
+  'findDatabase', 'hasKeyPerCollection',
+  'recoveryLink', 'preparePrivateDatabase' // A receipt would store the secret in the results of these calls.
 ])
 
 /** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */

@@ -3,6 +3,7 @@
 import { DOWNLOADS, isIdempotent, isReadOnly, needsReceipt } from './calls.js'
 import { keyMismatchError } from './encryption.js'
 import { PleachError, reportFailure } from './error.js'
+import { Locks } from './locks.js'
 import { clearedError } from './storage.js'
 import { read, write } from './values.js'
 
@@ -14,10 +15,18 @@ const CLOSED_DURING_WRITE = `close() was called during this call: ${CHECK_OUTCOM
 const PAUSE_MILLIS_MIN = 50
 const PAUSE_MILLIS_MAX = 1000
 
+const OUTDATED_ENGINE = 'another tab of this site runs an earlier version of Pleach: reload or close the other tabs, and try again'
+
+/** Converts the failure of a call. An engine of an earlier version reports a newer call as an invalid argument. */
+const errorOf = ({ kind, message }) => message?.startsWith("there is no call '")
+  ? new PleachError('Unsupported', `${message}, because ${OUTDATED_ENGINE}`)
+  : new PleachError(kind, message)
+
 export class Client {
   #channel
   #monitor
   #keyId
+  #locks
   #self = crypto.randomUUID()
   #engine
   #hasReceipts = false
@@ -33,15 +42,18 @@ export class Client {
    * @param {{ onWaiting: () => void, onMessage: (data: object) => void, onClosed: () => void }} [monitor] is notified
    *   when this client starts to wait for a response, receives any message, or is closed
    * @param {string} [keyId] identifies this tab's encryption key, which must equal the key of the engine
+   * @param {Locks} [locks] the locks that this client shares with the other clients of the peer
    */
-  constructor (channel, monitor, keyId) {
+  constructor (channel, monitor, keyId, locks = new Locks()) {
     this.#channel = channel
     this.#monitor = monitor
     this.#keyId = keyId
+    this.#locks = locks
     this.#channel.onmessage = ({ data }) => this.#onMessage(data)
   }
 
   get self () { return this.#self }
+  get locks () { return this.#locks }
 
   /** Returns the id of the current engine. The id changes when another tab takes over. */
   get engine () { return this.#engine }
@@ -86,7 +98,7 @@ export class Client {
   }
 
   #onResult ({ id, answer, failure }) {
-    if (failure) return this.#reject(id, new PleachError(failure.kind, failure.message))
+    if (failure) return this.#reject(id, errorOf(failure))
     this.#calls.get(id)?.resolve(read(answer))
     this.#calls.delete(id)
   }
@@ -219,6 +231,7 @@ export class Client {
       if (failure || isDownload) Promise.resolve(reason).then(failed).catch(reportFailure)
     }
     this.#observations.clear()
+    this.#locks.abortAll(reason)
     this.#opening?.reject(reason)
     this.#channel.close()
     this.#monitor?.onClosed()

@@ -108,7 +108,7 @@ export class Database {
 
   async invite (terms) {
     if (!this.isPrivate && !terms) return this.#link('share')
-    if (!this.isPrivate) throw invalid('the database is public, so every invited device has full access; use createPrivateDatabase to assign roles')
+    if (!this.isPrivate) throw invalid('the database is public, so every invited device has full access; use privateDatabase to assign roles')
     if (!terms?.role) throw invalid("specify the role of the invited member, as in invite({ role: 'write' })")
     return this.#link('invite', termsOf('invite', terms, TERMS))
   }
@@ -117,6 +117,7 @@ export class Database {
   async inviteDevice (member, terms) { return this.#link('inviteDevice', { ...termsOf('inviteDevice', terms), member }) }
   async signOut () { await this.#call('signOut') }
   isRecoverable () { return this.#call('isRecoverable') }
+  hasKeyPerCollection () { return this.#call('hasKeyPerCollection') }
   members () { return this.#call('members') }
   observeMembers (next, failed) { return this.#observe('observeMembers', {}, () => next, failed) }
 

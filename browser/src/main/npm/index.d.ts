@@ -25,7 +25,8 @@ export class PleachError extends Error {
    *   switch to that tab once or close that tab, and then check whether a failed write was made
    * - `Store`: the browser cannot store more data, or refuses to
    * - `Unsupported`: the page is served without https, or the browser is too old or gives the page no files, as in
-   *   a private window of Firefox; use a normal window, or `open({ memory: true })`
+   *   a private window of Firefox; use a normal window, or `open({ memory: true })`. A call also fails in this way if
+   *   another tab runs an earlier version of Pleach without the call; reload that tab
    * - `InvalidState`: the call is not valid in the current state; the message explains why
    */
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' | 'WrongKey' |
@@ -619,7 +620,7 @@ export interface Database {
   invite (): Promise<string>
   /**
    * Returns a link with which one device becomes a member of a private database. Keep the link as secret as the data
-   * that it gives access to.
+   * that it gives access to. `collections` limits what a writer may write, or, with `keyPerCollection`, what a reader may read.
    */
   invite (terms: { role: Role, name?: string, collections?: string[] } & Validity): Promise<string>
   /** Returns a link with which another of your own devices joins. */
@@ -636,6 +637,8 @@ export interface Database {
   signOut (): Promise<void>
   /** Returns true if the database has a recovery link. Returns false until a joining device has synced with a member. */
   isRecoverable (): Promise<boolean>
+  /** Returns true if readers can be limited to collections. Returns false until a joining device has synced with a member. */
+  hasKeyPerCollection (): Promise<boolean>
   members (): Promise<Member[]>
   observeMembers (next: (members: Member[]) => void, failed?: (error: PleachError) => void): Stop
   /** Changes the role of a member, identified by name or id. */
@@ -735,24 +738,49 @@ export interface Status {
   }[]
 }
 
+/** The settings of a new private database. The settings have no effect on an existing database. */
+export interface DatabaseOptions {
+  /** The name of the owner, which only members with read access can see. */
+  memberName?: string
+  /** Encrypts each collection with its own key, so that readers can be limited to collections. Cannot be changed later. */
+  keyPerCollection?: boolean
+  /**
+   * Gives the database a recovery link. A device that joins with the link becomes an owner device that outranks all others.
+   * The link is never stored, and cannot be added, revoked or shown again later.
+   *
+   * The function receives the link before the database is stored, and should resolve only when the user has saved the link.
+   * If the function fails or the page closes first, nothing is stored. If the function is called again, the new link
+   * replaces the earlier link. The function may use the peer, but must not await `privateDatabase` for the same name.
+   */
+  onRecoveryLink?: (link: string) => unknown
+}
+
 /** The peer of this site in this browser. */
 export interface Pleach {
+  /**
+   * Returns the private database that has this name on this device, and creates the database at the first call. Concurrent
+   * calls with one name, also in other tabs, wait for the first call and return the same database. Fails with
+   * `InvalidState` if a public database has the name, or if another database receives the name during `onRecoveryLink`.
+   */
+  privateDatabase (name: string, options?: DatabaseOptions): Promise<Database>
+  /** Returns the database that has this name on this device, or null. Never creates a database. */
+  findDatabase (name: string): Promise<Database | null>
   databases (): Promise<Database[]>
   /** Returns the database that has this name on this device, and creates a public database at the first call. */
   database (name: string): Promise<Database>
   /** Returns the public database that all devices derive from a random secret of at least 20 characters. */
   room (secret: string): Promise<Database>
-  /** Creates a private database, which has members with roles. `owner` is the name of its first member. */
+  /** Creates another unnamed private database at each call. `owner` names its first member. Prefer {@link privateDatabase}. */
   createPrivateDatabase (owner?: string): Promise<Database>
   /**
    * Creates a private database with a recovery link. A device that joins with the link becomes an owner device that
    * outranks all others. The link is not stored, never expires, and cannot be revoked or obtained again. If the call fails
-   * or the page closes during the call, an empty database may remain whose link nobody has.
+   * or the page closes during the call, an empty database may remain whose link nobody has, so prefer {@link privateDatabase}.
    */
   createRecoverableDatabase (owner?: string): Promise<{ database: Database, recoveryLink: string }>
   /** Creates a public database. Anyone who has its link may read and write. */
   createDatabase (): Promise<Database>
-  /** @deprecated Use {@link createPrivateDatabase}, or omit the options. */
+  /** @deprecated Use {@link privateDatabase}, or omit the options. */
   createDatabase (options?: { closed?: false } | { closed: true, owner?: string }): Promise<Database>
   /**
    * Joins a database by an invite, or by the address of a public database. Joining again returns the same database.

@@ -1,6 +1,7 @@
 // The public API of a peer. See README.md and index.d.ts.
 import { addressOf } from './address.js'
 import { backUp } from './backup.js'
+import { openOrCreate } from './creation.js'
 import { Database } from './database.js'
 import { describe, invalid, reportFailure } from './error.js'
 import { FLAG, LIST, NUMBER, TEXT, optionsOf } from './options.js'
@@ -42,6 +43,12 @@ export class Pleach {
     return (await this.#client.call('databases')).map(one => new Database(this.#client, one))
   }
 
+  async findDatabase (name) {
+    const found = await this.#client.call('findDatabase', { name })
+    return found && new Database(this.#client, found)
+  }
+
+  async privateDatabase (name, options) { return new Database(this.#client, await openOrCreate(this.#client, name, options)) }
   async database (name) { return new Database(this.#client, await this.#client.call('namedDatabase', { name })) }
   async room (secret) { return new Database(this.#client, await this.#client.call('room', { secret })) }
 

@@ -11,7 +11,7 @@ import type { InputOptions } from './input.js'
 export function PleachProvider (props: {
   /** Opens the peer: `open` of the package, or a function such as `() => open({ name: 'notes' })`. */
   open: () => Promise<Pleach>
-  /** Returns the database for `useDatabase`, as in `pleach => pleach.join(link)`. */
+  /** Returns the database for `useDatabase`, as in `pleach => pleach.privateDatabase('garden')`. */
   database?: (pleach: Pleach) => Database | Promise<Database>
   /** The content that is rendered on a server, and until the peer and the database are open. */
   fallback?: ReactNode

@@ -3,6 +3,7 @@
 import { Client } from './client.js'
 import { Candidate, holdLock } from './election.js'
 import { PleachError } from './error.js'
+import { Locks } from './locks.js'
 import { unavailableError } from './storage.js'
 
 /** The seconds without a message from the leading tab after which calls fail. */
@@ -36,11 +37,12 @@ export class Tab {
     this.#isInMemory = settings.options.memory === true
     this.#channel = new BroadcastChannel(`pleach:${settings.name}`)
     this.#candidate = new Candidate(settings, () => globalThis.document?.hidden && this.#prepareRestart())
+    const locks = new Locks((name, signal) => holdLock(`pleach:lock:${JSON.stringify([settings.name, name])}`, signal))
     this.#client = new Client(this.#channel, {
       onWaiting: () => this.#startWatchdog(),
       onMessage: data => this.#onMessage(data),
       onClosed: () => this.#onClosed()
-    }, settings.options.keyId)
+    }, settings.options.keyId, locks)
   }
 
   /** Returns the client when an engine is running. Closing the client releases all resources of this object. */
@@ -77,6 +79,7 @@ export class Tab {
     on(globalThis, 'pagehide', () => { // WebKit keeps the locks and the files of a page in the back/forward cache.
       this.#isSuspended = true
       this.#channel.postMessage({ cached: this.#client.self })
+      this.#client.locks.abortAll(new PleachError('Interrupted', 'the user left the page during this call: repeat the call'))
       if (!this.#isInMemory) this.#candidate.withdraw()
     })
     on(globalThis, 'pageshow', ({ persisted }) => {

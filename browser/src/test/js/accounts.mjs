@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import path from 'node:path'
 import { test } from 'node:test'
+import { crc32 } from 'node:zlib'
 import { open } from '../../../target/npm/node.js'
 import { TestNetwork } from '../../../target/npm/testing.js'
 import { connect } from './takeover.mjs'
@@ -19,6 +20,107 @@ function assertNotStored (site, secret, link) {
   assert.ok(isStored(site, 'todos'), 'the files must be searchable')
   for (const form of [secret, secret.toString('base64').slice(0, 40), link.slice(-60, -10)]) assert.ok(!isStored(site, form))
 }
+
+/** Asserts that a link makes a new device an owner of the database. */
+async function assertRecovers (t, database, link) {
+  await database.createCollection('todos')
+  await database.hostAt(url, token)
+  const device = await open({ memory: true, peers: [url] })
+  t.after(() => device.close())
+  const recovered = await device.join(link)
+  assert.equal(recovered.address, database.address)
+  await recovered.awaitCollection('todos')
+  assert.equal((await recovered.members()).find(member => member.isSelf).role, 'owner')
+}
+
+test('privateDatabase shows one link for all tabs, and the link stays valid across takeovers', OPTIONS, async t => {
+  const site = await connect(t)
+  const tabs = [site.pleach, site.pleach, await site.addTab()]
+  const links = []
+  async function onRecoveryLink (link) {
+    links.push(link)
+    await site.todos.insertOne({ _id: 2 }) // A write would also store a pending receipt.
+    await site.restart()
+    assert.deepEqual([await site.pleach.findDatabase('garden'), (await site.pleach.databases()).length], [null, 1])
+    site.loseResults(1).then(site.restart)
+  }
+  const all = await Promise.all([
+    ...tabs.map(tab => tab.privateDatabase('garden', { memberName: 'Alice', onRecoveryLink })),
+    site.pleach.privateDatabase('garden')
+  ])
+  all.push(await site.pleach.findDatabase('garden'), await site.pleach.privateDatabase('garden', { onRecoveryLink }))
+
+  assert.deepEqual([links.length, new Set(all.map(one => one.address)).size, (await site.pleach.databases()).length], [1, 1, 2])
+  assert.ok(isStored(site, 'garden') && !isStored(site, links[0].slice(-60, -10)))
+  assert.deepEqual((await all[0].members()).map(member => member.name), ['Alice'])
+  await assertRecovers(t, all[0], links[0])
+})
+
+test('privateDatabase shows a new link after a failed handler, a closed tab and a new author key', OPTIONS, async t => {
+  const site = await connect(t)
+  const links = []
+  const create = (tab, then) => tab.privateDatabase('garden', { onRecoveryLink: link => then(links.push(link)) })
+  const closing = await site.addTab()
+  const [, , database] = await Promise.all([
+    assert.rejects(create(site.pleach, () => { throw new Error('declined') }), /declined/),
+    assert.rejects(create(closing, () => new Promise(() => closing.close())), { kind: 'Closed' }),
+    create(site.pleach, count => count === 3 && restartWithNewAuthorKey(site))
+  ])
+
+  assert.deepEqual([new Set(links).size, (await site.pleach.databases()).length], [4, 2])
+  await assertRecovers(t, database, links.at(-1))
+})
+
+/** Appends a record in the format of PageKeyStore. */
+function restartWithNewAuthorKey ({ files: [keys], restart }) {
+  const record = Buffer.alloc(36, 7)
+  record.writeUInt32LE(crc32(record.subarray(0, 32)), 32)
+  keys.write(record, { at: keys.getSize() })
+  return restart()
+}
+
+test('a late call of a closed tab does not invalidate a newer link', OPTIONS, async t => {
+  const { client, pleach } = await connect(t)
+  const ofClosedTab = { name: 'garden', token: 'closed tab' }
+  const { id, entry, author } = await client.call('preparePrivateDatabase', ofClosedTab)
+  const onRecoveryLink = t.mock.fn(() => client.call('storePrivateDatabase', { ...ofClosedTab, id, entry, author }))
+  const database = await pleach.privateDatabase('garden', { onRecoveryLink })
+  await assertRecovers(t, database, onRecoveryLink.mock.calls[0].arguments[0])
+})
+
+test('privateDatabase reports invalid arguments, a taken name and an outdated engine', OPTIONS, async t => {
+  const { client, pleach } = await connect(t)
+  const onRecoveryLink = assert.fail
+  for (const args of [[], ['', { onRecoveryLink }], ['a', 'Alice'], ['a', { onRecoveryLink: true }], ['a', { owner: 'Alice' }]]) {
+    await assert.rejects(pleach.privateDatabase(...args), { kind: 'InvalidArgument' })
+  }
+  await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink: () => pleach.database('a') }), { kind: 'InvalidState', message: /discard the link/ })
+  await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink }), { kind: 'InvalidState', message: /is public/ })
+  assert.ok((await pleach.databases()).every(one => !one.isPrivate))
+
+  const call = client.call.bind(client)
+  client.call = (name, args) => call(`${name}OfNextRelease`, args)
+  await assert.rejects(pleach.privateDatabase('b', { onRecoveryLink }), { kind: 'Unsupported', message: /reload or close the other tabs/ })
+})
+
+test('a key per collection limits a reader to the collections of the invite', OPTIONS, async t => {
+  const network = new TestNetwork()
+  t.after(() => network.close())
+  const [owner, reader] = [await network.open(), await network.open()]
+  for (const [name, onRecoveryLink] of [['plain'], ['recoverable', () => {}]]) {
+    const database = await owner.privateDatabase(name, { keyPerCollection: true, onRecoveryLink })
+    assert.deepEqual([await database.hasKeyPerCollection(), await database.isRecoverable()], [true, name === 'recoverable'])
+    for (const collection of ['news', 'salaries']) await database.collection(collection).insertOne({ _id: collection })
+    const joined = await reader.join(await database.invite({ role: 'read', name: 'Bob', collections: ['news'] }))
+    const news = await joined.awaitCollection('news')
+    await network.awaitInSync()
+    assert.deepEqual(await news.find(), [{ _id: 'news' }])
+    assert.deepEqual((await joined.collections()).map(one => one.collectionName), ['news'])
+    await joined.setName(name)
+    assert.equal((await reader.privateDatabase(name, { onRecoveryLink: assert.fail })).address, database.address)
+  }
+  assert.equal(await (await owner.privateDatabase('one key')).hasKeyPerCollection(), false)
+})
 
 test('a recovery link survives takeovers, is never stored, and recovers the data from a host', OPTIONS, async t => {
   const [lost, fresh] = [await connect(t), await connect(t)]

@@ -1,6 +1,7 @@
 // Runs an engine on files in memory, and simulates the takeover by another tab.
 import fs from 'node:fs'
 import { Client } from '../../../target/npm/client.js'
+import { Locks, inProcessLocks } from '../../../target/npm/locks.js'
 import { Pleach } from '../../../target/npm/pleach.js'
 import { FILES, serve } from '../../../target/npm/serve.js'
 
@@ -27,11 +28,24 @@ export class TestFile {
   }
 }
 
-/** Connects a client to an engine. `restart` replaces the engine as if its tab had been closed. */
+/**
+ * Connects a client to an engine. `restart` replaces the engine as if its tab had been closed, and `addTab` connects
+ * another client.
+ */
 export async function connect (t) {
   let far
-  const near = { postMessage: data => setImmediate(() => far.onmessage?.({ data })), close () {} }
-  const site = { files: ['keys', ...FILES].map(() => new TestFile()), client: new Client(near) }
+  const nearEnds = []
+  const acquireLock = inProcessLocks()
+  const newClient = () => {
+    nearEnds.push({ postMessage: data => setImmediate(() => far.onmessage?.({ data })), close () {} })
+    return new Client(nearEnds.at(-1), undefined, undefined, new Locks(acquireLock))
+  }
+  const site = { files: ['keys', ...FILES].map(() => new TestFile()), client: newClient() }
+  site.addTab = async () => {
+    const client = newClient()
+    await client.open()
+    return new Pleach(client, () => {})
+  }
   // Closing an engine accesses its files. An engine that started after such a failure would keep the process alive.
   let hasEnded = false
   t.after(() => { hasEnded = true })
@@ -40,7 +54,7 @@ export async function connect (t) {
     site.drops = () => false
     const [keys, ...data] = site.files = site.files.map(file => new TestFile(file.bytes))
     const channel = far = {
-      postMessage: data => channel !== far || site.drops(data) || setImmediate(() => near.onmessage({ data }))
+      postMessage: data => channel !== far || site.drops(data) || setImmediate(() => nearEnds.forEach(near => near.onmessage({ data })))
     }
     const openFiles = async () => ({ keys, data, storeId: 'id', exists: async () => true })
     const engine = await serve({ channel, name: 'test', code, openFiles, signals: [], connections: {}, awaitEnd () {}, onStopped })

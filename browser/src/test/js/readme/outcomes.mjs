@@ -3,6 +3,16 @@ import { open } from 'pleach'
 
 /** Maps a heading of the README to the check of its example, and to the example's variables that the check reads. */
 export const outcomes = {
+  Sharing: {
+    variables: 'bob, database',
+    async check ({ bob, database }) {
+      assert.equal((await bob.findDatabase('club')).address, database.address)
+    }
+  },
+  Testing: {
+    variables: 'count',
+    check: ({ count }) => assert.equal(count, 1)
+  },
   Accounts: {
     variables: 'recovered',
     async check ({ recovered }) {

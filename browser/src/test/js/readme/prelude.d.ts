@@ -3,6 +3,8 @@
 declare const pleach: import('pleach').Pleach
 declare const database: import('pleach').Database
 declare const todos: import('pleach').Collection
+declare function showUntilSaved (link: string): Promise<void>
+declare function askForLink (): Promise<string>
 
 declare const input: HTMLInputElement
 declare const img: HTMLImageElement

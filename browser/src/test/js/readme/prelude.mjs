@@ -13,6 +13,8 @@ export async function defineVariables () {
   const todos = database.collection('todos')
   await todos.insertOne({ _id: 'hedge', title: 'water the hedge', notes: 'The hedge needs water twice a week.' })
   await database.collection('orders').insertMany([{ _id: 'oslo', region: 'north' }, { _id: 'rome', region: 'south' }])
-  Object.assign(globalThis, { pleach, database, todos })
+  let savedLink
+  const showUntilSaved = async link => { savedLink = link }
+  Object.assign(globalThis, { pleach, database, todos, showUntilSaved, askForLink: async () => savedLink })
   return database.invite()
 }

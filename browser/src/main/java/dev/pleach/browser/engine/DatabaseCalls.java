@@ -59,6 +59,7 @@ final class DatabaseCalls {
         Map.entry("eraseCollection", this::eraseCollection),
         Map.entry("databaseName", in -> CallResults.stringOrNull(database(in).name())),
         Map.entry("namedDatabase", in -> onJoined(pleach.database(in.string("name")))),
+        Map.entry("findDatabase", this::find),
         Map.entry("setName", in -> toDocument(database(in).setName(in.string("name"))).toValue()),
         Map.entry("room", in -> onJoined(pleach.room(in.string("secret")))),
         Map.entry("deleteDatabase", this::delete));
@@ -99,6 +100,11 @@ final class DatabaseCalls {
 
   private static Document toDocument(Database database) {
     return Document.of("address", database.address(), "isClosed", database.isPrivate());
+  }
+
+  private Value find(Arguments in) {
+    return CallResults.orNull(
+        pleach.findDatabase(in.string("name")).map(DatabaseCalls::toDocument));
   }
 
   private Value create(Arguments in) {

@@ -57,6 +57,7 @@ public final class PageEngine implements AutoCloseable {
     queue = new CallQueue(leases, new CallTargets(databases::collection), observations::runLater);
     TextCalls texts = new TextCalls(databases, observations, pleach.replica().partialSync());
     calls.putAll(databases.handlers());
+    calls.putAll(new PrivateDatabaseCalls(pleach, databases, links).handlers());
     calls.putAll(new MemberCalls(databases::database, observations, links).handlers());
     calls.putAll(new AccountCalls(pleach, databases, observations, links).handlers());
     calls.putAll(new QueryCalls(databases::collection, observations).handlers());
