@@ -162,6 +162,33 @@ test('a takeover does not resume a recovery after a sign-out or a deletion', OPT
   assert.ok((await second.pleach.databases()).every(one => one.address !== deleted.address))
 })
 
+test('a recovery that another tab has ended stays ended, even if the engine stops before its event', OPTIONS, async t => {
+  const [first, second] = [await connect(t), await connect(t)]
+  const otherTab = await second.addTab()
+  second.drops = data => data.observation !== undefined
+  const recover = async () => {
+    const { database, recoveryLink } = await first.pleach.createRecoverableDatabase('Alice')
+    await second.pleach.join(recoveryLink)
+    return database
+  }
+  const ended = []
+  for (const end of ['delete', 'leave', 'signOut']) {
+    const { address } = await recover()
+    await (await otherTab.join(address))[end]({ discardUnsent: true })
+    ended.push(await otherTab.join(address))
+  }
+  const shared = await recover()
+  await shared.createCollection('todos')
+  const ofBob = await otherTab.join(await shared.invite({ role: 'read', name: 'Bob' }))
+  await second.restart()
+
+  for (const database of ended) assert.equal(await database.joinFailure(), null)
+  await shared.hostAt(url, token)
+  await otherTab.addPeer(url)
+  await ofBob.awaitCollection('todos')
+  assert.equal((await ofBob.members()).find(member => member.isSelf).role, 'read')
+})
+
 test('a device signs out, and joins another existing member', OPTIONS, async t => {
   const network = new TestNetwork()
   t.after(() => network.close())

@@ -1,6 +1,5 @@
 package dev.pleach.browser.engine;
 
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.ApiBridge;
@@ -9,11 +8,8 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.Watch;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Handles the calls that create a recoverable database, recover the database, and sign out.
@@ -23,22 +19,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * receipt returns the link.
  */
 final class AccountCalls {
-  private static final Value RECOVERY_ENDED = Value.of(List.of());
-
   private final Pleach pleach;
   private final DatabaseCalls databases;
   private final ObservationRegistry observations;
   private final InviteLinks links;
-
-  /** The databases of the pending recoveries, by the name of the observation. */
-  private final Map<String, DatabaseId> recoveries = new ConcurrentHashMap<>();
+  private final PendingRecoveries recoveries;
 
   AccountCalls(
-      Pleach pleach, DatabaseCalls databases, ObservationRegistry observations, InviteLinks links) {
+      Pleach pleach,
+      DatabaseCalls databases,
+      ObservationRegistry observations,
+      InviteLinks links,
+      PendingRecoveries recoveries) {
     this.pleach = pleach;
     this.databases = databases;
     this.observations = observations;
     this.links = links;
+    this.recoveries = recoveries;
   }
 
   Map<String, CallHandler> handlers() {
@@ -74,6 +71,10 @@ final class AccountCalls {
   private Value resumeRecovery(Arguments in) {
     String name = ObservationRegistry.name(in);
     Invite invite = Invite.parse(in.string("invite"));
+    if (!recoveries.contains(invite.database())) {
+      observations.send(name, PendingRecoveries.ENDED);
+      return CallHandler.noResult();
+    }
     Members members = pleach.database(invite.database()).members();
     if (!listsThisDevice(members)) {
       pleach.join(invite, in.optionalString("device").orElse(""));
@@ -82,15 +83,13 @@ final class AccountCalls {
         () ->
             observations.sendLater(
                 name,
-                () -> listsThisDevice(members) ? Optional.of(RECOVERY_ENDED) : Optional.empty());
-    Watch watch = members.watch(check);
-    observations.begin(
-        name,
-        () -> {
-          recoveries.remove(name);
-          watch.close();
-        });
-    recoveries.put(name, invite.database());
+                () -> {
+                  if (recoveries.contains(invite.database()) && listsThisDevice(members)) {
+                    recoveries.end(invite.database());
+                  }
+                  return Optional.empty();
+                });
+    recoveries.observe(name, invite.database(), members.watch(check));
     check.run();
     return CallHandler.noResult();
   }
@@ -101,15 +100,10 @@ final class AccountCalls {
         .anyMatch(Member.Device::isThis);
   }
 
-  /** Signs out, and tells the pages not to resume the recovery that the sign-out has cancelled. */
   private Value signOut(Arguments in) {
     Database database = databases.database(in);
     database.members().signOut();
-    for (Map.Entry<String, DatabaseId> recovery : recoveries.entrySet()) {
-      if (recovery.getValue().equals(database.id())) {
-        observations.send(recovery.getKey(), RECOVERY_ENDED);
-      }
-    }
+    recoveries.end(database.id());
     return CallHandler.noResult();
   }
 }

@@ -107,7 +107,7 @@ final class BackupCalls {
       RestoreResult result = pleach.restore(archive);
       return Document.of(
               "databases",
-              result.databases().stream().map(databases::onJoined).toList(),
+              result.databases().stream().map(databases::onRestored).toList(),
               "documents",
               result.documents(),
               "warnings",

@@ -32,11 +32,14 @@ final class DatabaseCalls {
   private final Pleach pleach;
   private final DatabaseDiscovery discovery;
   private final InviteLinks links;
+  private final PendingRecoveries recoveries;
 
-  DatabaseCalls(Pleach pleach, DatabaseDiscovery discovery, InviteLinks links) {
+  DatabaseCalls(
+      Pleach pleach, DatabaseDiscovery discovery, InviteLinks links, PendingRecoveries recoveries) {
     this.pleach = pleach;
     this.discovery = discovery;
     this.links = links;
+    this.recoveries = recoveries;
   }
 
   Map<String, CallHandler> handlers() {
@@ -121,6 +124,12 @@ final class DatabaseCalls {
     return toDocument(database).toValue();
   }
 
+  /** Calls {@link #onJoined}. The invite of an archive replaces a recovery, like any invite. */
+  Value onRestored(Database database) {
+    recoveries.end(database.id());
+    return onJoined(database);
+  }
+
   private Value join(Arguments in) {
     Invite invite = Invite.parse(in.string("invite"));
     String device = in.optionalString("device").orElse("");
@@ -132,6 +141,11 @@ final class DatabaseCalls {
     Document result = toDocument(joined);
     boolean isRecovery =
         invite.secret().filter(secret -> secret.kind() == InviteSecret.Kind.RECOVERY).isPresent();
+    if (isRecovery) {
+      recoveries.begin(joined.id());
+    } else if (invite.secret().isPresent()) {
+      recoveries.end(joined.id());
+    }
     return (isRecovery ? result.with("isRecovery", true) : result).toValue();
   }
 
@@ -141,6 +155,7 @@ final class DatabaseCalls {
     if (pleach.leaveDatabase(database, unsentChanges(in))) {
       discovery.leave(database);
     }
+    recoveries.end(database);
     return CallHandler.noResult();
   }
 
@@ -150,6 +165,7 @@ final class DatabaseCalls {
     if (isDeleted) {
       discovery.leave(database);
     }
+    recoveries.end(database);
     return Value.of(isDeleted);
   }
 

@@ -48,7 +48,8 @@ public final class PageEngine implements AutoCloseable {
     ObservationRegistry observations = new ObservationRegistry(executor, events);
     DatabaseDiscovery discovery = new DatabaseDiscovery(pleach, options);
     InviteLinks links = new InviteLinks(pleach, discovery);
-    DatabaseCalls databases = new DatabaseCalls(pleach, discovery, links);
+    PendingRecoveries recoveries = new PendingRecoveries(pleach.replica(), observations);
+    DatabaseCalls databases = new DatabaseCalls(pleach, discovery, links, recoveries);
     erasing = new ErasingCalls(pleach, options.store(), executor, databases::collection);
     DocumentCalls documents = new DocumentCalls(databases::collection);
     AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
@@ -59,7 +60,7 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(databases.handlers());
     calls.putAll(new PrivateDatabaseCalls(pleach, databases, links).handlers());
     calls.putAll(new MemberCalls(databases::database, observations, links).handlers());
-    calls.putAll(new AccountCalls(pleach, databases, observations, links).handlers());
+    calls.putAll(new AccountCalls(pleach, databases, observations, links, recoveries).handlers());
     calls.putAll(new QueryCalls(databases::collection, observations).handlers());
     calls.putAll(documents.handlers());
     calls.putAll(new HistoryCalls(databases::collection).handlers());
