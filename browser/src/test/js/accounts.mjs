@@ -265,3 +265,13 @@ test('a host deletes its copy after the page has downloaded the attachments', OP
   const after = await (await second.createDatabase()).hostAt(url, token)
   assert.equal(after.databases, before.databases)
 })
+
+test('a refusal names the option of the package that overrides the refusal', OPTIONS, async t => {
+  const [first, second] = [await connect(t), await connect(t)]
+  const database = await first.pleach.createDatabase()
+  await database.collection('todos').insertOne({ _id: 1 })
+  await database.hostAt(url, token)
+  const partial = await second.pleach.join(await database.invite(), { collections: [] })
+  await partial.subscriptions('todos').subscribe('none', { _id: 2 })
+  await assert.rejects(partial.stopHostingAt(url, token), /use { discardUnsent: true }/)
+})

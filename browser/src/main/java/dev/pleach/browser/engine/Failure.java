@@ -23,7 +23,13 @@ record Failure(String kind, String message) {
     }
     return cause instanceof TimeoutException
         ? new Failure("Timeout", "timed out; status() returns the connected peers")
-        : new Failure(kind(cause), String.valueOf(cause.getMessage()));
+        : new Failure(kind(cause), message(cause));
+  }
+
+  /** Replaces the names of Java and of the command line with the names of the npm package. */
+  private static String message(Throwable cause) {
+    return String.valueOf(cause.getMessage())
+        .replace("UnsentChanges.DISCARD (--discard-unsent)", "{ discardUnsent: true }");
   }
 
   private static String kind(Throwable cause) {
