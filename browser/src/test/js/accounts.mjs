@@ -213,6 +213,10 @@ test('a device signs out, and joins another existing member', OPTIONS, async t =
   const authors = await Promise.all([1, 2, 3].map(async id => (await todos.history(id))[0].member))
   assert.deepEqual(authors, ['Carol', 'Bob', 'Carol'])
   assert.deepEqual((await database.members()).map(member => member.name), ['Alice', 'Carol', 'Bob'])
+  const late = await (await network.open()).join(await database.inviteDevice('Carol', { expires: new Date('2001-06-15') }))
+  for (let failure = ''; !/valid until 2001-|invite has expired/.test(failure); failure = await late.joinFailure()) {
+    assert.notEqual(failure, null, 'the device has joined with an expired invite')
+  }
   assert.equal(await database.isRecoverable(), false)
   await assert.rejects(database.signOut(), { kind: 'NotAllowed' })
   for (const call of [() => database.inviteDevice(), () => owner.createRecoverableDatabase({}), () => owner.eraseAttachment('a')]) {
