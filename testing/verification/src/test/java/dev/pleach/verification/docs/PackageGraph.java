@@ -97,7 +97,9 @@ final class PackageGraph {
   }
 
   private static String id(String node) {
-    return node.substring(node.lastIndexOf('.') + 1);
+    String name = node.substring(node.lastIndexOf('.') + 1);
+    // Mermaid reserves the word "graph", so the package of that name needs another id.
+    return name.equals("graph") ? "Graph[graph]" : name;
   }
 
   private static Stream<JavaClass> targets(JavaClass type) {
