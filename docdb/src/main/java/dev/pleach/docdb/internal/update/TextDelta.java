@@ -31,7 +31,7 @@ public final class TextDelta {
                     + text.length()
                     + "; positions count the UTF-16 code units of the given version");
           }
-          return text.toCodePoints((int) to) - text.toCodePoints((int) from);
+          return (long) text.toCodePoints((int) to) - text.toCodePoints((int) from);
         });
   }
 }
