@@ -63,7 +63,7 @@ import java.util.stream.Stream;
  *   <li>Use your own classes: {@link #as as}
  *   <li>Index and validate: {@link #createIndex createIndex}, {@link #setSchema setSchema}
  *   <li>Inspect merges: {@link #history(Object) history}, {@link #conflicts(Object, String)
- *       conflicts}
+ *       conflicts}, {@link #watchConflicts watchConflicts}
  *   <li>Remove data permanently: {@link #eraseById eraseById}, {@link #purgeHistory purgeHistory}
  * </ul>
  *
