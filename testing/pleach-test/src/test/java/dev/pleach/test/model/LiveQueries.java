@@ -7,6 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Conflict;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Find;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Observes one collection with a watch and a live list, and compares both with their queries. */
@@ -40,6 +42,12 @@ final class LiveQueries {
 
   /** The texts that the patches of {@link Collection#watchText} have built, by {@code _id}. */
   private final Map<Value, StringBuilder> texts = new LinkedHashMap<>();
+
+  /**
+   * The conflicts as last read, or empty if {@link Collection#watchConflicts} has reported a change
+   * since.
+   */
+  private Optional<Set<Conflict>> conflicts = Optional.empty();
 
   private LiveQueries(Run run, Peer peer, Collection collection) {
     this.run = run;
@@ -58,6 +66,9 @@ final class LiveQueries {
         LiveQueries queries = new LiveQueries(run, peer, peer.database().collection(name));
         queries.collection.watch(FILTER, WatchStart.EXISTING, queries::changed);
         queries.listQuery().watch(queries::listChanged);
+        if (run.has(Feature.OPERATORS)) {
+          queries.collection.watchConflicts(() -> queries.conflicts = Optional.empty());
+        }
         peer.liveQueries.put(name, queries);
         queries.subscribe(peer.database().scope(name).scopeId());
       }
@@ -173,6 +184,27 @@ final class LiveQueries {
         first.equals(list),
         Invariant.LIVE_EQUALS_QUERY,
         () -> "the live list of " + peer + " has " + list + " instead of " + first);
+    if (run.has(Feature.OPERATORS)) {
+      checkConflicts();
+    }
+  }
+
+  private void checkConflicts() {
+    Set<Conflict> found = new HashSet<>(collection.conflicts(Filter.all()).toList());
+    run.network.pass(Duration.ZERO);
+    conflicts.ifPresent(
+        last ->
+            require(
+                last.equals(found),
+                Invariant.LIVE_EQUALS_QUERY,
+                () ->
+                    "the conflicts on "
+                        + peer
+                        + " have silently changed from "
+                        + last
+                        + " to "
+                        + found));
+    conflicts = Optional.of(found);
   }
 
   private void require(boolean holds, Invariant invariant, Supplier<String> message) {
