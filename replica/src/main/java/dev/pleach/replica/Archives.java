@@ -18,9 +18,10 @@ import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.event.AttachmentListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.remote.BlockingEngineCalls;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -358,7 +359,7 @@ public final class Archives {
 
     void finish() {
       if (hasNewChunks) {
-        engineCalls.run(() -> events.notifyListeners(ReplicaEvents.Listener::chunksRestored));
+        engineCalls.run(() -> events.notifyAttachmentListeners(AttachmentListener::chunksRestored));
       }
     }
   }

@@ -34,6 +34,8 @@ import dev.pleach.replica.internal.engine.DeferredLeaves;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
 import dev.pleach.replica.internal.engine.ScopeCommitNotifier;
+import dev.pleach.replica.internal.event.ListenerOrder;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.pool.PeerPool;
 import dev.pleach.replica.internal.remote.StorageWorker;
@@ -41,9 +43,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
-import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LogicalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -920,7 +920,7 @@ public final class Replica implements AutoCloseable {
     return run(
         () -> {
           engine.network().pools().setOnline(isOnline);
-          engine.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+          engine.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
         });
   }
 

@@ -9,6 +9,15 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.event.AttachmentListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ProblemListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ReplicaListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.remote.StorageWorker;
@@ -18,8 +27,6 @@ import dev.pleach.replica.internal.scope.ScopeCompleteness.State;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.state.Redirects;
 import dev.pleach.replica.internal.state.SyncStateService;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -179,7 +186,7 @@ public final class SyncStates {
     syncState.work().addDownload(scopes, work);
     work.whenComplete(
         (done, failure) ->
-            run(() -> events.notifyListeners(ReplicaEvents.Listener::syncStateChanged)));
+            run(() -> events.notifySyncStateListeners(SyncStateListener::syncStateChanged)));
   }
 
   /** Sets the function that returns the common scope of a scope's database. */
@@ -275,23 +282,23 @@ public final class SyncStates {
    * return at once.
    */
   public Subscription watch(Runnable listener) {
-    return listen(
-        new ReplicaEvents.Listener() {
-          @Override
-          public void syncStateChanged() {
-            listener.run();
-          }
+    final class SummaryObserver implements CommitListener, ProblemListener, SyncStateListener {
+      @Override
+      public void syncStateChanged() {
+        listener.run();
+      }
 
-          @Override
-          public void changed(CommitEvent change) {
-            listener.run();
-          }
+      @Override
+      public void changed(CommitEvent change) {
+        listener.run();
+      }
 
-          @Override
-          public void problem(Problem problem) {
-            listener.run();
-          }
-        });
+      @Override
+      public void problem(Problem problem) {
+        listener.run();
+      }
+    }
+    return listen(new SummaryObserver());
   }
 
   /**
@@ -299,18 +306,18 @@ public final class SyncStates {
    * attachments.
    */
   public Subscription watchSources(Consumer<Predicate<ScopeId>> listener) {
-    return listen(
-        new ReplicaEvents.Listener() {
-          @Override
-          public void peerLinked(PeerId peer) {
-            listener.accept(scope -> links.shares(peer, scope));
-          }
+    final class SourceObserver implements PeerListener, SyncRequestListener {
+      @Override
+      public void peerLinked(PeerId peer) {
+        listener.accept(scope -> links.shares(peer, scope));
+      }
 
-          @Override
-          public void syncRequested() {
-            listener.accept(any -> true);
-          }
-        });
+      @Override
+      public void syncRequested() {
+        listener.accept(any -> true);
+      }
+    }
+    return listen(new SourceObserver());
   }
 
   /**
@@ -319,7 +326,7 @@ public final class SyncStates {
    */
   public Subscription watchRefusedReleases(Consumer<DatabaseId> listener) {
     return listen(
-        new ReplicaEvents.Listener() {
+        new AttachmentListener() {
           @Override
           public void releaseRefused(DatabaseId database) {
             listener.accept(database);
@@ -388,7 +395,7 @@ public final class SyncStates {
     return hostedChunks.chargedBytes(ScopeMembership.memberLog(database).scopeId());
   }
 
-  private Subscription listen(ReplicaEvents.Listener listener) {
+  private Subscription listen(ReplicaListener listener) {
     events.addObserver(listener);
     return () -> events.removeObserver(listener);
   }

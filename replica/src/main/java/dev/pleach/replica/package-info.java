@@ -56,8 +56,8 @@
  *   <li>{@code purge} removes former values from the histories of documents.
  *   <li>{@code chunk} stores and transfers chunks, and {@code attachment} garbage-collects them.
  *   <li>{@code scope} presents the joined scopes to sync sessions.
- *   <li>{@code store} maintains the index rows of blocks and tracks corruption. Its {@code
- *       ListenerOrder} defines the order in which components receive events.
+ *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
+ *   <li>{@code event} defines the internal events, and the order in which components receive them.
  *   <li>{@code view} maintains the views, and {@code feed} the change feeds.
  *   <li>{@code archive} reads and writes archives.
  *   <li>{@code legacy} applies the history generations that earlier releases write.

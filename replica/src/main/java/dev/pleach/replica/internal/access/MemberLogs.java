@@ -4,8 +4,8 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class MemberLogs {
                 ports,
                 author,
                 local.blocks(),
-                () -> events.notifyListeners(any -> any.memberLogLoaded(id))));
+                () -> events.notifyMemberLogListeners(any -> any.memberLogLoaded(id))));
   }
 
   /** Returns the databases whose logs have been loaded. */

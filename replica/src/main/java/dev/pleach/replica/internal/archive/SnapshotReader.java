@@ -9,16 +9,17 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.sync.DocumentBlocks;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.DocumentRemovalListener;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +41,7 @@ import java.util.function.Predicate;
  * left. Slices grow with each round, so that a writer cannot keep the reader running forever. Must
  * be used only on the engine thread.
  */
-final class SnapshotReader implements ReplicaEvents.Listener {
+final class SnapshotReader implements CommitListener, DocumentRemovalListener {
   private static final int BLOCKS_PER_SLICE = 256;
   private static final int ENTRIES_PER_PAGE = 1_024;
 

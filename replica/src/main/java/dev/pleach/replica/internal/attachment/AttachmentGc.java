@@ -17,13 +17,17 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.event.AttachmentListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.DocumentRemovalListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -46,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * <p>Must be used only on the engine thread, except for the methods for leases and {@link
  * #isErased}.
  */
-public final class AttachmentGc implements ReplicaEvents.Listener {
+public final class AttachmentGc
+    implements AttachmentListener, CommitListener, DocumentRemovalListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentGc.class);
 
   /**

@@ -10,9 +10,9 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
@@ -189,7 +189,8 @@ public final class LocalAttachments {
             .name(document)
             .ifPresent(
                 name ->
-                    events.notifyListeners(listener -> listener.attachmentCopied(name.scope())));
+                    events.notifyAttachmentListeners(
+                        listener -> listener.attachmentCopied(name.scope())));
       }
     }
     if (isNew && set.hasAnyFlag(ChunkSetRow.RETAINED)) {

@@ -10,16 +10,16 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.HistoryReader;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * before and after the change. Subscribers are notified before the engine's own listeners. Must be
  * used only on the engine thread.
  */
-public final class ChangePublisher implements ReplicaEvents.Listener {
+public final class ChangePublisher implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(ChangePublisher.class);
 
   /** Limits the memory of the large documents whose earlier states one commit retains. */
@@ -67,6 +67,10 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Notifies the components of the engine. */
   void notifyListeners(CommitEvent change) {
     events.publish(change);
+  }
+
+  ReplicaEvents events() {
+    return events;
   }
 
   // ---- new blocks
@@ -224,7 +228,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   /** Notifies listeners that a document is about to leave the store. */
   void beforeRemoval(DocumentName name) {
-    events.notifyListeners(listener -> listener.beforeDocumentRemoved(name));
+    events.notifyDocumentRemovalListeners(listener -> listener.beforeDocumentRemoved(name));
   }
 
   /** Returns the state that subscribers last received, without caching the document. */
@@ -283,10 +287,6 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   // ---- purges
-
-  void notifyListeners(Consumer<ReplicaEvents.Listener> event) {
-    events.notifyListeners(event);
-  }
 
   /**
    * Retains the published state of a document, which cannot be merged again after the next commit.

@@ -49,7 +49,11 @@ final class HidingCommit implements PendingCommit {
     statesBefore.forEach(
         (name, before) -> publisher.afterRemoval(ChangeCause.DISCARDED, name, before, true));
     names.forEach(
-        name -> publisher.notifyListeners(listener -> listener.hiddenChanged(name.documentId())));
+        name ->
+            publisher
+                .events()
+                .notifyDocumentRemovalListeners(
+                    listener -> listener.hiddenChanged(name.documentId())));
   }
 
   @Override

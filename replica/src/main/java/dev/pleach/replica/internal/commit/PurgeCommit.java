@@ -7,9 +7,9 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.store.BlockReplacement;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord.Heights;
@@ -105,8 +105,10 @@ public final class PurgeCommit {
         .keySet()
         .forEach(
             name ->
-                publisher.notifyListeners(
-                    listener -> listener.beforeBlocksReplaced(name.documentId())));
+                publisher
+                    .events()
+                    .notifyBlockReplacementListeners(
+                        listener -> listener.beforeBlocksReplaced(name.documentId())));
     try {
       pipeline.commit(new Pending(removal.toCommit(false)));
     } catch (RuntimeException e) {
@@ -163,8 +165,11 @@ public final class PurgeCommit {
       removalCommit.publish();
       replacements.forEach(
           (name, one) ->
-              publisher.notifyListeners(
-                  listener -> listener.blocksReplaced(name.scope(), one.before(), one.after())));
+              publisher
+                  .events()
+                  .notifyBlockReplacementListeners(
+                      listener ->
+                          listener.blocksReplaced(name.scope(), one.before(), one.after())));
       reevaluated.forEach(
           name ->
               publisher.notifyListeners(

@@ -152,6 +152,6 @@ final class SplitTransactions {
                 "the document shows a part of a transaction whose author may no longer write"
                     + " another part; sync with the author, and ask an admin to accept the writes")
             .withDocument(name.scope(), name.documentId());
-    publisher.notifyListeners(listener -> listener.problem(problem));
+    publisher.events().report(problem);
   }
 }

@@ -7,13 +7,13 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Makes documents visible that no longer wait for the rest of a transaction. The {@link
  * TransactionGate} decides which documents wait. Must be used only on the engine thread.
  */
-public final class TransactionReleaser implements ReplicaEvents.Listener {
+public final class TransactionReleaser implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionReleaser.class);
   private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofHours(1);
 
@@ -177,7 +177,11 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     gate.onWritten();
     change
         .revealed()
-        .forEach(id -> publisher.notifyListeners(listener -> listener.hiddenChanged(id)));
+        .forEach(
+            id ->
+                publisher
+                    .events()
+                    .notifyDocumentRemovalListeners(listener -> listener.hiddenChanged(id)));
     change
         .released()
         .forEach(

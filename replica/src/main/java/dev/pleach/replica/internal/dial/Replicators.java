@@ -13,8 +13,9 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ReplicatorListener;
 import dev.pleach.replica.internal.scope.Selection;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.time.Instant;
 import java.util.HashMap;
@@ -472,7 +473,9 @@ public final class Replicators {
       // A listener must not send in the middle of the session's step.
       ports
           .scheduler()
-          .run(() -> events.notifyListeners(listener -> listener.replicatorAnswered(peer)));
+          .run(
+              () ->
+                  events.notifyReplicatorListeners(listener -> listener.replicatorAnswered(peer)));
     }
   }
 
@@ -575,7 +578,7 @@ public final class Replicators {
       if (!stopped && running) {
         onDialResult(found, failure);
       }
-      events.notifyListeners(ReplicaEvents.Listener::replicatorDialEnded);
+      events.notifyReplicatorListeners(ReplicatorListener::replicatorDialEnded);
     }
 
     private void onDialResult(@Nullable PeerId found, @Nullable Throwable failure) {

@@ -11,9 +11,10 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.function.Function;
  * and applies a role assignment to the linked members that the assignment has missed. Must be used
  * only on the engine thread.
  */
-final class AccountTasks implements ReplicaEvents.Listener {
+final class AccountTasks implements MemberLogListener, SyncRequestListener {
   /** Lets the remaining entries of a decision arrive. */
   private static final Duration DELAY = Duration.ofMillis(200);
 

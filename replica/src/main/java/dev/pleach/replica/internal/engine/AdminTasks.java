@@ -14,11 +14,15 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,7 +39,12 @@ import java.util.stream.Stream;
  * accepts the late parts of kept transactions, and records the expiry of invites. Must be used only
  * on the engine thread.
  */
-final class AdminTasks implements ReplicaEvents.Listener {
+final class AdminTasks
+    implements CommitListener,
+        MemberLogListener,
+        PeerListener,
+        SyncProgressListener,
+        SyncStateListener {
   private static final Duration DELAY = Duration.ofSeconds(1);
 
   /** Timers stop while a device sleeps, so the clock is read again after this time. */

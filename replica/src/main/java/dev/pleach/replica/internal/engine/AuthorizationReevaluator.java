@@ -20,12 +20,12 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.Reevaluator;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -183,7 +183,7 @@ final class AuthorizationReevaluator {
   }
 
   private void startRuns(LocalMemberLog log, MemberState lastScanned) {
-    events.notifyListeners(listener -> listener.memberLogChanged(log.database()));
+    events.notifyMemberLogListeners(listener -> listener.memberLogChanged(log.database()));
     reevaluateUndecrypted(log);
     EvaluatedHeads evaluated = EvaluatedHeads.read(local.store(), recordName(log));
     MissingKeys missingKeys =

@@ -6,11 +6,11 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.HiddenDocuments;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * Serves reads of the change log, and completes waiting reads when a scope changes. Must be used
  * only on the engine thread.
  */
-public final class ChangeLogReader implements ReplicaEvents.Listener {
+public final class ChangeLogReader implements CommitListener {
   private record Reader(Position after, int max, CompletableFuture<Changes> result) {}
 
   private final Scopes scopes;

@@ -4,8 +4,8 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
+import dev.pleach.replica.internal.event.MemberLogListener;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +47,7 @@ public final class DecisionProblems {
 
   /** Sends the existing problems and all later problems to a receiver, which must not block. */
   public Subscription watch(Consumer<Problem> receiver) {
-    List<ReplicaEvents.Listener> reporters =
+    List<MemberLogListener> reporters =
         List.of(
             new VoidedEntryReporter(engine.scopes().logs(), withSubject(receiver)),
             new RevokedWriteReporter(

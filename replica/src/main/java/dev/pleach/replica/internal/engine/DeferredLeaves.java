@@ -8,6 +8,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -18,7 +19,6 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>The state record {@code leaving/<scope>} contains one byte, which is 1 if the documents are to
  * be deleted, and the caller's label in UTF-8.
  */
-public final class DeferredLeaves implements ReplicaEvents.Listener {
+public final class DeferredLeaves implements AcknowledgementListener {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
   private static final String LEAVING = StoreSchema.Records.LEAVING_SCOPES;
   private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
@@ -175,7 +175,7 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
       var unused = request.ended.thenRun(() -> former.ended.complete(null));
     }
     askPeers(scope, request);
-    stored.events().notifyListeners(listener -> listener.scopeLeaving(scope));
+    stored.events().notifyScopeListeners(listener -> listener.scopeLeaving(scope));
     // A member log is never deleted, and an empty scope has nothing to lose.
     if (stored.isMemberLog(scope)) {
       return leaveIfSent(scope);

@@ -20,9 +20,13 @@ import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.access.PendingRecovery;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +48,12 @@ import org.slf4j.LoggerFactory;
  * lets a relay join the scopes that it must store, and merges documents again whose authorized
  * blocks have changed. Must be used only on the engine thread.
  */
-public final class MembershipChangeHandler implements ReplicaEvents.Listener {
+public final class MembershipChangeHandler
+    implements CommitListener,
+        MemberLogListener,
+        ScopeListener,
+        SyncProgressListener,
+        SyncRequestListener {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipChangeHandler.class);
   private static final Duration WRITE_DELAY_MIN = Duration.ofMillis(500);
   private static final long WRITE_DELAY_STEP_MILLIS = 16;

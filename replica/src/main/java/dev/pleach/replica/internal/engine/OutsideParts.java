@@ -13,6 +13,9 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
@@ -20,9 +23,7 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import java.util.TreeMap;
  * Tells subscribers which parts of a transaction are outside their subscriptions, and applies such
  * statements of peers (docs/spec/wire.md#notices). Must be used only on the engine thread.
  */
-final class OutsideParts implements ReplicaEvents.Listener {
+final class OutsideParts implements CommitListener, PeerListener {
   private static final Duration FIRST_DELAY = Duration.ofMillis(50);
   private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(200, 30_000);
 

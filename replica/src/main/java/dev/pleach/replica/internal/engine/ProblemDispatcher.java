@@ -9,7 +9,8 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.Subscription;
-import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.event.CorruptionListener;
+import dev.pleach.replica.internal.event.ProblemListener;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Delivers each {@link Problem} to the application's listeners. Each listener has its own queue, so
  * a slow listener blocks neither the engine nor another listener. Thread-safe.
  */
-public final class ProblemDispatcher implements ReplicaEvents.Listener {
+public final class ProblemDispatcher implements CorruptionListener, ProblemListener {
   private static final Logger LOG = LoggerFactory.getLogger(ProblemDispatcher.class);
 
   /** The maximum number of queued problems per listener. Further problems are only counted. */

@@ -4,9 +4,10 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.CorruptionListener;
 import dev.pleach.replica.internal.peers.LinkUpdater;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.Set;
  * removed. Peers then learn promptly which documents this replica lacks. Must be used only on the
  * engine thread.
  */
-final class ResyncTrigger implements ReplicaEvents.Listener {
+final class ResyncTrigger implements CommitListener, CorruptionListener {
   /**
    * The delay after an erasure. Erasures are applied in steps, and peers apply them at about the
    * same time.

@@ -10,9 +10,12 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +33,8 @@ import java.util.function.Function;
  * The reporter searches each database once, and afterwards checks only the documents that change.
  * Must be used only on the engine thread.
  */
-final class RevokedWriteReporter implements ReplicaEvents.Listener {
+final class RevokedWriteReporter
+    implements CommitListener, MemberLogListener, ScopeListener, SyncProgressListener {
   /** The number of writes of a member in a collection that get a problem of their own. */
   private static final int NAMED_MAX = 100;
 

@@ -11,14 +11,14 @@ import dev.pleach.port.HeadStore;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
  * computation uses at most half of the engine thread's time. Must be used only on the engine
  * thread.
  */
-public final class RootHashCalculator implements ReplicaEvents.Listener {
+public final class RootHashCalculator implements CommitListener {
   /**
    * The maximum size of the cached content hashes, enough for at most 400,000 documents. Other
    * documents are read every time.

@@ -17,10 +17,12 @@ import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.RuleRecords;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -47,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * scope contains the digests of the extensions for which that work is complete. Must be used only
  * on the engine thread, except for {@link #idPrefix}.
  */
-public final class RuleChangeHandler implements ReplicaEvents.Listener {
+public final class RuleChangeHandler implements MemberLogListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(RuleChangeHandler.class);
   private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 64;

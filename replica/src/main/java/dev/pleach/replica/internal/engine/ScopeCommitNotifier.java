@@ -2,15 +2,15 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Notifies a listener of the scope of each commit. Must be used only on the engine thread. */
-public final class ScopeCommitNotifier implements ReplicaEvents.Listener {
+public final class ScopeCommitNotifier implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(ScopeCommitNotifier.class);
 
   private final Scopes scopes;

@@ -75,7 +75,7 @@ public final class ScopeLifecycle {
       membership.closedDatabase().ifPresent(members::onLogChanged);
       authorization.catchUp(id);
       updater.scopeChanged(id);
-      stored.events().notifyListeners(listener -> listener.scopeJoined(id));
+      stored.events().notifyScopeListeners(listener -> listener.scopeJoined(id));
     }
     return id;
   }
@@ -109,7 +109,7 @@ public final class ScopeLifecycle {
       stored.leave(scope);
       partial.onLeft(scope);
       releaser.releaseExpired();
-      stored.events().notifyListeners(listener -> listener.scopeLeft(scope));
+      stored.events().notifyScopeListeners(listener -> listener.scopeLeft(scope));
       updater.scopeChanged(scope);
       leaves.onLeft(scope);
     }

@@ -3,11 +3,15 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.purge.PurgeService;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -18,7 +22,12 @@ import org.slf4j.LoggerFactory;
  * by a kill, so the data is stored whenever the replica becomes idle. Must be used only on the
  * engine thread.
  */
-final class StartupCacheWriter implements ReplicaEvents.Listener {
+final class StartupCacheWriter
+    implements AcknowledgementListener,
+        CommitListener,
+        PeerListener,
+        ScopeListener,
+        SyncProgressListener {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCacheWriter.class);
 
   /** The replica is idle after a whole period without a change. */

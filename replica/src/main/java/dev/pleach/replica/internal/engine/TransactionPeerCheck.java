@@ -11,13 +11,14 @@ import dev.pleach.replica.internal.commit.ExpectedParts;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.state.PendingWork;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ import java.util.TreeSet;
  * <p>The payload of both notices is a list of document id (32 bytes) and SHA-256 of the digests of
  * its heads (32 bytes).
  */
-final class TransactionPeerCheck implements ReplicaEvents.Listener {
+final class TransactionPeerCheck implements PeerListener, SyncProgressListener {
   private static final int ID_BYTES = 32;
   private static final int ENTRY_BYTES = 2 * ID_BYTES;
   private static final int ENTRIES_PER_NOTICE = PeerNotices.BYTES_MAX / ENTRY_BYTES;

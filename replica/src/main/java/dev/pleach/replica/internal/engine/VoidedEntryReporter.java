@@ -14,7 +14,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.access.RuleRecords;
-import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.event.MemberLogListener;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
  * Reports each of the {@link VoidedEntries} once to one receiver, in the databases in which this
  * device is an admin. Must be used only on the engine thread.
  */
-final class VoidedEntryReporter implements ReplicaEvents.Listener {
+final class VoidedEntryReporter implements MemberLogListener {
   private final MemberLogs logs;
   private final BiConsumer<DatabaseId, Problem> receiver;
 

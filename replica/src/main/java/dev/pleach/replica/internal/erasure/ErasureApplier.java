@@ -13,13 +13,16 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.nio.ByteBuffer;
@@ -52,7 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class ErasureApplier implements ReplicaEvents.Listener {
+public final class ErasureApplier implements CommitListener, MemberLogListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureApplier.class);
   private static final String APPLIED_PREFIX = StoreSchema.Records.APPLIED_ERASURES;
 
@@ -128,7 +131,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   }
 
   /** Returns the listener that checks the documents of revoked erasures after each sync. */
-  public ReplicaEvents.Listener newChecker(
+  public RestoredDocumentChecker newChecker(
       JobRunner jobs, ReplicaEvents events, RestoredDocumentChecker.Source source) {
     return new RestoredDocumentChecker(jobs, local, scopes, events, finder, rebaser, this, source);
   }

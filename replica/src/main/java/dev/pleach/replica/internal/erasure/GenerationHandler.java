@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
-import dev.pleach.replica.internal.store.CommitEvent;
+import dev.pleach.replica.internal.event.CommitEvent;
 import java.util.List;
 import java.util.Map;
 

@@ -16,11 +16,14 @@ import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * HiddenEdits} rebased, and reports the writes that are still missing. The work is derived from the
  * erasure lists, so each start repeats the check. Must be used only on the engine thread.
  */
-public final class RestoredDocumentChecker implements ReplicaEvents.Listener {
+public final class RestoredDocumentChecker
+    implements CommitListener, MemberLogListener, PeerListener {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredDocumentChecker.class);
 
   /** The access to the sync. */

@@ -8,13 +8,15 @@ import dev.pleach.replica.Feeds;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.commit.CommitPipeline;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.DocumentRemovalListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.FeedTable;
 import dev.pleach.replica.internal.store.FeedTable.Entry;
 import dev.pleach.replica.internal.store.FeedTable.Header;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * Validates positions, and reads the change feeds in short steps. Must be used only on the engine
  * thread.
  */
-public final class FeedReader implements ReplicaEvents.Listener {
+public final class FeedReader implements CommitListener, DocumentRemovalListener, ScopeListener {
   private static final int ENTRIES_PER_STEP = 256;
 
   private final LocalStore local;

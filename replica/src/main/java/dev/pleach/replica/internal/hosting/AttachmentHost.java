@@ -11,6 +11,8 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.peers.PeerNotices;
@@ -19,9 +21,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Stores, lists and deletes the attachments of private databases at the request of their members.
  * Must be used only on the engine thread.
  */
-public final class AttachmentHost implements ReplicaEvents.Listener {
+public final class AttachmentHost implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentHost.class);
 
   /** Exceeds the size of every valid attachment, and prevents an overflow. */

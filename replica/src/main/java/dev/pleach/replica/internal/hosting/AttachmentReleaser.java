@@ -85,7 +85,7 @@ public final class AttachmentReleaser {
   }
 
   private CompletableFuture<Boolean> onRefused(DatabaseId database) {
-    stored.events().notifyListeners(listener -> listener.releaseRefused(database));
+    stored.events().notifyAttachmentListeners(listener -> listener.releaseRefused(database));
     return CompletableFuture.completedFuture(false);
   }
 

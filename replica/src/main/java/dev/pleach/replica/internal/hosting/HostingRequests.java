@@ -3,19 +3,19 @@ package dev.pleach.replica.internal.hosting;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.peers.PeerRequests;
 import dev.pleach.replica.internal.scheduling.RetryTimer;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends requests to hosts, and repeats each request until its response arrives or the connection
  * ends. Must be used only on the engine thread.
  */
-public final class HostingRequests implements ReplicaEvents.Listener {
+public final class HostingRequests implements PeerListener {
   private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(4_000, 20_000);
   private static final HostingMessage UNKNOWN = HostingMessage.of(HostingMessage.MessageType.RETRY);
 

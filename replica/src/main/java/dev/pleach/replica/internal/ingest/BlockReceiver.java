@@ -21,13 +21,13 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.WriteBatch;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.peers.BlockSink;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -233,7 +233,8 @@ public final class BlockReceiver implements BlockSink {
     } else {
       LOG.error("cannot ingest blocks of {}", delivery.document(), cause);
       if (cause instanceof StoreException) {
-        events.notifyListeners(listener -> listener.deliveryFailed(delivery.scope()));
+        events.notifyDeliveryFailureListeners(
+            listener -> listener.deliveryFailed(delivery.scope()));
       }
     }
     return DeliveryResult.refused(delivery.number());

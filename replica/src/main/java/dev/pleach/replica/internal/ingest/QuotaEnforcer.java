@@ -14,13 +14,19 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.event.BlockReplacementListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.DeliveryFailureListener;
+import dev.pleach.replica.internal.event.DocumentRemovalListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.BlockSink;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +42,13 @@ import org.slf4j.LoggerFactory;
  * Refuses deliveries that exceed a {@link Quota} before they reach the block receiver, and reports
  * added and removed blocks to the quotas. Must be used only on the engine thread.
  */
-public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
+public final class QuotaEnforcer
+    implements BlockSink,
+        BlockReplacementListener,
+        CommitListener,
+        DeliveryFailureListener,
+        DocumentRemovalListener,
+        PeerListener {
   private static final Logger LOG = LoggerFactory.getLogger(QuotaEnforcer.class);
 
   private final LocalStore local;
@@ -113,7 +125,8 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
         refused.remove(delivery.scope());
       } else {
         refused.add(delivery.scope());
-        events.notifyListeners(listener -> listener.quotaExceeded(from, delivery.scope()));
+        events.notifyDeliveryFailureListeners(
+            listener -> listener.quotaExceeded(from, delivery.scope()));
         results.add(DeliveryResult.refused(delivery.number()));
       }
     }
@@ -130,7 +143,9 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
           .map(Delivery::scope)
           .distinct()
           .filter(failed::contains)
-          .forEach(scope -> events.notifyListeners(any -> any.quotaExceeded(from, scope)));
+          .forEach(
+              scope ->
+                  events.notifyDeliveryFailureListeners(any -> any.quotaExceeded(from, scope)));
     }
     return results;
   }
@@ -138,7 +153,7 @@ public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
   @Override
   public void deliveryFailed(ScopeId scope) {
     if (failed.add(scope)) {
-      events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
     }
   }
 

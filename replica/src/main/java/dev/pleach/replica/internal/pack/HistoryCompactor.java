@@ -15,15 +15,16 @@ import dev.pleach.replica.internal.checkpoint.CheckpointTable;
 import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.CheckpointBuilder;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.event.BlockReplacementListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.migration.OldStatesCleanup;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * checkpoints. The work runs one step per time slice. On close, the remaining work is done as far
  * as time allows. Must be used only on the engine thread.
  */
-public final class HistoryCompactor implements ReplicaEvents.Listener {
+public final class HistoryCompactor implements BlockReplacementListener, CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
 
   /** The maximum time that closing spends on packing, in addition to finishing the last pack. */

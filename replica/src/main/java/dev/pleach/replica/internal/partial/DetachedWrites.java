@@ -23,12 +23,11 @@ import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.EvictedWrites;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * <p>Until then, the state record {@code assigned/<document>} contains the assigned paths as
  * DAG-CBOR lists of keys.
  */
-public final class DetachedWrites implements ReplicaEvents.Listener {
+public final class DetachedWrites {
   private static final Logger LOG = LoggerFactory.getLogger(DetachedWrites.class);
   private static final String RECORD = StoreSchema.Records.ASSIGNED_PATHS;
 
@@ -157,8 +156,7 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
         .orElse(List.of());
   }
 
-  @Override
-  public void changed(CommitEvent change) {
+  void changed(CommitEvent change) {
     if (!unmerged.isEmpty()) {
       change.documents().stream().filter(unmerged::contains).forEach(this::mergeSoon);
     }

@@ -16,14 +16,18 @@ import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.CorruptionListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +45,12 @@ import java.util.function.Function;
  * Connects the components of partial sync, and passes the engine's events to them. Must be used
  * only on the engine thread.
  */
-public final class PartialSyncService implements ReplicaEvents.Listener {
+public final class PartialSyncService
+    implements CommitListener,
+        CorruptionListener,
+        PeerListener,
+        SyncProgressListener,
+        SyncRequestListener {
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final JobRunner jobs;

@@ -5,9 +5,8 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Maintains the subsets of all scopes and peers. The searches of the subsets take turns, and use at
  * most half of the engine's time. Must be used only on the engine thread.
  */
-final class SubsetServer implements ReplicaEvents.Listener {
+final class SubsetServer {
   private static final Logger LOG = LoggerFactory.getLogger(SubsetServer.class);
 
   /** The estimated memory of one document in one subset, in bytes. */
@@ -103,15 +102,13 @@ final class SubsetServer implements ReplicaEvents.Listener {
     return !searching.isEmpty();
   }
 
-  @Override
-  public void changed(CommitEvent change) {
+  void changed(CommitEvent change) {
     change
         .documents()
         .forEach(document -> onChanged(change.scope(), document, change.added(), change.from()));
   }
 
-  @Override
-  public void documentCorrupted(ScopeId scope, DocumentId document) {
+  void documentCorrupted(ScopeId scope, DocumentId document) {
     onChanged(scope, document, List.of(), Optional.empty());
   }
 

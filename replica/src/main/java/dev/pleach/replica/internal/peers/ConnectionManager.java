@@ -12,13 +12,15 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ReplicatorListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.scheduling.FairScheduler;
 import dev.pleach.replica.internal.scheduling.Inbox;
 import dev.pleach.replica.internal.scheduling.PeerBudget;
 import dev.pleach.replica.internal.scheduling.TimeSliceResult;
 import dev.pleach.replica.internal.scope.Selection;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the engine thread, except for the transport listeners.
  */
-public final class ConnectionManager implements ReplicaEvents.Listener {
+public final class ConnectionManager implements ReplicatorListener {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionManager.class);
   private static final int MAX_PEERS_LOGGED_AT_INFO = 16;
 
@@ -235,7 +237,7 @@ public final class ConnectionManager implements ReplicaEvents.Listener {
   }
 
   private void notifyStateChanged() {
-    events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
   }
 
   /** Forwards the events of one link. */
@@ -284,7 +286,7 @@ public final class ConnectionManager implements ReplicaEvents.Listener {
       advertiser.remove(link);
       inbox.discard();
       if (!closed) {
-        events.notifyListeners(any -> any.peerDisconnected(link.peer()));
+        events.notifyPeerListeners(any -> any.peerDisconnected(link.peer()));
       }
     }
   }

@@ -6,11 +6,13 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.FairScheduler;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +21,7 @@ import java.util.Optional;
  * Passes local changes and requests to the links that they concern. Blocks that become durable here
  * are offered to every peer except the one that sent them. Must be used only on the engine thread.
  */
-public final class LinkUpdater implements ReplicaEvents.Listener {
+public final class LinkUpdater implements CommitListener {
   private final EngineExecutor executor;
   private final ReplicaEvents events;
   private final PeerLinks links;
@@ -140,7 +142,7 @@ public final class LinkUpdater implements ReplicaEvents.Listener {
   }
 
   private void notifyStateChanged() {
-    events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
   }
 
   void close() {

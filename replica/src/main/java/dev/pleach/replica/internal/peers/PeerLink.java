@@ -261,7 +261,7 @@ final class PeerLink {
       statistics.recordChunkPart();
       sliceResult.recordDelivery(1, 1); // requested chunk bytes count like blocks
     } else if (ChunkExchange.isRequest(frame)) {
-      replica.events().notifyListeners(any -> any.chunkRequested(peer()));
+      replica.events().notifyAttachmentListeners(any -> any.chunkRequested(peer()));
     }
   }
 
@@ -528,7 +528,7 @@ final class PeerLink {
   private void publishLinkedEvent() {
     isLinkedEventQueued = false;
     if (open) {
-      replica.events().notifyListeners(any -> any.peerLinked(peer()));
+      replica.events().notifyPeerListeners(any -> any.peerLinked(peer()));
     }
   }
 

@@ -8,16 +8,17 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.EvictedWrites;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +44,7 @@ import java.util.function.Function;
  * of the document. This class requests such exchanges, because a scope with continuous writes is
  * never agreed on. Must be used only on the engine thread.
  */
-public final class ReplicationAcks implements ReplicaEvents.Listener {
+public final class ReplicationAcks implements AcknowledgementListener, CommitListener {
   /**
    * The maximum number of documents that one peer is queried about at a time. An agreement on a
    * scope covers any number of documents.

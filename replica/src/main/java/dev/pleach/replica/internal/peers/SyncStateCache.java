@@ -14,7 +14,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +75,7 @@ public final class SyncStateCache {
 
       @Override
       public void holds(DocumentId document, long blocks) {
-        events.notifyListeners(any -> any.peerAcknowledged(peer, document, blocks));
+        events.notifyAcknowledgementListeners(any -> any.peerAcknowledged(peer, document, blocks));
       }
 
       @Override

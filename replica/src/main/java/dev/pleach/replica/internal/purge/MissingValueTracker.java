@@ -15,16 +15,17 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * purges-checked/<scope>} therefore contains the commit sequence number (8 bytes) up to which a
  * scope has been checked. The later changes are read from the change log at the next start or join.
  */
-final class MissingValueTracker implements ReplicaEvents.Listener {
+final class MissingValueTracker implements CommitListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(MissingValueTracker.class);
   private static final String TABLE = StoreSchema.Tables.MISSING_VALUES;
   private static final Duration CHECK_DELAY = Duration.ofSeconds(5);

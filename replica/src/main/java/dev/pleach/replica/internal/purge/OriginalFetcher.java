@@ -5,15 +5,16 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ import java.util.function.Predicate;
  * its history page by page, and then start again after a delay that doubles up to an hour. Must be
  * used only on the engine thread.
  */
-final class OriginalFetcher implements ReplicaEvents.Listener {
+final class OriginalFetcher implements CommitListener, PeerListener {
   /** A purge that only waits for its heads usually gets them before this delay has passed. */
   private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
 

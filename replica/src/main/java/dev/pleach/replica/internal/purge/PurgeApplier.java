@@ -14,11 +14,15 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.PurgeCommit;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.event.BlockReplacementListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.CorruptionListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
@@ -26,7 +30,6 @@ import dev.pleach.replica.internal.store.PurgeIndex.Entry;
 import dev.pleach.replica.internal.store.PurgeIndex.State;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +61,8 @@ import org.slf4j.LoggerFactory;
  * <p>A target is marked as unfinished in the store until all its records are applied, so the work
  * continues after a restart. Must be used only on the engine thread.
  */
-public final class PurgeApplier implements ReplicaEvents.Listener {
+public final class PurgeApplier
+    implements BlockReplacementListener, CommitListener, CorruptionListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(PurgeApplier.class);
   private static final int TARGETS_PER_STEP = 64;
   private static final long BYTES_PER_STEP = 2 << 20;

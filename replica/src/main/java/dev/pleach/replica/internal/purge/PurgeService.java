@@ -21,6 +21,9 @@ import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.event.ListenerOrder;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -29,10 +32,8 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * Connects the components that write, apply and report purges. Must be used only on the engine
  * thread.
  */
-public final class PurgeService implements ReplicaEvents.Listener {
+public final class PurgeService implements ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(PurgeService.class);
 
   /**

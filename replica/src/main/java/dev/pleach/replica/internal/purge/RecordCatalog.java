@@ -7,14 +7,14 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import java.util.Set;
  * <p>The state record {@code purges-indexed} contains the commit sequence number (8 bytes) at the
  * last idle time or shutdown. If the store has changed since, all documents are checked.
  */
-final class RecordCatalog implements ReplicaEvents.Listener {
+final class RecordCatalog implements CommitListener {
   private static final String RECORD = StoreSchema.Records.INDEXED_PURGES;
   private static final int PAGE_SIZE = 1_024;
 

@@ -15,13 +15,14 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Retention;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -54,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * milliseconds since 1970 (8), and the position in the change log before which all documents are
  * completely purged.
  */
-final class RetentionScheduler implements ReplicaEvents.Listener {
+final class RetentionScheduler implements CommitListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionScheduler.class);
   private static final String RECORD = StoreSchema.Records.RETENTION;
   private static final String OWNER_RECORD = StoreSchema.Records.RETENTION_OWNERS;

@@ -21,6 +21,11 @@ import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.purge.PurgeApplier;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -29,11 +34,9 @@ import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,7 +64,7 @@ import org.slf4j.LoggerFactory;
  * polling, at increasing intervals while nothing changes. Blocks from peers are uploaded only after
  * one minute, because most peers write to the storage themselves.
  */
-public final class StorageWorker implements ReplicaEvents.Listener {
+public final class StorageWorker implements CommitListener, ScopeListener, SyncProgressListener {
   private static final Logger LOG = LoggerFactory.getLogger(StorageWorker.class);
   private static final Duration LOCAL_WRITE_DELAY = Duration.ofSeconds(5);
   private static final Duration PEER_WRITE_DELAY = Duration.ofSeconds(60);
@@ -559,7 +562,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     if (scopes.find(scope).isPresent()
         && local.tombstones().removals(scope).discards() == discardsBefore) {
       stored.completeness().markComplete(scope);
-      events.notifyListeners(any -> any.scopeDownloaded(scope));
+      events.notifySyncProgressListeners(any -> any.scopeDownloaded(scope));
     }
   }
 

@@ -127,26 +127,6 @@ public final class LastAgreements {
     }
   }
 
-  /** Forgets all agreements on a scope, and returns the deletions of their stored records. */
-  List<StateRecord> forget(Store store, ScopeId scope) {
-    for (String name :
-        Objects.requireNonNullElse(byScope.remove(scope.hex()), Map.<String, Entry>of()).keySet()) {
-      times.remove(name);
-      unwritten.remove(name);
-    }
-    List<StateRecord> deletions = new ArrayList<>();
-    store
-        .states()
-        .forEach(
-            RECORD,
-            (name, value) -> {
-              if (name.endsWith(scope.hex())) {
-                deletions.add(StateRecord.delete(name));
-              }
-            });
-    return deletions;
-  }
-
   private void put(String name, Entry time) {
     times.put(name, time);
     byScope.computeIfAbsent(scopeOf(name), any -> new HashMap<>(2)).put(name, time);

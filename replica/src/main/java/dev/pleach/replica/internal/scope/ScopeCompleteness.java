@@ -4,7 +4,8 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +87,8 @@ public final class ScopeCompleteness {
     }
     store.commit(Batch.ofStates(List.of(record(scope, state))));
     states.put(scope, state);
-    events.notifyListeners(listener -> listener.completenessChanged(scope));
-    events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    events.notifySyncProgressListeners(listener -> listener.completenessChanged(scope));
+    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
   }
 
   /** Records that a complete source has delivered a scope. Writes nothing for a complete scope. */

@@ -21,14 +21,17 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.CorruptionListener;
+import dev.pleach.replica.internal.event.ListenerOrder;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Instant;
@@ -103,7 +106,7 @@ public final class StoredReplica implements ReplicaView {
   }
 
   /** Excludes corrupt documents from their scopes until they are repaired. */
-  private final class CorruptDocumentFilter implements ReplicaEvents.Listener {
+  private final class CorruptDocumentFilter implements CommitListener, CorruptionListener {
     @Override
     public void documentCorrupted(ScopeId id, DocumentId document) {
       Optional.ofNullable(joined.get(id)).ifPresent(scope -> scope.exclude(document));
@@ -228,8 +231,8 @@ public final class StoredReplica implements ReplicaView {
       boolean isReleased = released.getOrDefault(peer, Set.of()).contains(scope);
       recordSync(peer, scope, commitSequence(), isSent && !isReleased);
     }
-    events.notifyListeners(any -> any.scopeInSync(scope));
-    events.notifyListeners(any -> any.peerInSync(peer, scope));
+    events.notifySyncProgressListeners(any -> any.scopeInSync(scope));
+    events.notifySyncProgressListeners(any -> any.peerInSync(peer, scope));
   }
 
   /**
@@ -242,7 +245,7 @@ public final class StoredReplica implements ReplicaView {
       Optional.ofNullable(released.get(peer)).ifPresent(own -> own.remove(scope));
     }
     if (hasAll && sequence == commitSequence()) {
-      events.notifyListeners(any -> any.peerAcknowledged(peer, scope));
+      events.notifyAcknowledgementListeners(any -> any.peerAcknowledged(peer, scope));
     }
   }
 
@@ -256,8 +259,8 @@ public final class StoredReplica implements ReplicaView {
       released.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
     }
     agreements.withdraw(peer.key(), scope);
-    events.notifyListeners(any -> any.agreementWithdrawn(peer, scope));
-    events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    events.notifyAcknowledgementListeners(any -> any.agreementWithdrawn(peer, scope));
+    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
     commitWithAgreements(Stream.empty());
   }
 
@@ -270,8 +273,8 @@ public final class StoredReplica implements ReplicaView {
   public void recordUpload(ScopeId scope, long sequence) {
     if (joined.containsKey(scope)) {
       agreements.recordUpload(scope, sequence, clock.millis());
-      events.notifyListeners(any -> any.scopeUploaded(scope, sequence));
-      events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+      events.notifyAcknowledgementListeners(any -> any.scopeUploaded(scope, sequence));
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
     }
   }
 
@@ -351,11 +354,6 @@ public final class StoredReplica implements ReplicaView {
       }
     }
     return count;
-  }
-
-  /** Forgets all agreements on a scope, and returns the deletions that the caller must write. */
-  public List<StateRecord> forgetAgreements(ScopeId scope) {
-    return agreements.forget(store, scope);
   }
 
   /** Returns and clears the agreement records that must be written with the next batch. */

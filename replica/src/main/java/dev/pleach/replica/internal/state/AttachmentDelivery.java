@@ -9,12 +9,17 @@ import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.attachment.LocalAttachments;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.AttachmentListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.SharedScopeState;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * Asks peers whether they have this device's attachments, and will keep them. Must be used only on
  * the engine thread.
  */
-public final class AttachmentDelivery implements ReplicaEvents.Listener {
+public final class AttachmentDelivery
+    implements AcknowledgementListener, AttachmentListener, CommitListener, PeerListener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentDelivery.class);
 
   /** Combines the questions after a burst of events. */
@@ -126,7 +132,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
     return () -> {
       if (!unsent.isEmpty()) {
         local().markDelivered(unsent);
-        events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+        events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
       }
     };
   }
@@ -357,7 +363,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
               } else {
                 local().confirm(peer, scope, List.of(attachment.id()));
               }
-              events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+              events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
               return true;
             });
   }
@@ -367,7 +373,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
     local().postpone(scope, id);
     if (answer.has(Flag.SHARES) && local().withdraw(answer.peer(), scope, List.of(id))) {
       local().withdrawAll(answer.peer(), scope);
-      events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
     }
   }
 

@@ -12,6 +12,11 @@ import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.LocalAttachments;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.hosting.AttachmentReleaser;
 import dev.pleach.replica.internal.hosting.HostClient;
 import dev.pleach.replica.internal.hosting.HostedChunks;
@@ -21,8 +26,6 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -41,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * this device may write. A host that is being replaced uploads to its successor. Must be used only
  * on the engine thread.
  */
-public final class AttachmentUploader implements ReplicaEvents.Listener {
+public final class AttachmentUploader
+    implements CommitListener, PeerListener, SyncProgressListener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentUploader.class);
 
   /** Combines the changes of a burst, and is the first delay of a retry. */
@@ -330,7 +334,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
       target.retry = Optional.of(scheduler.runAfter(target.retryDelay, () -> start(target)));
       target.retryDelay = RetryDelays.next(target.retryDelay, RETRY_DELAY_MAX);
     }
-    stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
   }
 
   private void remove(Target target) {

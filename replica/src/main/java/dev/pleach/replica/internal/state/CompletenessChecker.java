@@ -5,11 +5,13 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +23,7 @@ import java.util.Set;
  * even an empty scope only after a complete source has confirmed the scope. Must be used only on
  * the engine thread.
  */
-final class CompletenessChecker implements ReplicaEvents.Listener {
+final class CompletenessChecker implements ScopeListener, SyncProgressListener {
   private final Scheduler scheduler;
   private final StoredReplica stored;
   private final Scopes scopes;
@@ -94,7 +96,7 @@ final class CompletenessChecker implements ReplicaEvents.Listener {
                 if (answer.has(ScopeReport.Flag.COMPLETE)
                     || (answer.isInSync() && completeness.isComplete(scope))) {
                   Optional.ofNullable(created.remove(scope)).ifPresent(Inquiries.Inquiry::close);
-                  stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+                  stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
                 }
               }));
     }

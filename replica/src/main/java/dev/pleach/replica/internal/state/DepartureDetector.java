@@ -6,11 +6,12 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ReplicatorListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * replaced. Withdraws the confirmations of the peer, and follows its redirect. Must be used only on
  * the engine thread.
  */
-final class DepartureDetector implements ReplicaEvents.Listener {
+final class DepartureDetector implements PeerListener, ReplicatorListener {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureDetector.class);
 
   private record Check(PeerId peer, ScopeId commonScope) {}

@@ -7,13 +7,13 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.peers.SharedScopeState;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
  * from the notice STAYING. Such a peer counts as complete unless the peer has subscriptions. Must
  * be used only on the engine thread.
  */
-final class EarlierPeers implements ReplicaEvents.Listener {
+final class EarlierPeers implements PeerListener {
   /** The time that such a peer gets to join new scopes or to answer LEAVING. */
   private static final Duration DELAY = Duration.ofSeconds(1);
 

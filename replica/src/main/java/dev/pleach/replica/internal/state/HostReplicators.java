@@ -14,8 +14,8 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.event.MemberLogListener;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * former hosts. Each list of hosts is applied once, so that a replicator that the application has
  * removed stays removed. Must be used only on the engine thread.
  */
-final class HostReplicators implements ReplicaEvents.Listener {
+final class HostReplicators implements MemberLogListener {
   private static final Logger LOG = LoggerFactory.getLogger(HostReplicators.class);
   private static final String RECORD = StoreSchema.Records.APPLIED_HOSTS;
 

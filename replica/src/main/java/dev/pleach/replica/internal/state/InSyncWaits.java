@@ -7,11 +7,13 @@ import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.UnknownScopeException;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.SyncWaits;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -20,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Completes the waits of {@code awaitInSync}. Must be used only on the engine thread. */
-public final class InSyncWaits implements ReplicaEvents.Listener {
+public final class InSyncWaits implements ScopeListener, SyncProgressListener, SyncStateListener {
   /**
    * The time after which a peer's missing answer no longer delays a wait, if another peer has
    * answered.

@@ -3,10 +3,10 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * Runs inquiries. An inquiry asks the peers about one scope, and asks a peer again whenever its
  * answer may have changed. Must be used only on the engine thread.
  */
-final class Inquiries implements ReplicaEvents.Listener {
+final class Inquiries implements SyncProgressListener {
   private static final Duration FIRST_DELAY = Duration.ofMillis(250);
   private static final Duration DELAY_MAX = Duration.ofSeconds(30);
 

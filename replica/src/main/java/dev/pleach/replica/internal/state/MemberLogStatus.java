@@ -16,12 +16,15 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.MemberLogListener;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -39,7 +42,8 @@ import java.util.stream.Stream;
  * Tells what the member logs mean for the sync state: which data this device cannot decrypt, which
  * entries this device must still write, and who has left. Must be used only on the engine thread.
  */
-final class MemberLogStatus implements ReplicaEvents.Listener {
+final class MemberLogStatus
+    implements CommitListener, MemberLogListener, ScopeListener, SyncProgressListener {
   private static final int PAGE_SIZE = 64;
   private static final String INITIAL_KEYS = StoreSchema.Records.INITIAL_KEYS;
   private static final int INITIAL_KEYS_MAX = StateRecord.VALUE_BYTES_MAX / Integer.BYTES;

@@ -10,6 +10,11 @@ import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.pool.PoolManager;
@@ -17,8 +22,6 @@ import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +42,7 @@ import java.util.stream.Stream;
  * sync then finishes the background work of this device, and sends what that work has written. Must
  * be used only on the engine thread.
  */
-final class OneTimeSync implements ReplicaEvents.Listener {
+final class OneTimeSync implements CommitListener, ScopeListener, SyncStateListener {
   /** Combines the events of a burst, because a check visits all shared scopes. */
   private static final Duration CHECK_DELAY = Duration.ofMillis(20);
 
@@ -117,7 +120,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
                     }));
     pools.redialAll();
     updater.compareAll();
-    stored.events().notifyListeners(ReplicaEvents.Listener::syncRequested);
+    stored.events().notifySyncRequestListeners(SyncRequestListener::syncRequested);
     check();
   }
 
@@ -168,7 +171,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
     List<CompletableFuture<?>> all = new ArrayList<>(List.of(jobs.finishRequired()));
     stored
         .events()
-        .notifyListeners(
+        .notifySyncRequestListeners(
             listener -> listener.syncFinishing(one -> all.add(one.toCompletableFuture())));
     workRound =
         CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))

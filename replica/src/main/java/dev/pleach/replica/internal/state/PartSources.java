@@ -10,14 +10,16 @@ import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.state.UnsharedParts.Sender;
-import dev.pleach.replica.internal.store.CommitEvent;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,7 +41,8 @@ import java.util.stream.Collectors;
  * does not provide the scope and no connected peer has the part. Must be used only on the engine
  * thread.
  */
-public final class PartSources implements ExpectedParts, ReplicaEvents.Listener {
+public final class PartSources
+    implements ExpectedParts, CommitListener, PeerListener, ScopeListener {
   private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(250, 600_000);
 
   /**

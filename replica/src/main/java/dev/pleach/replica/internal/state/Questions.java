@@ -5,12 +5,13 @@ import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.peers.PeerRequests;
 import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * Sends questions to peers, and repeats each question until its answer arrives or the connection
  * ends. Must be used only on the engine thread.
  */
-final class Questions implements ReplicaEvents.Listener {
+final class Questions implements PeerListener, ScopeListener {
   /**
    * The maximum number of unanswered questions to one peer. Questions and answers then fit the
    * queue of notices.

@@ -3,13 +3,13 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the questions of peers. Must be used only on the engine thread. */
-final class Responder implements ReplicaEvents.Listener {
+final class Responder implements PeerListener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final PartialSyncService partial;
@@ -86,7 +86,9 @@ final class Responder implements ReplicaEvents.Listener {
   }
 
   private CompletableFuture<Void> writeKeys(ScopeId log) {
-    stored.events().notifyListeners(listener -> listener.keyRequested(log, work::addJoin));
+    stored
+        .events()
+        .notifySyncRequestListeners(listener -> listener.keyRequested(log, work::addJoin));
     return work.afterJoins();
   }
 

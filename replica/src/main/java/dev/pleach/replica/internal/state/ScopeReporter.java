@@ -6,6 +6,10 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.DeliveryFailureListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
@@ -14,7 +18,6 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +30,8 @@ import java.util.Set;
  * Creates the reports of this device, and records what a peer's report proves. Must be used only on
  * the engine thread.
  */
-final class ScopeReporter implements ReplicaEvents.Listener {
+final class ScopeReporter
+    implements AcknowledgementListener, DeliveryFailureListener, PeerListener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -105,7 +109,7 @@ final class ScopeReporter implements ReplicaEvents.Listener {
     ScopeId scope = theirs.scope();
     SharedScopeState state = links.stateOf(peer, scope).orElse(null);
     if (state != null && theirs.has(Flag.DECLINES)) {
-      stored.events().notifyListeners(listener -> listener.peerDeclined(peer, scope));
+      stored.events().notifyPeerListeners(listener -> listener.peerDeclined(peer, scope));
     }
     if (state == null || !theirs.has(Flag.SHARES)) {
       return new Answer(
@@ -136,7 +140,7 @@ final class ScopeReporter implements ReplicaEvents.Listener {
     }
     boolean hasAll = state.listsAll() && (isEqual || state.flow().sends());
     stored.recordSync(peer, scope, sequence, hasAll && state.flow().sends());
-    stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
     return new Answer(peer, theirs.flags(), OptionalLong.of(sequence), hasAll);
   }
 
@@ -150,7 +154,7 @@ final class ScopeReporter implements ReplicaEvents.Listener {
 
   private void recordRefusal(PeerId peer, ScopeId scope, SyncReason reason) {
     if (refusals.computeIfAbsent(peer, any -> new HashMap<>()).put(scope, reason) != reason) {
-      stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+      stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
     }
   }
 

@@ -9,14 +9,16 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * first query of a scope reads its change log, and later commits update the result. Must be used
  * only on the engine thread.
  */
-final class UnsentDocuments implements ReplicaEvents.Listener {
+final class UnsentDocuments implements AcknowledgementListener, CommitListener, ScopeListener {
   /**
    * The maximum number of documents of one scope. The most recently edited documents are tracked.
    */

@@ -13,6 +13,8 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DamagedDocument;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -168,7 +170,8 @@ public final class CorruptionTracker {
             mark.get().blocks().size(),
             suspect.getValue());
         records.add(StateRecord.put(recordName(document), new byte[] {1}));
-        events.notifyListeners(any -> any.documentCorrupted(mark.get().scope(), document));
+        events.notifyCorruptionListeners(
+            any -> any.documentCorrupted(mark.get().scope(), document));
       } else {
         LOG.warn(
             "a read of document {} failed, but no corrupt block was found: {}",

@@ -6,6 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

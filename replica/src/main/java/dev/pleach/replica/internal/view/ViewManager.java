@@ -18,15 +18,15 @@ import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.IndexMaintainer;
 import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
+import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeLog;
-import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LogicalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * view has caught up, its rows are written in the same batch as the documents from which they are
  * derived. Must be used only on the engine thread.
  */
-public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listener {
+public final class ViewManager implements IndexMaintainer, CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(ViewManager.class);
 
   /** The number of rows of a source view that are read in one step. */

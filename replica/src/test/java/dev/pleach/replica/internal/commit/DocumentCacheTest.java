@@ -6,10 +6,10 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.LowMemoryOptions;
 import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

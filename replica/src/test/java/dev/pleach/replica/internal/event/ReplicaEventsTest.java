@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.store;
+package dev.pleach.replica.internal.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -17,14 +17,14 @@ class ReplicaEventsTest {
   void notifyListeners_shuffledRegistration_notifiesComponentsInOrderAndThenObservers() {
     List<ListenerOrder> shuffled = new ArrayList<>(List.of(ListenerOrder.values()));
     Collections.shuffle(shuffled, new Random(1));
-    ReplicaEvents.Listener removed = recorder("removed");
+    ReplicaListener removed = recorder("removed");
     events.addObserver(removed);
     events.addObserver(recorder("early"));
     shuffled.forEach(position -> events.addListener(position, recorder(position)));
     events.addObserver(recorder("late"));
     events.removeObserver(removed);
 
-    events.notifyListeners(ReplicaEvents.Listener::syncRequested);
+    events.notifySyncRequestListeners(SyncRequestListener::syncRequested);
 
     List<Object> expected = new ArrayList<>(List.of(ListenerOrder.values()));
     expected.addAll(List.of("early", "late"));
@@ -40,8 +40,30 @@ class ReplicaEventsTest {
         .withMessageContaining("VIEWS");
   }
 
-  private ReplicaEvents.Listener recorder(Object name) {
-    return new ReplicaEvents.Listener() {
+  @Test
+  void addObserver_severalSubjects_receivesTheEventsOfEachSubject() {
+    final class Observer implements SyncStateListener, ReplicatorListener {
+      @Override
+      public void syncStateChanged() {
+        notified.add("state");
+      }
+
+      @Override
+      public void replicatorDialEnded() {
+        notified.add("dial");
+      }
+    }
+    events.addObserver(recorder("other subject"));
+    events.addObserver(new Observer());
+
+    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    events.notifyReplicatorListeners(ReplicatorListener::replicatorDialEnded);
+
+    assertThat(notified).containsExactly("state", "dial");
+  }
+
+  private ReplicaListener recorder(Object name) {
+    return new SyncRequestListener() {
       @Override
       public void syncRequested() {
         notified.add(name);

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.store;
+package dev.pleach.replica.internal.event;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
