@@ -2,6 +2,7 @@ package dev.pleach.verification.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.verification.api.fixture.Facade;
 import dev.pleach.verification.api.fixture.Port;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,6 +18,8 @@ class ApiBaselineTest {
   private static final SortedMap<String, SortedSet<String>> CURRENT =
       PublishedApi.of(List.of(Port.class));
 
+  private static final List<Class<?>> FACADE =
+      List.of(Facade.class, Facade.Internal.class, Facade.Internal.Nested.class);
   private static final String BASELINE =
       PORT
           + """
@@ -50,6 +53,24 @@ class ApiBaselineTest {
         .asString()
         .startsWith(PORT + " lacks \"int lost(long)\"")
         .contains("restore it");
+  }
+
+  @Test
+  void newInternalElements_areNotRecorded() {
+    ApiBaseline merged = ApiBaseline.parse("").mergedWith(PublishedApi.withoutInternalApi(FACADE));
+
+    assertThat(merged.types()).containsOnlyKeys(Facade.class.getName());
+    assertThat(merged.text()).contains("published()").doesNotContain("internal()");
+    assertThat(merged.incompatibilities(PublishedApi.of(FACADE))).isEmpty();
+  }
+
+  @Test
+  void recordedInternalElements_stayRecordedAndRequired() {
+    ApiBaseline recorded = new ApiBaseline(PublishedApi.of(FACADE));
+    var withoutInternal = PublishedApi.withoutInternalApi(FACADE);
+
+    assertThat(recorded.mergedWith(withoutInternal)).isEqualTo(recorded);
+    assertThat(recorded.incompatibilities(withoutInternal)).hasSize(3);
   }
 
   @Test

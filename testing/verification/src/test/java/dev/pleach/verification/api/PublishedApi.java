@@ -7,6 +7,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericDeclaration;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -44,9 +45,8 @@ final class PublishedApi {
 
   private PublishedApi() {}
 
-  /** Returns the published types below a folder of compiled classes, loaded with {@code loader}. */
-  static SortedMap<String, SortedSet<String>> below(Path classes, ClassLoader loader)
-      throws IOException {
+  /** Loads the classes of the published packages below a folder of compiled classes. */
+  static List<Class<?>> typesBelow(Path classes, ClassLoader loader) throws IOException {
     Predicate<String> published = publishedPackages(classes.resolve("module-info.class"));
     List<Class<?>> types = new ArrayList<>();
     try (Stream<Path> files = Files.walk(classes)) {
@@ -58,16 +58,32 @@ final class PublishedApi {
         }
       }
     }
-    return of(types);
+    return types;
   }
 
   /** Returns the API of the visible types among {@code types}, by type name. */
   static SortedMap<String, SortedSet<String>> of(Collection<Class<?>> types) {
+    return of(types, member -> true);
+  }
+
+  private static SortedMap<String, SortedSet<String>> of(
+      Collection<Class<?>> types, Predicate<Member> isIncluded) {
     SortedMap<String, SortedSet<String>> api = new TreeMap<>();
     types.stream()
         .filter(PublishedApi::visible)
-        .forEach(type -> api.put(type.getName(), lines(type)));
+        .forEach(type -> api.put(type.getName(), lines(type, isIncluded)));
     return api;
+  }
+
+  /**
+   * Returns the API without the types and members that have the annotation {@code InternalApi}. The
+   * abstract methods of an extensible type remain, because implementations must provide them.
+   */
+  static SortedMap<String, SortedSet<String>> withoutInternalApi(Collection<Class<?>> types) {
+    var internal = new InternalElements();
+    return of(
+        types.stream().filter(type -> visible(type) && !internal.containsType(type)).toList(),
+        member -> !internal.containsMember(member));
   }
 
   private static Predicate<String> publishedPackages(Path descriptor) throws IOException {
@@ -103,11 +119,13 @@ final class PublishedApi {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  private static SortedSet<String> lines(Class<?> type) {
+  private static SortedSet<String> lines(Class<?> type, Predicate<Member> isIncluded) {
     SortedSet<String> lines = new TreeSet<>();
     lines.add((type.isInterface() ? "interface" : "class") + typeParameters(type));
     for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-      if (isAccessible(constructor.getModifiers()) && !constructor.isSynthetic()) {
+      if (isAccessible(constructor.getModifiers())
+          && !constructor.isSynthetic()
+          && isIncluded.test(constructor)) {
         String keyword = Modifier.isAbstract(type.getModifiers()) ? "super" : "new";
         lines.add(
             protection(constructor.getModifiers())
@@ -119,13 +137,14 @@ final class PublishedApi {
     for (Class<?> declaring : hierarchy(type)) {
       addSupertypes(declaring, lines);
       for (Field field : declaring.getDeclaredFields()) {
-        if (isAccessible(field.getModifiers()) && !field.isSynthetic()) {
+        if (isAccessible(field.getModifiers()) && !field.isSynthetic() && isIncluded.test(field)) {
           lines.add(prefix(field.getModifiers()) + name(field.getGenericType(), field.getName()));
         }
       }
       for (Method method : declaring.getDeclaredMethods()) {
         if (isAccessible(method.getModifiers())
             && !method.isSynthetic()
+            && isIncluded.test(method)
             && !isObjectMethod(method)
             && (declaring == type || !isStaticOfInterface(method))) {
           lines.add(signature(method));

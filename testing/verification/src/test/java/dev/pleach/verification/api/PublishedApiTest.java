@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that programs written against an earlier version still compile and run. The published API
  * of each module is recorded in {@code src/test/resources/api}. The test writes the same files with
- * all later additions to {@code target/api}, from where they can be copied back.
+ * all later additions to {@code target/api}, from where they can be copied back. An element with
+ * the annotation {@code InternalApi} is never added, but is protected if the element is already
+ * recorded.
  */
 class PublishedApiTest {
   private static final Path VERIFICATION = Repository.module("pleach-verification");
@@ -38,16 +38,16 @@ class PublishedApiTest {
   @MethodSource("modules")
   void module_isCompatibleWithItsPublishedApi(String module) throws IOException {
     Path classes = Repository.module(module).resolve("target/classes");
-    SortedMap<String, SortedSet<String>> current =
-        PublishedApi.below(classes, getClass().getClassLoader());
+    List<Class<?>> types = PublishedApi.typesBelow(classes, getClass().getClassLoader());
     // The signatures of an ApiBridge class name internal types, which any release may change.
-    current.keySet().removeIf(type -> type.matches(".*\\.ApiBridge(\\$.*)?"));
+    types.removeIf(type -> type.getName().matches(".*\\.ApiBridge(\\$.*)?"));
     ApiBaseline baseline = readBaseline(module);
     Path mergedFile = VERIFICATION.resolve("target/api").resolve(module + ".txt");
     Files.createDirectories(mergedFile.getParent());
-    Files.writeString(mergedFile, baseline.mergedWith(current).text());
+    Files.writeString(
+        mergedFile, baseline.mergedWith(PublishedApi.withoutInternalApi(types)).text());
 
-    List<String> incompatibilities = baseline.incompatibilities(current);
+    List<String> incompatibilities = baseline.incompatibilities(PublishedApi.of(types));
     assertThat(incompatibilities)
         .withFailMessage(() -> String.join("\n", incompatibilities))
         .isEmpty();
