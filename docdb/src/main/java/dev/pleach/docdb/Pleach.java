@@ -10,6 +10,7 @@ import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
+import dev.pleach.docdb.internal.catalog.DatabaseDirectory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.DefaultAdapters;
@@ -163,7 +164,9 @@ public final class Pleach implements AutoCloseable {
         new TrackingScheduler(options.scheduler().orElseGet(thread::orElseThrow));
     listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
-      replica = openReplica(tracker, thresholds);
+      var components = new CompletableFuture<DatabaseDirectory.Components>();
+      replica =
+          openReplica(tracker, thresholds, new DatabaseDirectory(components, resumedDatabases));
       executor =
           new EngineInvoker(
               replica.scheduler(),
@@ -182,7 +185,6 @@ public final class Pleach implements AutoCloseable {
                       Tasks.newWorker(tracker, "pleach-attachments"),
                       options.roomForAttachments()))
               : Optional.empty();
-      chunkSets.downloadWith(set -> attachments.fetchAsync(ApiBridge.toAttachment(set)));
       attachmentPrefetcher.ifPresent(chunkSets::watchMissing);
       names = new DatabaseNames(replica, executor, options.store().states());
       transactions = new TransactionRunner(replica, executor, undoManagers);
@@ -205,7 +207,8 @@ public final class Pleach implements AutoCloseable {
               undoManagers);
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
-      replica.describeProblemsWith(new ProblemSubjects(replica, executor, databases)::describe);
+      var subjects = new ProblemSubjects(replica, executor, databases);
+      components.complete(new DatabaseDirectory.Components(databases, subjects, attachments));
       peerDiscovery = new PeerDiscovery(replica);
       relays = new RelaySettings(options.store(), options.transports());
       invites = new InviteFactory(replica, executor, relays);
@@ -219,7 +222,8 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
-  private Replica openReplica(Scheduler scheduler, Thresholds thresholds) {
+  private Replica openReplica(
+      Scheduler scheduler, Thresholds thresholds, ScopeDirectory directory) {
     ReplicaPorts ports =
         new ReplicaPorts(
             options.store(),
@@ -229,8 +233,6 @@ public final class Pleach implements AutoCloseable {
             options.wallClock(),
             options.entropy(),
             options.transports());
-    ScopeDirectory directory =
-        (referrer, scope) -> resumedDatabases.thenCompose(all -> all.mayJoin(referrer, scope));
     return Replica.open(ports, options.replica(), thresholds, Optional.of(directory));
   }
 

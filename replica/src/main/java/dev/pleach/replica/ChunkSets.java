@@ -1,10 +1,15 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.attachment.ChunkLease;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.engine.OverridableDirectory;
+import dev.pleach.replica.internal.event.MissingAttachmentListener;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.HashMap;
@@ -37,16 +42,25 @@ public final class ChunkSets {
   private final ChunkTable table;
   private final AttachmentGc collector;
   private final List<StorageWorker> storages;
+  private final OverridableDirectory directory;
+  private final ReplicaEvents events;
+
+  /** Used only on the engine thread. */
+  private Subscription missingWatch = () -> {};
 
   ChunkSets(
       EngineExecutor executor,
       ChunkTable table,
       AttachmentGc collector,
-      List<StorageWorker> storages) {
+      List<StorageWorker> storages,
+      OverridableDirectory directory,
+      ReplicaEvents events) {
     this.executor = executor;
     this.table = table;
     this.collector = collector;
     this.storages = storages;
+    this.directory = directory;
+    this.events = events;
   }
 
   /** Acquires a lease on the chunk set with the given id. */
@@ -92,25 +106,27 @@ public final class ChunkSets {
    */
   @InternalApi
   public void watchMissing(MissingChunkListener listener) {
-    executor.run(() -> collector.watchMissing(listener));
+    executor.run(
+        () -> {
+          missingWatch.close();
+          var observer = new MissingSetObserver(listener);
+          events.addObserver(observer);
+          missingWatch = () -> events.removeObserver(observer);
+          collector.startReportingMissing();
+        });
   }
 
   /**
    * Sets the function with which this device downloads a set that a host needs or is about to
    * delete. The function must not block.
    *
+   * @deprecated implement {@code ScopeDirectory.download}
    * @hidden
    */
   @InternalApi
+  @Deprecated
   public void downloadWith(Function<ChunkSet, CompletionStage<Void>> downloader) {
-    collector
-        .inventory()
-        .setDownloader(
-            set ->
-                downloader
-                    .apply(set)
-                    .handle((done, failure) -> true)
-                    .thenAcceptAsync(ended -> {}, executor::run));
+    directory.overrideDownloader(downloader);
   }
 
   /** Returns the disk usage, without reading any chunk. */
@@ -172,5 +188,23 @@ public final class ChunkSets {
    */
   public boolean isErased(Digest id) {
     return collector.isErased(id);
+  }
+
+  private record MissingSetObserver(MissingChunkListener listener)
+      implements MissingAttachmentListener {
+    @Override
+    public void searchStarted(CompletionStage<?> search) {
+      listener.onSearch(search);
+    }
+
+    @Override
+    public void attachmentsMissing(ScopeId scope, DocumentId document, List<ChunkSet> sets) {
+      listener.onMissing(scope, document, sets);
+    }
+
+    @Override
+    public void nothingMissing(DocumentId document) {
+      listener.onNothingMissing(document);
+    }
   }
 }

@@ -4,6 +4,8 @@ import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.engine.OverridableDirectory;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
@@ -36,6 +38,8 @@ public final class Chunks {
   private final ChunkFetcher fetcher;
   private final BiFunction<ChunkSet.Finder, OptionalLong, AttachmentGc> startGc;
   private final List<StorageWorker> storages;
+  private final OverridableDirectory directory;
+  private final ReplicaEvents events;
 
   /**
    * Creates an instance.
@@ -47,8 +51,12 @@ public final class Chunks {
       ChunkTable table,
       ChunkFetcher fetcher,
       BiFunction<ChunkSet.Finder, OptionalLong, AttachmentGc> startGc,
-      List<StorageWorker> storages) {
+      List<StorageWorker> storages,
+      OverridableDirectory directory,
+      ReplicaEvents events) {
     this.storages = storages;
+    this.directory = directory;
+    this.events = events;
     this.executor = executor;
     this.table = table;
     this.fetcher = fetcher;
@@ -82,7 +90,14 @@ public final class Chunks {
    */
   public CompletionStage<ChunkSets> openSets(ChunkSet.Finder finder, OptionalLong maxStorageBytes) {
     return executor.call(
-        () -> new ChunkSets(executor, table, startGc.apply(finder, maxStorageBytes), storages));
+        () ->
+            new ChunkSets(
+                executor,
+                table,
+                startGc.apply(finder, maxStorageBytes),
+                storages,
+                directory,
+                events));
   }
 
   /**

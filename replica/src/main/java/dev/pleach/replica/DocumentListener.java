@@ -32,4 +32,13 @@ public interface DocumentListener {
   default boolean isIdle() {
     return false;
   }
+
+  /**
+   * Called for a listener of a scope after the views have been updated that a failure of the store
+   * had left outdated.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default void viewsRefreshed() {}
 }

@@ -280,7 +280,8 @@ public final class Replica implements AutoCloseable {
         engine.replicators(),
         engine.hostedChunks(),
         this::newMembersHandle,
-        storages);
+        storages,
+        engine.directory());
   }
 
   /**
@@ -290,7 +291,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public PartialSync partialSync() {
-    return new PartialSync(executor, engine.partial());
+    return new PartialSync(executor, engine.partial(), engine.directory());
   }
 
   /**
@@ -659,7 +660,10 @@ public final class Replica implements AutoCloseable {
     return executor
         .call(() -> engine.views().open(scope, name, version, function))
         .thenCompose(opened -> opened)
-        .thenApply(opened -> new View(executor, opened));
+        .thenApply(
+            opened ->
+                new View(
+                    executor, opened, new ViewRefreshWatch(engine.documentListeners(), scope)));
   }
 
   /**
@@ -708,7 +712,13 @@ public final class Replica implements AutoCloseable {
   /** Returns the API for chunks, which store data that is too large for documents. */
   public Chunks chunks() {
     return new Chunks(
-        executor, engine.chunks(), engine.fetches(), engine::startAttachmentGc, storages);
+        executor,
+        engine.chunks(),
+        engine.fetches(),
+        engine::startAttachmentGc,
+        storages,
+        engine.directory(),
+        engine.events());
   }
 
   /** Receives the documents that exist when a subscription begins. */
@@ -1216,12 +1226,14 @@ public final class Replica implements AutoCloseable {
    * message. The function receives the scope of the database's member log, and runs on the engine
    * thread.
    *
+   * @deprecated implement {@code ScopeDirectory.describeSubject}
    * @hidden
    */
   @InternalApi
+  @Deprecated
   public void describeProblemsWith(
       BiFunction<ScopeMembership, Problem, CompletionStage<String>> subjects) {
-    decisionProblems.describeWith(subjects);
+    engine.directory().overrideSubjects(subjects);
   }
 
   CompletionStage<Void> run(Runnable task) {

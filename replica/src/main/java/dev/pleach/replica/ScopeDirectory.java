@@ -2,11 +2,14 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells a replica which scopes the application's layer will join by itself, so that a transaction
- * can wait for its parts in those scopes.
+ * Provides what only the application's layer knows about scopes and their documents. The replica
+ * calls the methods on the engine thread, possibly before {@code Replica.open} has returned. The
+ * methods must not block, and their results may complete on any thread.
  *
  * @hidden
  */
@@ -14,9 +17,29 @@ import java.util.concurrent.CompletionStage;
 public interface ScopeDirectory {
   /**
    * Completes with false if a scope is known and will not be joined, and with true if the scope is
-   * being joined or is not known yet. Called on the engine thread; may complete on any thread.
+   * being joined or is not known yet. A transaction waits for its parts in the latter scopes.
    *
    * @param referrer a joined scope that shares a transaction with the scope
    */
   CompletionStage<Boolean> mayJoin(ScopeMembership referrer, ScopeId scope);
+
+  /** Returns the common scope of a scope's database, or empty if the database is unknown. */
+  default Optional<ScopeId> commonScopeOf(ScopeMembership scope) {
+    return Optional.empty();
+  }
+
+  /** Opens an evaluator of filters. Without an evaluator, peers are served only by id. */
+  default CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /** Returns the start of a problem's message, which names the collection and the document. */
+  default CompletionStage<String> describeSubject(ScopeMembership memberLog, Problem problem) {
+    return CompletableFuture.completedFuture("");
+  }
+
+  /** Downloads a chunk set that a host needs or is about to delete. */
+  default CompletionStage<Void> download(ChunkSet set) {
+    return CompletableFuture.completedFuture(null);
+  }
 }

@@ -9,6 +9,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.engine.OverridableDirectory;
 import dev.pleach.replica.internal.event.AttachmentListener;
 import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
@@ -59,6 +60,7 @@ public final class SyncStates {
   private final HostedChunks hostedChunks;
   private final Function<DatabaseId, MembersHandle> membersOf;
   private final List<StorageWorker> storages;
+  private final OverridableDirectory directory;
 
   /**
    * The state of the scopes of one database.
@@ -90,7 +92,8 @@ public final class SyncStates {
       Replicators replicators,
       HostedChunks hostedChunks,
       Function<DatabaseId, MembersHandle> membersOf,
-      List<StorageWorker> storages) {
+      List<StorageWorker> storages,
+      OverridableDirectory directory) {
     this.executor = executor;
     this.syncState = syncState;
     this.joinedScopes = joinedScopes;
@@ -101,6 +104,7 @@ public final class SyncStates {
     this.hostedChunks = hostedChunks;
     this.membersOf = membersOf;
     this.storages = storages;
+    this.directory = directory;
   }
 
   private ScopeCompleteness completeness() {
@@ -189,9 +193,14 @@ public final class SyncStates {
             run(() -> events.notifySyncStateListeners(SyncStateListener::syncStateChanged)));
   }
 
-  /** Sets the function that returns the common scope of a scope's database. */
+  /**
+   * Sets the function that returns the common scope of a scope's database.
+   *
+   * @deprecated implement {@code ScopeDirectory.commonScopeOf}
+   */
+  @Deprecated
   public void setCommonScopes(Function<ScopeMembership, Optional<ScopeId>> finder) {
-    syncState.diagnosis().setCommonScopes(finder);
+    directory.overrideCommonScopes(finder);
   }
 
   /** Describes a database. The joined scopes of a private database are always included. */

@@ -34,15 +34,21 @@ public final class View {
   private final EngineExecutor executor;
   private final OpenView view;
   private final Optional<ViewSnapshot> snapshot;
+  private final ViewRefreshWatch refreshWatch;
 
-  View(EngineExecutor executor, OpenView view) {
-    this(executor, view, Optional.empty());
+  View(EngineExecutor executor, OpenView view, ViewRefreshWatch refreshWatch) {
+    this(executor, view, Optional.empty(), refreshWatch);
   }
 
-  private View(EngineExecutor executor, OpenView view, Optional<ViewSnapshot> snapshot) {
+  private View(
+      EngineExecutor executor,
+      OpenView view,
+      Optional<ViewSnapshot> snapshot,
+      ViewRefreshWatch refreshWatch) {
     this.executor = executor;
     this.view = view;
     this.snapshot = snapshot;
+    this.refreshWatch = refreshWatch;
   }
 
   private <T> T read(Function<ViewTable, T> reader) {
@@ -123,7 +129,7 @@ public final class View {
    */
   @InternalApi
   public View at(ViewSnapshot state) {
-    return new View(executor, view, Optional.of(state));
+    return new View(executor, view, Optional.of(state), refreshWatch);
   }
 
   /**
@@ -163,13 +169,26 @@ public final class View {
    * Returns the documents whose rows may be outdated, because the store has failed after a
    * reevaluation or a repair. Must be called on the engine thread.
    *
-   * @param onUpdated runs on the engine thread after those rows are updated, and replaces the
-   *     listener of an earlier call
    * @hidden
    */
   @InternalApi
+  public List<DocumentId> outdatedDocuments() {
+    return view.outdatedDocuments();
+  }
+
+  /**
+   * Returns the documents whose rows may be outdated, and watches for the update of those rows.
+   * Must be called on the engine thread.
+   *
+   * @param onUpdated runs on the engine thread after those rows are updated, and replaces the
+   *     listener of an earlier call
+   * @deprecated use {@code outdatedDocuments} and {@code DocumentListener.viewsRefreshed}
+   * @hidden
+   */
+  @InternalApi
+  @Deprecated
   public List<DocumentId> watchOutdatedDocuments(Runnable onUpdated) {
-    view.setRefreshListener(onUpdated);
+    refreshWatch.replaceAction(onUpdated);
     return view.outdatedDocuments();
   }
 }

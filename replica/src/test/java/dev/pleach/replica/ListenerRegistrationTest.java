@@ -25,6 +25,7 @@ class ListenerRegistrationTest {
   private static final Set<String> REGISTERED_ON_DEMAND =
       Set.of(
           "AttachmentGc",
+          "ChunkSets",
           "OneTimeSync",
           "RevokedWriteReporter",
           "ScopeCommitNotifier",

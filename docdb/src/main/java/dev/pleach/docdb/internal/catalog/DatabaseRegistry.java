@@ -114,11 +114,7 @@ public final class DatabaseRegistry {
   public List<DatabaseId> resume() {
     List<DatabaseId> stored = MetadataRecords.databases(options.store().states());
     joinedIds.addAll(stored);
-    replica.partialSync().evaluateWith(this::openEvaluator);
     var unused = replica.syncStates().watchRefusedReleases(this::syncDroppedCollections);
-    replica
-        .syncStates()
-        .setCommonScopes(scope -> databaseOf(scope).map(JoinedDatabase::commonScopeOf));
     replica.watchScopes(scope -> databaseOf(scope).ifPresent(this::loadOnCommit));
     Set<DatabaseId> unchanged =
         mayUnload() ? executor.await(() -> executor.call(() -> findUnchanged(stored))) : Set.of();
@@ -210,7 +206,7 @@ public final class DatabaseRegistry {
   }
 
   /** Opens an evaluator, which keeps its database loaded. */
-  private CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
+  CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
     CompletionStage<Optional<FilterEvaluator>> none =
         CompletableFuture.completedFuture(Optional.empty());
     Lease lease = databaseOf(scope).map(this::acquire).orElse(null);

@@ -24,6 +24,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.View;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,6 +177,13 @@ public final class CollectionObservers implements DocumentListener {
     }
   }
 
+  @Override
+  public void viewsRefreshed() {
+    if (!isIdle()) {
+      scheduleReport();
+    }
+  }
+
   /** Reports the changes that the view already contains, so that no observer gets them twice. */
   private void reportPendingChanges() {
     replica.tryRecoverInDoubtCommits();
@@ -190,10 +198,7 @@ public final class CollectionObservers implements DocumentListener {
       notifyObservers(Objects.requireNonNull(lastReported.remove(id)), after, isLocal);
     }
     if (!scope.isClosed()) {
-      scope
-          .requireOpen()
-          .read(view -> view.watchOutdatedDocuments(this::scheduleReport))
-          .forEach(this::rememberOutdated);
+      scope.requireOpen().read(View::outdatedDocuments).forEach(this::rememberOutdated);
     }
   }
 

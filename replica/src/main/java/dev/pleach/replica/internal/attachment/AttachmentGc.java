@@ -12,7 +12,6 @@ import dev.pleach.port.Ticker;
 import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.MissingChunkListener;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
@@ -37,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,6 +68,7 @@ public final class AttachmentGc
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final LocalStore local;
+  private final ReplicaEvents events;
   private final ChunkSet.Finder finder;
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
@@ -88,13 +89,13 @@ public final class AttachmentGc
   private boolean isUpdateScheduled;
   private boolean isEvictionPending;
   private boolean isClosed;
-  private Optional<MissingChunkListener> listener = Optional.empty();
   private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
 
   /**
    * Creates and starts the collector. The caller must register it for all subsequent events.
    *
    * @param states returns the state of a document in the cheapest available way
+   * @param downloader downloads a set, and completes on the engine thread
    * @param limit the maximum size of the store in bytes
    */
   public AttachmentGc(
@@ -106,6 +107,7 @@ public final class AttachmentGc
       HistoryReader histories,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder,
+      Function<ChunkSet, CompletionStage<Void>> downloader,
       OptionalLong limit) {
     scheduler = ports.scheduler();
     ticker = ports.ticker();
@@ -113,10 +115,11 @@ public final class AttachmentGc
     chunkSets = new ChunkSetIndex(refCounts, new ChunkTable(ports.store()));
     attachments = new LocalAttachments(local, refCounts, scopes, events);
     this.local = local;
+    this.events = events;
     this.finder = finder;
     referrers =
         new ChunkReferrers(
-            refCounts, chunkSets, attachments, local, scopes, histories, states, finder);
+            refCounts, chunkSets, attachments, local, scopes, histories, states, finder, events);
     sweeper = new AttachmentSweeper(ports.store(), refCounts, chunkSets, leases, limit);
     inventory =
         new AttachmentInventory(
@@ -129,7 +132,8 @@ public final class AttachmentGc
                 states
                     .apply(document)
                     .map(state -> finder.in(state.canonicalBytes()))
-                    .orElse(List.of()));
+                    .orElse(List.of()),
+            downloader);
     hasLimit = limit.isPresent();
     runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
     nextSweep = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> sweep(true));
@@ -170,15 +174,14 @@ public final class AttachmentGc
   /** A scope that was left may still have documents. */
   @Override
   public void scopeJoined(ScopeId scope) {
-    if (listener.isPresent() && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
+    if (referrers.reportsMissing() && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
       search(from -> referrers.findMissing(scope, from));
     }
   }
 
   /** Reports the missing sets of all documents now, and those of each changed document later. */
-  public void watchMissing(MissingChunkListener newListener) {
-    listener = Optional.of(newListener);
-    referrers.setListener(newListener);
+  public void startReportingMissing() {
+    referrers.startReportingMissing();
     search(referrers::findMissing);
   }
 
@@ -186,16 +189,18 @@ public final class AttachmentGc
     // The last part runs after the documents of the last page have been scanned.
     CompletableFuture<Void> done =
         submit(BackgroundJob.inOrder(List.of(BackgroundJob.scanning(pages::apply), () -> false)));
-    listener
-        .orElseThrow()
-        .onSearch(
-            done.exceptionally(
-                failure -> {
-                  if (!isClosed) {
-                    var unused = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> search(pages));
-                  }
-                  return null;
-                }));
+    publishSearch(
+        done.exceptionally(
+            failure -> {
+              if (!isClosed) {
+                var unused = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> search(pages));
+              }
+              return null;
+            }));
+  }
+
+  private void publishSearch(CompletionStage<?> started) {
+    events.notifyMissingAttachmentListeners(listener -> listener.searchStarted(started));
   }
 
   /** Returns the total length of the attachments that a payload references. */
@@ -337,9 +342,9 @@ public final class AttachmentGc
 
   private void scheduleUpdate() {
     scheduleSweep();
-    if (listener.isPresent() && search.isDone() && referrers.isBehind()) {
+    if (referrers.reportsMissing() && search.isDone() && referrers.isBehind()) {
       search = submit(() -> false);
-      listener.get().onSearch(search);
+      publishSearch(search);
     }
     if (!isUpdateScheduled && !isClosed && (hasLimit || referrers.isBehind())) {
       isUpdateScheduled = true;

@@ -37,8 +37,7 @@ public final class AttachmentInventory {
   private final ChunkReferrers referrers;
   private final LocalAttachments attachments;
   private final Function<DocumentId, List<ChunkSet>> currentSets;
-  private volatile Function<ChunkSet, CompletionStage<Void>> downloader =
-      any -> CompletableFuture.completedFuture(null);
+  private final Function<ChunkSet, CompletionStage<Void>> downloader;
 
   AttachmentInventory(
       LocalStore local,
@@ -46,13 +45,15 @@ public final class AttachmentInventory {
       ChunkSetIndex chunkSets,
       ChunkReferrers referrers,
       LocalAttachments attachments,
-      Function<DocumentId, List<ChunkSet>> currentSets) {
+      Function<DocumentId, List<ChunkSet>> currentSets,
+      Function<ChunkSet, CompletionStage<Void>> downloader) {
     this.local = local;
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.referrers = referrers;
     this.attachments = attachments;
     this.currentSets = currentSets;
+    this.downloader = downloader;
   }
 
   /** Runs one step of the update of the references, and returns true if more steps are needed. */
@@ -161,11 +162,6 @@ public final class AttachmentInventory {
   /** Makes {@link #visitJob} complete on a device that has never stored a chunk. */
   public void requireAllReferences() {
     referrers.requireAllReferences();
-  }
-
-  /** Sets the function for {@link #download}. May be called from any thread. */
-  public void setDownloader(Function<ChunkSet, CompletionStage<Void>> function) {
-    downloader = function;
   }
 
   /** Returns the set of a current reference, or empty if the document cannot be read. */

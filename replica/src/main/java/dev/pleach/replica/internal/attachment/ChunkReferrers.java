@@ -12,9 +12,9 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.MissingChunkListener;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.event.CommitEvent;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -85,6 +85,7 @@ final class ChunkReferrers {
 
   private final Function<DocumentId, Optional<DocumentSnapshot>> states;
   private final ChunkSet.Finder finder;
+  private final ReplicaEvents events;
   private final ReferrerFilter filter;
   private final Map<DocumentId, PendingScan> pending = new LinkedHashMap<>();
 
@@ -98,7 +99,7 @@ final class ChunkReferrers {
   private long version;
   private boolean hasRows;
   private boolean needsAllReferences;
-  private Optional<MissingChunkListener> listener = Optional.empty();
+  private boolean reportsMissing;
 
   ChunkReferrers(
       ChunkRefCounts refCounts,
@@ -108,7 +109,8 @@ final class ChunkReferrers {
       Scopes scopes,
       HistoryReader histories,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
-      ChunkSet.Finder finder) {
+      ChunkSet.Finder finder,
+      ReplicaEvents events) {
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.local = local;
@@ -118,6 +120,7 @@ final class ChunkReferrers {
 
     this.states = states;
     this.finder = finder;
+    this.events = events;
     this.filter = new ReferrerFilter(refCounts);
     Optional<byte[]> record = local.store().states().get(ChunkTable.REFERENCE_SCAN_RECORD);
     scannedUpTo = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
@@ -173,9 +176,14 @@ final class ChunkReferrers {
     onChanged(change.document());
   }
 
-  void setListener(MissingChunkListener newListener) {
-    listener = Optional.of(newListener);
+  /** Publishes the missing sets of each document that is scanned from now on. */
+  void startReportingMissing() {
+    reportsMissing = true;
     requireAllReferences();
+  }
+
+  boolean reportsMissing() {
+    return reportsMissing;
   }
 
   /** Does what {@link #findMissing(byte[])} does, for one page of the documents of a scope. */
@@ -394,20 +402,22 @@ final class ChunkReferrers {
                     isCurrent -> RowKeys.concat(new byte[] {(byte) count(isCurrent)}, root))));
       }
     }
-    listener.ifPresent(
-        one -> reportMissing(one, document, current.flatMap(any -> known).orElse(Map.of())));
+    if (reportsMissing) {
+      reportMissing(document, current.flatMap(any -> known).orElse(Map.of()));
+    }
   }
 
-  private void reportMissing(
-      MissingChunkListener target, DocumentId document, Map<Digest, ChunkSet> current) {
+  private void reportMissing(DocumentId document, Map<Digest, ChunkSet> current) {
     List<ChunkSet> missing =
         current.values().stream()
             .filter(set -> !chunkSets.contains(set.id(), set.top().name()))
             .toList();
     if (missing.isEmpty()) {
-      target.onNothingMissing(document);
+      events.notifyMissingAttachmentListeners(listener -> listener.nothingMissing(document));
     } else {
-      target.onMissing(local.name(document).orElseThrow().scope(), document, missing);
+      ScopeId scope = local.name(document).orElseThrow().scope();
+      events.notifyMissingAttachmentListeners(
+          listener -> listener.attachmentsMissing(scope, document, missing));
     }
   }
 

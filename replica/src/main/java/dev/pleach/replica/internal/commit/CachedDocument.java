@@ -79,6 +79,13 @@ public final class CachedDocument {
   private final ScopeAccess access;
   private final HistoryReader histories;
   private final WallClock clock;
+
+  /** Returns the blocks that wait for a transaction, which each merge skips. */
+  private final Function<DocumentId, Set<Cid>> waitingBlocks;
+
+  /** Receives each change of the weight in bytes, while the document is in the cache. */
+  private final LongConsumer growthListener;
+
   private MergedState<?, ?, ?> merged;
   private NextParents parents = new NextParents();
 
@@ -90,8 +97,6 @@ public final class CachedDocument {
 
   /** True if a block was merged without its key or its purge record. */
   private boolean hasUnreadableBlock;
-
-  private Function<DocumentId, Set<Cid>> waitingBlocks = document -> Set.of();
 
   /** The state that subscribers last received, which excludes edits that are not durable yet. */
   private DocumentSnapshot publishedState;
@@ -107,7 +112,7 @@ public final class CachedDocument {
   /** The weight after it was last estimated from the live content. */
   private long estimatedWeight;
 
-  private LongConsumer growthListener = addedBytes -> {};
+  private boolean isInCache;
 
   /**
    * True once this instance has created a block with a nonce. That block and all its descendants
@@ -123,13 +128,17 @@ public final class CachedDocument {
       Checkpoints checkpoints,
       ScopeAccess access,
       HistoryReader histories,
-      WallClock clock) {
+      WallClock clock,
+      Function<DocumentId, Set<Cid>> waitingBlocks,
+      LongConsumer growthListener) {
     this.histories = histories;
     this.id = name.documentId();
     this.name = name;
     this.access = access;
     this.rights = access.rights();
     this.clock = clock;
+    this.waitingBlocks = waitingBlocks;
+    this.growthListener = growthListener;
     this.author = author;
     this.entropy = entropy;
     this.dataType = dataType;
@@ -166,7 +175,16 @@ public final class CachedDocument {
 
   private CachedDocument emptyWith(ScopeAccess rules) {
     return new CachedDocument(
-        name, author, entropy, dataType, checkpoints, rules, histories, clock);
+        name,
+        author,
+        entropy,
+        dataType,
+        checkpoints,
+        rules,
+        histories,
+        clock,
+        document -> Set.of(),
+        growthListener);
   }
 
   DocumentId id() {
@@ -187,9 +205,14 @@ public final class CachedDocument {
     return containerWeight;
   }
 
-  /** Sets the listener that receives each change of the weight, in bytes. */
-  void onGrowth(LongConsumer listener) {
-    growthListener = listener;
+  void setInCache(boolean value) {
+    isInCache = value;
+  }
+
+  private void reportGrowth(long addedBytes) {
+    if (isInCache) {
+      growthListener.accept(addedBytes);
+    }
   }
 
   /** Returns true if the document has no block yet. */
@@ -397,7 +420,7 @@ public final class CachedDocument {
             + retainedWeight
             + (long) RELEASED_BLOCK_WEIGHT * (merged.events().size() - restoredEvents)
             + (long) PAYLOAD_BYTE_WEIGHT * publishedState.canonicalBytes().length;
-    growthListener.accept(estimatedWeight - weight);
+    reportGrowth(estimatedWeight - weight);
     weight = estimatedWeight;
   }
 
@@ -438,11 +461,6 @@ public final class CachedDocument {
     return publishedState;
   }
 
-  /** Makes each merge skip the blocks that wait for a transaction at that time. */
-  void skipWaitingBlocks(Function<DocumentId, Set<Cid>> blocks) {
-    waitingBlocks = blocks;
-  }
-
   /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
   void merge(List<Block> blocks) {
     merge(blocks, access.excludedBlocks(blocks)::contains);
@@ -470,7 +488,7 @@ public final class CachedDocument {
       long before = containerWeight;
       containerWeight =
           CONTAINER_WEIGHT * Math.max(0, state().containersCreated() - CONTAINERS_INCLUDED);
-      growthListener.accept(containerWeight - before);
+      reportGrowth(containerWeight - before);
     }
   }
 
@@ -478,7 +496,7 @@ public final class CachedDocument {
     long addedBytes = BLOCK_WEIGHT + (long) PAYLOAD_BYTE_WEIGHT * block.payload().length;
     weight += addedBytes;
     retainedWeight += addedBytes;
-    growthListener.accept(addedBytes);
+    reportGrowth(addedBytes);
     parents.add(block, isVisible, author.get());
   }
 

@@ -125,6 +125,11 @@ public final class DocumentCache {
    * Returns an uncached document without blocks, which reads its blocks and rights from a reader.
    */
   CachedDocument empty(DocumentName name, HistoryReader reader) {
+    return newDocument(name, reader, document -> Set.of());
+  }
+
+  private CachedDocument newDocument(
+      DocumentName name, HistoryReader reader, Function<DocumentId, Set<Cid>> skippedBlocks) {
     return new CachedDocument(
         name,
         author,
@@ -133,7 +138,9 @@ public final class DocumentCache {
         checkpoints,
         reader.access(name.scope()),
         reader,
-        clock);
+        clock,
+        skippedBlocks,
+        addedBytes -> bytes += addedBytes);
   }
 
   /**
@@ -162,9 +169,7 @@ public final class DocumentCache {
   }
 
   private CachedDocument emptyVisible(DocumentName name) {
-    CachedDocument document = empty(name);
-    document.skipWaitingBlocks(waitingBlocks);
-    return document;
+    return newDocument(name, histories, waitingBlocks);
   }
 
   /** Returns the state of a document without adding the document to the cache. */
@@ -236,7 +241,7 @@ public final class DocumentCache {
     Optional.ofNullable(cache.remove(document.id())).ifPresent(this::onEvicted);
     cache.put(document.id(), document);
     bytes += document.weight();
-    document.onGrowth(addedBytes -> bytes += addedBytes);
+    document.setInCache(true);
     return document;
   }
 
@@ -350,7 +355,7 @@ public final class DocumentCache {
   private void onEvicted(CachedDocument document) {
     retentions.remove(document.id());
     bytes -= document.weight();
-    document.onGrowth(addedBytes -> {});
+    document.setInCache(false);
   }
 
   /**

@@ -75,6 +75,11 @@ public final class DocumentListeners {
     }
   }
 
+  /** Calls {@link DocumentListener#viewsRefreshed} on the listeners of a scope. */
+  public void viewsRefreshed(ScopeId scope) {
+    List.copyOf(scopeListeners.of(scope)).forEach(DocumentListener::viewsRefreshed);
+  }
+
   void notifyListeners(DocumentChange change) {
     List<DocumentListener> recipients = new ArrayList<>(scopeListeners.of(change.scope()));
     recipients.addAll(documentListeners.of(change.document()));

@@ -52,7 +52,8 @@ public record StandaloneCommitter(
             () -> 0,
             pins.ids(),
             waiting::blocksOf);
-    var gate = new TransactionGate(local, histories, documents, waiting, () -> 0);
+    var gate =
+        new TransactionGate(local, histories, documents, waiting, () -> 0, (name, state) -> true);
     var pipeline = new CommitPipeline(local.store(), jobs);
     var replica = new StoredReplica(local, scopes, events, () -> 0, pipeline::isInDoubt);
     var derived =

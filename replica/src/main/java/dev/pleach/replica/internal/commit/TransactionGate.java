@@ -61,7 +61,8 @@ public final class TransactionGate {
   private final WaitingDocuments waiting;
   private final WallClock clock;
 
-  private BiPredicate<DocumentName, DocumentSnapshot> isWanted = (name, state) -> true;
+  /** Decides whether a hidden document is shown in its new state. */
+  private final BiPredicate<DocumentName, DocumentSnapshot> isWanted;
 
   /** The cached documents that have merged the blocks of a change that is not durable yet. */
   private final List<DocumentId> advanced = new ArrayList<>();
@@ -87,17 +88,14 @@ public final class TransactionGate {
       HistoryReader histories,
       DocumentCache documents,
       WaitingDocuments waiting,
-      WallClock clock) {
+      WallClock clock,
+      BiPredicate<DocumentName, DocumentSnapshot> isWanted) {
     this.local = local;
     this.histories = histories;
     this.documents = documents;
     this.waiting = waiting;
     this.clock = clock;
-  }
-
-  /** Sets the test that decides whether a hidden document is shown in its new state. */
-  public void setRevealCondition(BiPredicate<DocumentName, DocumentSnapshot> condition) {
-    isWanted = condition;
+    this.isWanted = isWanted;
   }
 
   /** Returns true if a document is waiting or hidden. */

@@ -7,10 +7,7 @@ import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.event.MemberLogListener;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +23,6 @@ public final class DecisionProblems {
   private final Engine engine;
   private final EngineExecutor executor;
 
-  private volatile BiFunction<ScopeMembership, Problem, CompletionStage<String>> subjects =
-      (log, problem) -> CompletableFuture.completedFuture("");
-
   /** Starts to log the voided entries, because an application need not have a listener. */
   public DecisionProblems(Engine engine, EngineExecutor executor) {
     this.engine = engine;
@@ -38,11 +32,6 @@ public final class DecisionProblems {
         .addObserver(
             new VoidedEntryReporter(
                 engine.scopes().logs(), withSubject(problem -> LOG.warn("{}", problem.message()))));
-  }
-
-  /** Sets the function that returns the start of the message for a problem with a scope. */
-  public void describeWith(BiFunction<ScopeMembership, Problem, CompletionStage<String>> finder) {
-    subjects = finder;
   }
 
   /** Sends the existing problems and all later problems to a receiver, which must not block. */
@@ -72,7 +61,11 @@ public final class DecisionProblems {
       }
       var unused =
           executor
-              .call(() -> subjects.apply(ScopeMembership.memberLog(database), problem))
+              .call(
+                  () ->
+                      engine
+                          .directory()
+                          .describeSubject(ScopeMembership.memberLog(database), problem))
               .thenCompose(subject -> subject)
               .exceptionally(failure -> "")
               .thenAccept(

@@ -15,6 +15,8 @@ import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -43,7 +45,7 @@ import java.util.TreeMap;
  * Tells subscribers which parts of a transaction are outside their subscriptions, and applies such
  * statements of peers (docs/spec/wire.md#notices). Must be used only on the engine thread.
  */
-final class OutsideParts implements CommitListener, PeerListener {
+final class OutsideParts implements CommitListener, NoticeListener, PeerListener {
   private static final Duration FIRST_DELAY = Duration.ofMillis(50);
   private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(200, 30_000);
 
@@ -104,11 +106,15 @@ final class OutsideParts implements CommitListener, PeerListener {
     sending = jobs.register(JobRunner.Policy.CONTINUOUS, this::sendNext);
     asking = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
     retry = new RetryTimer(scheduler, DELAYS, asking::start);
-    notices.setHandler(
-        PeerNotices.Kind.MISSING_PARTS,
-        (peer, payload) ->
-            PartStatement.decode(payload).forEach(one -> enqueue(peer, one.missing())));
-    notices.setHandler(PeerNotices.Kind.OUTSIDE_PARTS, this::onStatements);
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.MISSING_PARTS) {
+      PartStatement.decode(payload).forEach(one -> enqueue(peer, one.missing()));
+    } else if (kind == NoticeKind.OUTSIDE_PARTS) {
+      onStatements(peer, payload);
+    }
   }
 
   @Override
@@ -162,7 +168,7 @@ final class OutsideParts implements CommitListener, PeerListener {
       PeerId peer = unsent.keySet().iterator().next();
       send(
           peer,
-          PeerNotices.Kind.OUTSIDE_PARTS,
+          NoticeKind.OUTSIDE_PARTS,
           Objects.requireNonNull(unsent.remove(peer)).stream()
               .flatMap(part -> statementFor(peer, part).stream())
               .toList());
@@ -229,7 +235,7 @@ final class OutsideParts implements CommitListener, PeerListener {
     return List.of();
   }
 
-  private void send(PeerId peer, PeerNotices.Kind kind, List<PartStatement> statements) {
+  private void send(PeerId peer, NoticeKind kind, List<PartStatement> statements) {
     PartStatement.encode(statements).stream()
         .limit(NOTICES_MAX)
         .forEach(payload -> notices.send(peer, kind, payload));
@@ -304,7 +310,7 @@ final class OutsideParts implements CommitListener, PeerListener {
                                 .computeIfAbsent(peer, any -> new ArrayList<>())
                                 .add(new PartStatement(one, List.of()))));
     skipped += QUESTIONS_MAX;
-    questions.forEach((peer, parts) -> send(peer, PeerNotices.Kind.MISSING_PARTS, parts));
+    questions.forEach((peer, parts) -> send(peer, NoticeKind.MISSING_PARTS, parts));
   }
 
   private void endOverdueWaits(Map<DocumentId, List<TransactionMarker.Dependency>> behindRelay) {

@@ -11,6 +11,8 @@ import dev.pleach.replica.internal.commit.ExpectedParts;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -39,7 +41,7 @@ import java.util.TreeSet;
  * <p>The payload of both notices is a list of document id (32 bytes) and SHA-256 of the digests of
  * its heads (32 bytes).
  */
-final class TransactionPeerCheck implements PeerListener, SyncProgressListener {
+final class TransactionPeerCheck implements NoticeListener, PeerListener, SyncProgressListener {
   private static final int ID_BYTES = 32;
   private static final int ENTRY_BYTES = 2 * ID_BYTES;
   private static final int ENTRIES_PER_NOTICE = PeerNotices.BYTES_MAX / ENTRY_BYTES;
@@ -91,8 +93,15 @@ final class TransactionPeerCheck implements PeerListener, SyncProgressListener {
     this.expected = expected;
     this.work = work;
     this.check = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
-    notices.setHandler(PeerNotices.Kind.WAITING, this::onPeerWaiting);
-    notices.setHandler(PeerNotices.Kind.VISIBLE, this::onVisibleOnPeer);
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.WAITING) {
+      onPeerWaiting(peer, payload);
+    } else if (kind == NoticeKind.VISIBLE) {
+      onVisibleOnPeer(peer, payload);
+    }
   }
 
   @Override
@@ -142,7 +151,7 @@ final class TransactionPeerCheck implements PeerListener, SyncProgressListener {
       decidingPeers(document)
           .forEach(peer -> questions.computeIfAbsent(peer, any -> new ArrayList<>()).add(document));
     }
-    questions.forEach((peer, documents) -> send(peer, PeerNotices.Kind.WAITING, documents));
+    questions.forEach((peer, documents) -> send(peer, NoticeKind.WAITING, documents));
     return false;
   }
 
@@ -175,7 +184,7 @@ final class TransactionPeerCheck implements PeerListener, SyncProgressListener {
     if (links.hasNothingToTransfer(peer) || links.isIdleWithSubscriptions(peer)) {
       send(
           peer,
-          PeerNotices.Kind.VISIBLE,
+          NoticeKind.VISIBLE,
           unchangedDocuments(payload).stream().filter(one -> isVisible(one, peer)).toList());
     }
   }
@@ -203,7 +212,7 @@ final class TransactionPeerCheck implements PeerListener, SyncProgressListener {
     }
   }
 
-  private void send(PeerId peer, PeerNotices.Kind kind, List<DocumentId> documents) {
+  private void send(PeerId peer, NoticeKind kind, List<DocumentId> documents) {
     int count = Math.min(documents.size(), PeerNotices.QUEUED_MAX * ENTRIES_PER_NOTICE);
     for (int from = 0; from < count; from += ENTRIES_PER_NOTICE) {
       List<DocumentId> part = documents.subList(from, Math.min(count, from + ENTRIES_PER_NOTICE));

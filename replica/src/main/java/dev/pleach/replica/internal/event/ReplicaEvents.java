@@ -166,4 +166,20 @@ public final class ReplicaEvents {
       }
     }
   }
+
+  public void notifyMissingAttachmentListeners(Consumer<MissingAttachmentListener> event) {
+    for (ReplicaListener listener : listeners) {
+      if (listener instanceof MissingAttachmentListener target) {
+        event.accept(target);
+      }
+    }
+  }
+
+  public void notifyNoticeListeners(Consumer<NoticeListener> event) {
+    for (ReplicaListener listener : listeners) {
+      if (listener instanceof NoticeListener target) {
+        event.accept(target);
+      }
+    }
+  }
 }

@@ -13,6 +13,8 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.peers.PeerNotices;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Stores, lists and deletes the attachments of private databases at the request of their members.
  * Must be used only on the engine thread.
  */
-public final class AttachmentHost implements CommitListener {
+public final class AttachmentHost implements CommitListener, NoticeListener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentHost.class);
 
   /** Exceeds the size of every valid attachment, and prevents an overflow. */
@@ -87,9 +89,13 @@ public final class AttachmentHost implements CommitListener {
     this.chunks = chunks;
     this.quotas = quotas;
     this.hasCapacity = hasCapacity;
-    notices.setHandler(
-        PeerNotices.Kind.HOSTING_REQUEST,
-        (peer, payload) -> Envelope.decode(payload).ifPresent(request -> onRequest(peer, request)));
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.HOSTING_REQUEST) {
+      Envelope.decode(payload).ifPresent(request -> onRequest(peer, request));
+    }
   }
 
   private void onRequest(PeerId peer, Envelope request) {
@@ -104,7 +110,7 @@ public final class AttachmentHost implements CommitListener {
                     running.remove(upload);
                     notices.send(
                         peer,
-                        PeerNotices.Kind.HOSTING_RESPONSE,
+                        NoticeKind.HOSTING_RESPONSE,
                         new Envelope(request.number(), request.log(), response).encode());
                   });
     }

@@ -3,6 +3,8 @@ package dev.pleach.replica.internal.hosting;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -15,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * Sends requests to hosts, and repeats each request until its response arrives or the connection
  * ends. Must be used only on the engine thread.
  */
-public final class HostingRequests implements PeerListener {
+public final class HostingRequests implements NoticeListener, PeerListener {
   private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(4_000, 20_000);
   private static final HostingMessage UNKNOWN = HostingMessage.of(HostingMessage.MessageType.RETRY);
 
@@ -28,12 +30,14 @@ public final class HostingRequests implements PeerListener {
     this.requests = new PeerRequests<>(scheduler);
     this.links = links;
     this.notices = notices;
-    notices.setHandler(
-        PeerNotices.Kind.HOSTING_RESPONSE,
-        (peer, payload) ->
-            Envelope.decode(payload)
-                .ifPresent(
-                    response -> requests.receive(peer, response.number(), response.message())));
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.HOSTING_RESPONSE) {
+      Envelope.decode(payload)
+          .ifPresent(response -> requests.receive(peer, response.number(), response.message()));
+    }
   }
 
   /** Completes with the response, or with {@code RETRY} if the host is not connected. */
@@ -47,7 +51,7 @@ public final class HostingRequests implements PeerListener {
         host,
         lastNumber,
         DELAYS,
-        () -> notices.send(host, PeerNotices.Kind.HOSTING_REQUEST, payload),
+        () -> notices.send(host, NoticeKind.HOSTING_REQUEST, payload),
         result::complete,
         result);
     return result;

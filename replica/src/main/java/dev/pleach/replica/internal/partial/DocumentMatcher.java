@@ -29,22 +29,19 @@ final class DocumentMatcher {
   private final Scopes scopes;
   private final Scheduler scheduler;
   private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
-  private FilterEvaluator.Provider provider =
-      scope -> CompletableFuture.completedFuture(Optional.empty());
+  private final FilterEvaluator.Provider provider;
 
   DocumentMatcher(
       LocalStore local,
       Scopes scopes,
       Scheduler scheduler,
-      Function<DocumentId, Optional<DocumentSnapshot>> reader) {
+      Function<DocumentId, Optional<DocumentSnapshot>> reader,
+      FilterEvaluator.Provider provider) {
     this.local = local;
     this.scopes = scopes;
     this.scheduler = scheduler;
     this.reader = reader;
-  }
-
-  void setProvider(FilterEvaluator.Provider value) {
-    provider = value;
+    this.provider = provider;
   }
 
   /** Opens an evaluator for a joined scope, and passes the result to an action in a later task. */

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.partial;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.Batch;
@@ -86,6 +87,7 @@ public final class PartialSyncService
       StoredReplica stored,
       TransactionGate gate,
       Function<DocumentId, Optional<DocumentSnapshot>> reader,
+      FilterEvaluator.Provider evaluators,
       DocumentDiscarder discarder,
       DetachedWrites detached,
       LocalAuthor author,
@@ -99,7 +101,7 @@ public final class PartialSyncService
     this.discarder = discarder;
     this.recordHandOver = recordHandOver;
     limits = new LimitedScopes(local);
-    matcher = new DocumentMatcher(local, scopes, scheduler, reader);
+    matcher = new DocumentMatcher(local, scopes, scheduler, reader, evaluators);
     server = new SubsetServer(jobs, matcher);
     requests =
         new DocumentRequests(
@@ -122,11 +124,13 @@ public final class PartialSyncService
         new DocumentLeases(
             scheduler, local, limits, requests, discarder, detached, this::checkForEviction);
     revokedWrites = new RevokedWriteFetcher(jobs, local, scopes, detached, leases);
-    gate.setRevealCondition(
-        (name, state) ->
-            evictor(name.scope())
-                .map(one -> one.filters().mayWant(name.documentId(), state))
-                .orElse(true));
+  }
+
+  /** Returns false if the subscriptions of this device certainly exclude a state of a document. */
+  public boolean mayWant(DocumentName name, DocumentSnapshot state) {
+    return evictor(name.scope())
+        .map(one -> one.filters().mayWant(name.documentId(), state))
+        .orElse(true);
   }
 
   private void checkForEviction(ScopeId scope, List<DocumentId> documents) {
@@ -188,10 +192,6 @@ public final class PartialSyncService
     limits.ids().forEach(this::update);
     local.hidden().scopes().forEach(this::revealIfFull);
     detached.resume();
-  }
-
-  public void setProvider(FilterEvaluator.Provider provider) {
-    matcher.setProvider(provider);
   }
 
   public DocumentRequests requests() {

@@ -44,7 +44,7 @@ public final class PeerNetwork {
     var unfiltered = new UnfilteredLinks(advertiser, context.partial());
     var fairScheduler = new FairScheduler(ports.scheduler(), ports.ticker(), thresholds);
     links = new PeerLinks(byPeer, advertiser, replica, replicators);
-    notices = new PeerNotices(executor, byPeer);
+    notices = new PeerNotices(executor, byPeer, replica.events());
     requests =
         new RequestExchange(
             executor,

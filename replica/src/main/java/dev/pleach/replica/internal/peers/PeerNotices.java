@@ -5,14 +5,14 @@ import dev.pleach.dag.sync.FrameCodec;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.ReplicaEvents;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,58 +37,26 @@ public final class PeerNotices {
   /** The lower types belong to chunks and to the requests of applications. */
   private static final int FIRST_TYPE = 5;
 
-  /** The kind of a notice. The order of the constants is a part of the protocol. */
-  public enum Kind {
-    /** The sender is about to leave a scope. */
-    LEAVING,
-    /** The sender stores a scope and is not about to leave the scope. */
-    STAYING,
-    /** Documents wait for a transaction on the sender. */
-    WAITING,
-    /** Documents are visible on the sender. */
-    VISIBLE,
-    /** The sender reports its state of a scope, and requests the receiver's report. */
-    QUESTION,
-    /** The sender answers a question. */
-    ANSWER,
-    /** The sender waits for parts of transactions. */
-    MISSING_PARTS,
-    /** The sender will not send parts of transactions. */
-    OUTSIDE_PARTS,
-    /** A member asks a host to list, store or delete attachments. */
-    HOSTING_REQUEST,
-    /** The host answers a request about attachments. */
-    HOSTING_RESPONSE
-  }
-
   private final Scheduler scheduler;
   private final Map<PeerId, PeerLink> links;
-  private final Map<Kind, BiConsumer<PeerId, byte[]>> handlers = new EnumMap<>(Kind.class);
+  private final ReplicaEvents events;
   private final Map<PeerId, Integer> queued = new HashMap<>();
 
-  PeerNotices(Scheduler scheduler, Map<PeerId, PeerLink> links) {
+  PeerNotices(Scheduler scheduler, Map<PeerId, PeerLink> links, ReplicaEvents events) {
     this.scheduler = scheduler;
     this.links = links;
-  }
-
-  /** Sets the handler that receives the untrusted payloads of one kind, each in its own task. */
-  public void setHandler(Kind kind, BiConsumer<PeerId, byte[]> handler) {
-    handlers.put(kind, handler);
+    this.events = events;
   }
 
   /**
-   * Sets the handler of a kind whose payload is a scope id. Ignores the scopes that the sender does
-   * not share.
+   * Decodes the payload of a notice that is a scope id. Returns empty if the payload is invalid, or
+   * if the sender does not share the scope.
    */
-  public void setScopeHandler(Kind kind, BiConsumer<PeerId, ScopeId> handler) {
-    setHandler(
-        kind,
-        (peer, payload) ->
-            Optional.of(payload)
-                .filter(bytes -> bytes.length == SCOPE_ID_BYTES)
-                .map(ScopeId::of)
-                .filter(Objects.requireNonNull(links.get(peer)).state()::shares)
-                .ifPresent(scope -> handler.accept(peer, scope)));
+  public Optional<ScopeId> decodeSharedScope(PeerId sender, byte[] payload) {
+    return Optional.of(payload)
+        .filter(bytes -> bytes.length == SCOPE_ID_BYTES)
+        .map(ScopeId::of)
+        .filter(Objects.requireNonNull(links.get(sender)).state()::shares);
   }
 
   /** Returns true if a peer is connected, and runs a release that ignores notices. */
@@ -98,7 +66,7 @@ public final class PeerNotices {
   }
 
   /** Sends a notice if the peer is connected and reads notices. */
-  public void send(PeerId peer, Kind kind, byte[] payload) {
+  public void send(PeerId peer, NoticeKind kind, byte[] payload) {
     byte[] frame =
         ByteBuffer.allocate(HEADER_BYTES + payload.length)
             .put((byte) FrameCodec.KIND_CHUNK)
@@ -115,23 +83,23 @@ public final class PeerNotices {
   void receive(PeerId peer, byte[] frame) {
     int ordinal = frame.length < HEADER_BYTES ? -1 : frame[1] - FIRST_TYPE;
     if (ordinal < 0
-        || ordinal >= Kind.values().length
+        || ordinal >= NoticeKind.values().length
         || frame.length > HEADER_BYTES + BYTES_MAX
         || queued.getOrDefault(peer, 0) >= QUEUED_MAX) {
       return;
     }
-    Kind kind = Kind.values()[ordinal];
+    NoticeKind kind = NoticeKind.values()[ordinal];
     byte[] payload = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
     queued.merge(peer, 1, Integer::sum);
     PeerLink link = links.get(peer);
     scheduler.run(() -> handle(peer, link, kind, payload));
   }
 
-  private void handle(PeerId peer, @Nullable PeerLink link, Kind kind, byte[] payload) {
+  private void handle(PeerId peer, @Nullable PeerLink link, NoticeKind kind, byte[] payload) {
     queued.computeIfPresent(peer, (key, count) -> count == 1 ? null : count - 1);
     try {
       if (link != null && links.get(peer) == link) {
-        Objects.requireNonNull(handlers.get(kind)).accept(peer, payload);
+        events.notifyNoticeListeners(listener -> listener.noticeReceived(peer, kind, payload));
       }
     } catch (StoreException e) {
       LOG.debug("a notice from {} is ignored, because the store fails", peer, e);

@@ -34,13 +34,14 @@ final class EventVersion implements Events<Payload> {
   /** The payloads of the current step. Reading a released payload again is expensive. */
   private final List<Payload> step = new ArrayList<>();
 
-  private IntFunction<Payload> payloads;
+  private final IntFunction<Payload> payloads;
   private int size;
 
-  private EventVersion(Events<Payload> all, boolean ignoresSkips, BitSet later) {
+  private EventVersion(
+      Events<Payload> all, IntFunction<Payload> payloads, boolean ignoresSkips, BitSet later) {
     this.later = later;
     this.all = all;
-    this.payloads = all::op;
+    this.payloads = payloads;
     this.ignoresSkips = ignoresSkips;
   }
 
@@ -56,19 +57,17 @@ final class EventVersion implements Events<Payload> {
         later.clear(all.parent(event, i));
       }
     }
-    return new EventVersion(all, false, later);
+    return new EventVersion(all, all::op, false, later);
   }
 
   /** Returns the version in which the skipped events take effect. */
   static EventVersion withoutSkips(Events<Payload> all) {
-    return new EventVersion(all, true, new BitSet());
+    return new EventVersion(all, all::op, true, new BitSet());
   }
 
   /** Returns all events with other payloads. */
   static EventVersion withPayloads(Events<Payload> all, IntFunction<Payload> payloads) {
-    EventVersion version = new EventVersion(all, false, new BitSet());
-    version.payloads = payloads;
-    return version;
+    return new EventVersion(all, payloads, false, new BitSet());
   }
 
   /**
@@ -86,7 +85,7 @@ final class EventVersion implements Events<Payload> {
     }
     return descendants.cardinality() == later.cardinality()
         ? Optional.empty()
-        : Optional.of(new EventVersion(all, false, descendants));
+        : Optional.of(new EventVersion(all, all::op, false, descendants));
   }
 
   /** Merges the version. */

@@ -7,6 +7,8 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -31,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  * from the notice STAYING. Such a peer counts as complete unless the peer has subscriptions. Must
  * be used only on the engine thread.
  */
-final class EarlierPeers implements PeerListener {
+final class EarlierPeers implements NoticeListener, PeerListener {
   /** The time that such a peer gets to join new scopes or to answer LEAVING. */
   private static final Duration DELAY = Duration.ofSeconds(1);
 
@@ -58,7 +60,13 @@ final class EarlierPeers implements PeerListener {
     this.updater = updater;
     this.rows = rows;
     this.reporter = reporter;
-    notices.setScopeHandler(PeerNotices.Kind.STAYING, this::onStaying);
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.STAYING) {
+      notices.decodeSharedScope(peer, payload).ifPresent(scope -> onStaying(peer, scope));
+    }
   }
 
   CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
@@ -68,7 +76,7 @@ final class EarlierPeers implements PeerListener {
           awaitingStaying.computeIfAbsent(new Key(peer, scope), any -> new ArrayList<>());
       waiting.removeIf(CompletableFuture::isDone);
       waiting.add(result);
-      notices.send(peer, PeerNotices.Kind.LEAVING, scope.bytes());
+      notices.send(peer, NoticeKind.LEAVING, scope.bytes());
       scheduler.runAfter(DELAY.multipliedBy(10), () -> result.complete(Answer.none(peer)));
     } else if (flags.contains(Flag.WAIT)) {
       scheduler.run(() -> probe(peer, scope, result));

@@ -5,6 +5,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -28,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * Sends questions to peers, and repeats each question until its answer arrives or the connection
  * ends. Must be used only on the engine thread.
  */
-final class Questions implements PeerListener, ScopeListener {
+final class Questions implements NoticeListener, PeerListener, ScopeListener {
   /**
    * The maximum number of unanswered questions to one peer. Questions and answers then fit the
    * queue of notices.
@@ -94,11 +96,14 @@ final class Questions implements PeerListener, ScopeListener {
     this.notices = notices;
     this.reporter = reporter;
     this.earlierPeers = earlierPeers;
-    notices.setHandler(
-        PeerNotices.Kind.ANSWER,
-        (peer, payload) ->
-            ScopeReport.decode(payload)
-                .ifPresent(report -> requests.receive(peer, report.number(), report)));
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.ANSWER) {
+      ScopeReport.decode(payload)
+          .ifPresent(report -> requests.receive(peer, report.number(), report));
+    }
   }
 
   CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
@@ -182,7 +187,7 @@ final class Questions implements PeerListener, ScopeListener {
             peer,
             report.number(),
             question.isUrgent() ? URGENT_DELAYS : DELAYS,
-            () -> notices.send(peer, PeerNotices.Kind.QUESTION, report.encode()),
+            () -> notices.send(peer, NoticeKind.QUESTION, report.encode()),
             answer -> onAnswer(peer, sent, answer),
             question.result);
       }

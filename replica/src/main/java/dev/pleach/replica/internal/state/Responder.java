@@ -3,6 +3,8 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.event.NoticeKind;
+import dev.pleach.replica.internal.event.NoticeListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -19,7 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the questions of peers. Must be used only on the engine thread. */
-final class Responder implements PeerListener {
+final class Responder implements NoticeListener, PeerListener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final PartialSyncService partial;
@@ -52,11 +54,15 @@ final class Responder implements PeerListener {
     this.work = work;
     this.policy = policy;
     this.attachments = attachments;
-    notices.setHandler(
-        PeerNotices.Kind.QUESTION,
-        (peer, payload) ->
-            ScopeReport.decode(payload).ifPresent(question -> onQuestion(peer, question)));
-    notices.setScopeHandler(PeerNotices.Kind.LEAVING, this::onLeaving);
+  }
+
+  @Override
+  public void noticeReceived(PeerId peer, NoticeKind kind, byte[] payload) {
+    if (kind == NoticeKind.QUESTION) {
+      ScopeReport.decode(payload).ifPresent(question -> onQuestion(peer, question));
+    } else if (kind == NoticeKind.LEAVING) {
+      notices.decodeSharedScope(peer, payload).ifPresent(scope -> onLeaving(peer, scope));
+    }
   }
 
   private void onQuestion(PeerId peer, ScopeReport question) {
@@ -125,7 +131,7 @@ final class Responder implements PeerListener {
     }
     notices.send(
         peer,
-        PeerNotices.Kind.ANSWER,
+        NoticeKind.ANSWER,
         reporter
             .create(question.number(), peer, scope, flags, Optional.empty())
             .withDocuments(documents)
@@ -136,7 +142,7 @@ final class Responder implements PeerListener {
   private void onLeaving(PeerId peer, ScopeId scope) {
     if (policy.accept(peer, scope)) {
       reporter.onReleased(peer, scope);
-      notices.send(peer, PeerNotices.Kind.STAYING, scope.bytes());
+      notices.send(peer, NoticeKind.STAYING, scope.bytes());
     }
   }
 

@@ -8,6 +8,7 @@ import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.DeliveryFailureListener;
+import dev.pleach.replica.internal.event.NoticeKind;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
@@ -176,9 +177,7 @@ final class ScopeReporter
   public void quotaExceeded(PeerId peer, ScopeId scope) {
     if (links.sendsReports(peer)) {
       notices.send(
-          peer,
-          PeerNotices.Kind.QUESTION,
-          create(0, peer, scope, Set.of(), Optional.empty()).encode());
+          peer, NoticeKind.QUESTION, create(0, peer, scope, Set.of(), Optional.empty()).encode());
     }
   }
 

@@ -47,9 +47,7 @@ public final class SyncDiagnosis {
   private final MemberLogStatus logs;
   private final CompletenessChecker completeness;
   private final PendingWork work;
-
-  private volatile Function<ScopeMembership, Optional<ScopeId>> commonScopes =
-      any -> Optional.empty();
+  private final Function<ScopeMembership, Optional<ScopeId>> commonScopes;
 
   SyncDiagnosis(
       Scopes scopes,
@@ -64,10 +62,12 @@ public final class SyncDiagnosis {
       AttachmentDelivery attachments,
       MemberLogStatus logs,
       CompletenessChecker completeness,
-      PendingWork work) {
+      PendingWork work,
+      Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
     this.completeness = completeness;
     this.logs = logs;
     this.work = work;
+    this.commonScopes = commonScopes;
     this.scopes = scopes;
     this.stored = stored;
     this.links = links;
@@ -78,14 +78,6 @@ public final class SyncDiagnosis {
     this.policy = policy;
     this.unsent = unsent;
     this.attachments = attachments;
-  }
-
-  /**
-   * Sets the function that returns the common scope of a scope's database. May be called from any
-   * thread.
-   */
-  public void setCommonScopes(Function<ScopeMembership, Optional<ScopeId>> finder) {
-    commonScopes = finder;
   }
 
   /** Describes the scopes of one database. */

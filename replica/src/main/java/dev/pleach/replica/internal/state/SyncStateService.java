@@ -5,6 +5,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MissingData;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.commit.LocalAuthor;
@@ -84,7 +85,8 @@ public final class SyncStateService {
       QuotaEnforcer quotas,
       HostedChunks hosted,
       Supplier<Optional<AttachmentGc>> collector,
-      Supplier<Set<ScopeId>> waitingScopes) {
+      Supplier<Set<ScopeId>> waitingScopes,
+      Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
     this.executor = executor;
     this.jobs = jobs;
     this.stored = stored;
@@ -113,7 +115,7 @@ public final class SyncStateService {
     logs = new MemberLogStatus(jobs, local, scopes, author);
     unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
     completeness = new CompletenessChecker(executor, stored, scopes, links, questions, inquiries);
-    diagnosis = newDiagnosis(scopes, reporter);
+    diagnosis = newDiagnosis(scopes, reporter, commonScopes);
     departures =
         new DepartureDetector(
             local.store(),
@@ -134,7 +136,10 @@ public final class SyncStateService {
     addListeners(events, new HostReplicators(local.store(), scopes, replicators, departures));
   }
 
-  private SyncDiagnosis newDiagnosis(Scopes scopes, ScopeReporter reporter) {
+  private SyncDiagnosis newDiagnosis(
+      Scopes scopes,
+      ScopeReporter reporter,
+      Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
     return new SyncDiagnosis(
         scopes,
         stored,
@@ -148,7 +153,8 @@ public final class SyncStateService {
         attachments,
         logs,
         completeness,
-        work);
+        work,
+        commonScopes);
   }
 
   private void addListeners(ReplicaEvents events, HostReplicators hosts) {

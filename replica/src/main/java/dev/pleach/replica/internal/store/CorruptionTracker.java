@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,18 +76,18 @@ public final class CorruptionTracker {
   private final Set<Long> idPrefixes = new HashSet<>();
   private final ReplicaEvents events;
 
-  /**
-   * Runs a task later. Empty before {@link #start} is called; no reported document is marked until
-   * then.
-   */
-  private Optional<Consumer<Runnable>> executor = Optional.empty();
+  private final Executor executor;
+
+  /** No reported document is marked before {@link #start} is called. */
+  private boolean isStarted;
 
   public CorruptionTracker(Store store, DocumentRows rows) {
-    this(store, rows, new ReplicaEvents());
+    this(store, rows, new ReplicaEvents(), Runnable::run);
   }
 
   /** Creates a tracker that notifies {@code events} when a document is marked or repaired. */
-  public CorruptionTracker(Store store, DocumentRows rows, ReplicaEvents events) {
+  CorruptionTracker(Store store, DocumentRows rows, ReplicaEvents events, Executor executor) {
+    this.executor = executor;
     this.events = events;
     this.store = store;
     this.rows = rows;
@@ -119,14 +119,14 @@ public final class CorruptionTracker {
   }
 
   /** Starts checking and marking reported documents, in separate tasks. */
-  public void start(Consumer<Runnable> runLater) {
-    executor = Optional.of(runLater);
+  public void start() {
+    isStarted = true;
     scheduleCheck();
   }
 
   private void scheduleCheck() {
-    if (!suspects.isEmpty()) {
-      executor.ifPresent(later -> later.accept(this::checkSuspects));
+    if (isStarted && !suspects.isEmpty()) {
+      executor.execute(this::checkSuspects);
     }
   }
 

@@ -72,9 +72,13 @@ public final class DocumentRows {
   private @Nullable Boolean mayHaveForks;
 
   public DocumentRows(LogicalStore store) {
+    this(store, () -> {});
+  }
+
+  DocumentRows(LogicalStore store, Runnable onSummaryRebuilt) {
     this.index = store.indexes();
     this.expanded = store.inner().indexes();
-    this.packs = new PackStore(store);
+    this.packs = new PackStore(store, onSummaryRebuilt);
     this.unpacked = new UnpackedBlocks(store);
   }
 

@@ -10,6 +10,7 @@ import dev.pleach.replica.internal.event.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * Provides access to the documents in this replica's store: their rows, blocks, tombstones and
@@ -26,12 +27,23 @@ public final class LocalStore {
   private final ArrivalTimes arrivals;
   private final HiddenDocuments hidden;
 
-  /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
+  /** Opens the documents of a store for a tool or a test, which runs no background tasks. */
   public LocalStore(Store source, ReplicaEvents events) {
+    this(source, events, Runnable::run, () -> {});
+  }
+
+  /**
+   * Opens the documents of a store. Corruption and repairs are reported to {@code events}.
+   *
+   * @param executor runs the checks of documents that may be corrupt
+   * @param onSummaryRebuilt schedules {@link PackStore#storeRebuiltSummary}
+   */
+  public LocalStore(
+      Store source, ReplicaEvents events, Executor executor, Runnable onSummaryRebuilt) {
     this.store = LogicalStore.of(source);
-    this.rows = new DocumentRows(store);
+    this.rows = new DocumentRows(store, onSummaryRebuilt);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
-    this.corruption = new CorruptionTracker(store, rows, events);
+    this.corruption = new CorruptionTracker(store, rows, events, executor);
     this.tombstones = new Tombstones(store);
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption, thresholds());
     this.purges = new PurgeIndex(store, rows, corruption);

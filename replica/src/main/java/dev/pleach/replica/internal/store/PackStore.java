@@ -79,7 +79,8 @@ public final class PackStore {
   private final Set<DocumentId> damaged = new HashSet<>();
 
   private final Map<PackKey, Rebuilt> rebuilt = new LinkedHashMap<>();
-  private Optional<Runnable> rebuildListener = Optional.empty();
+  private final Runnable onSummaryRebuilt;
+  private boolean storesRebuiltSummaries;
 
   /** A summary row of each document's failed write, which may still reach the store. */
   private final Map<DocumentId, IndexRow> inDoubt = new HashMap<>();
@@ -88,7 +89,8 @@ public final class PackStore {
   private Optional<PackKey> lastAppended = Optional.empty();
   private boolean mayHavePacks;
 
-  PackStore(LogicalStore store) {
+  PackStore(LogicalStore store, Runnable onSummaryRebuilt) {
+    this.onSummaryRebuilt = onSummaryRebuilt;
     this.store = store;
     this.index = store.indexes();
     this.summaryRows = new PackSummaryRows(index);
@@ -271,18 +273,15 @@ public final class PackStore {
     return pack == null ? Optional.empty() : pack.get(cid);
   }
 
-  /**
-   * Sets the listener that schedules {@link #storeRebuiltSummary}. Without a listener, no rebuilt
-   * summary is stored.
-   */
-  public void setRebuildListener(Runnable listener) {
-    rebuildListener = Optional.of(listener);
+  /** Keeps the summaries that are rebuilt from now on for {@link #storeRebuiltSummary}. */
+  public void startStoringRebuiltSummaries() {
+    storesRebuiltSummaries = true;
   }
 
   private void onRebuilt(DocumentId document, PackSummary summary, PackLookup lookup) {
-    if (rebuildListener.isPresent()) {
+    if (storesRebuiltSummaries) {
       rebuilt.put(new PackKey(document, summary.firstOrdinal()), new Rebuilt(summary, lookup));
-      rebuildListener.get().run();
+      onSummaryRebuilt.run();
     }
   }
 

@@ -85,8 +85,6 @@ public final class OpenView {
    */
   boolean needsRefresh;
 
-  private Runnable refreshListener = () -> {};
-
   /**
    * Opens the rows of a view.
    *
@@ -149,14 +147,6 @@ public final class OpenView {
       }
     }
     return documents;
-  }
-
-  public void setRefreshListener(Runnable listener) {
-    refreshListener = listener;
-  }
-
-  void onRefreshRetried() {
-    refreshListener.run();
   }
 
   /** Makes the view readable. */

@@ -16,6 +16,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.DocumentListeners;
 import dev.pleach.replica.internal.commit.IndexMaintainer;
 import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
 import dev.pleach.replica.internal.event.CommitEvent;
@@ -67,6 +68,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
   private final DocumentCache cache;
 
   private final ViewUpdater updater;
+  private final DocumentListeners listeners;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
 
   /** Caches the open views of each scope. Every change of {@link #views} must clear the cache. */
@@ -93,12 +95,14 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
       Scopes scopes,
       HistoryReader histories,
       DocumentCache cache,
+      DocumentListeners listeners,
       Function<DocumentId, Optional<DocumentSnapshot>> reader) {
     this.store = store;
     this.scheduler = scheduler;
     this.jobs = jobs;
     this.scopes = scopes;
     this.cache = cache;
+    this.listeners = listeners;
 
     this.updater = new ViewUpdater(store, histories, reader, this::rebuild);
     this.refreshRetry = jobs.register(JobRunner.Policy.RETRYING, this::retryRefreshes);
@@ -607,7 +611,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
     // After one successful write, the failed batch is either in the store or never will be.
     store.commit(Batch.ofStates(List.of()));
     updater.refreshTogether(views.values().stream().filter(open -> open.needsRefresh).toList());
-    views.values().forEach(OpenView::onRefreshRetried);
+    views.values().stream().map(open -> open.scope).distinct().forEach(listeners::viewsRefreshed);
     cache.trim();
     return false;
   }

@@ -124,14 +124,12 @@ class AttachmentHostTest {
   private MessageType send(Replica sender, HostingMessage request)
       throws ReflectiveOperationException {
     connect(sender, host);
-    return scheduler
-        .await(
-            new HostingRequests(
-                    sender.scheduler(),
-                    engineOf(sender).network().links(),
-                    engineOf(sender).network().notices())
-                .send(peerOf(host), log, request))
-        .type();
+    Engine engine = engineOf(sender);
+    var requests =
+        new HostingRequests(
+            sender.scheduler(), engine.network().links(), engine.network().notices());
+    engine.events().addObserver(requests);
+    return scheduler.await(requests.send(peerOf(host), log, request)).type();
   }
 
   private static Engine engineOf(Replica replica) throws ReflectiveOperationException {

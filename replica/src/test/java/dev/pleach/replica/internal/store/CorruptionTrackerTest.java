@@ -376,7 +376,7 @@ class CorruptionTrackerTest {
     side.deliver(parent, block);
     store.corrupt(parent.block().cid());
     store.corrupt(block.block().cid());
-    side.local.corruption().start(Runnable::run);
+    side.local.corruption().start();
     side.local
         .corruption()
         .reportSuspect(ReceiverFixture.DOC, new CorruptDataException("as planted"));

@@ -67,7 +67,7 @@ class PackSummaryTest {
     write(List.of(IndexRow.put(PackStore.PACK, FIRST_KEY, new byte[9])));
     ReceiverFixture side = open();
     assertThat(side.deliver(BLOCKS.subList(0, 150)).isRefused()).isTrue();
-    side.local.corruption().start(Runnable::run);
+    side.local.corruption().start();
     side.deliver(BLOCKS.subList(0, 150));
     assertThat(side.findings()).isEmpty();
   }
@@ -90,7 +90,7 @@ class PackSummaryTest {
 
   private PackStore rebuild() {
     PackStore packs = open().local.rows().packs();
-    packs.setRebuildListener(() -> {});
+    packs.startStoringRebuiltSummaries();
     assertThat(packs.indexOf(DOC).get(BLOCKS.get(7).block().cid())).isPresent();
     return packs;
   }

@@ -28,7 +28,7 @@ class SmallDocumentCorruptionTest {
     side.deliver(root, left, right);
     store.corrupt(root.block().cid());
     side.local.store().smallDocuments().invalidate();
-    side.local.corruption().start(Runnable::run);
+    side.local.corruption().start();
   }
 
   @Test

@@ -322,6 +322,18 @@ final class ArchitectureRules {
         .as("7. no static counters, maps or lists");
   }
 
+  /** Rule 7, part 4: a component of the engine receives its callbacks in its constructor. */
+  ArchRule noLateCallbacks() {
+    return fields()
+        .that(describe("contain a callback", LateCallbacks::mustBeFinal))
+        .and()
+        .areDeclaredInClassesThat()
+        .resideInAnyPackage(in("replica"), in("docdb"))
+        .should()
+        .beFinal()
+        .as("7. no callback is set after construction");
+  }
+
   /** Rule 8: untrusted input never determines which class is instantiated. */
   ArchRule noPolymorphicDeserialisation() {
     return noClasses()

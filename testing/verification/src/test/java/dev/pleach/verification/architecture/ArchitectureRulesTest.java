@@ -55,6 +55,7 @@ class ArchitectureRulesTest {
         broken("open", ArchitectureRules::publicClassesAreFinalOrAbstract, "Extendable"),
         broken("openstate", ArchitectureRules::noMutablePublicOrStaticFields, "HasStaticCounter"),
         broken("staticmutable", ArchitectureRules::noStaticMutableTypes, "HasStaticMap"),
+        broken("latecallback", ArchitectureRules::noLateCallbacks, "HasCallbackSetter.listener"),
         broken("deserialise", ArchitectureRules::noPolymorphicDeserialisation, "ReadsObjects"),
         broken("testlibrary", ArchitectureRules::noTestLibraryInTheProduct, "UsesMockito"),
         broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inMethod"),

@@ -55,6 +55,7 @@ class ArchitectureTest {
         rules.publicClassesAreFinalOrAbstract(),
         rules.noMutablePublicOrStaticFields(),
         rules.noStaticMutableTypes(),
+        rules.noLateCallbacks(),
         rules.noPolymorphicDeserialisation(),
         rules.noTestLibraryInTheProduct(),
         rules.monitorsDoNotWait());

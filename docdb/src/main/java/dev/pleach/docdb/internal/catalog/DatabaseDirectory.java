@@ -1,0 +1,71 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Attachments;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeDirectory;
+import dev.pleach.replica.ScopeMembership;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Answers the questions of the replica from the databases of a node. The components that know the
+ * answers need a running replica, so the default answers apply until those components exist.
+ * Thread-safe.
+ */
+public final class DatabaseDirectory implements ScopeDirectory {
+  /** The components that are created after the replica. */
+  public record Components(
+      DatabaseRegistry databases, ProblemSubjects subjects, Attachments attachments) {}
+
+  private final CompletableFuture<Components> components;
+  private final CompletionStage<DatabaseRegistry> resumed;
+
+  /**
+   * Creates the directory.
+   *
+   * @param resumed completes when the stored databases are registered
+   */
+  public DatabaseDirectory(
+      CompletableFuture<Components> components, CompletionStage<DatabaseRegistry> resumed) {
+    this.components = components;
+    this.resumed = resumed;
+  }
+
+  @Override
+  public CompletionStage<Boolean> mayJoin(ScopeMembership referrer, ScopeId scope) {
+    return resumed.thenCompose(databases -> databases.mayJoin(referrer, scope));
+  }
+
+  @Override
+  public Optional<ScopeId> commonScopeOf(ScopeMembership scope) {
+    return components.isDone()
+        ? components.join().databases().databaseOf(scope).map(JoinedDatabase::commonScopeOf)
+        : ScopeDirectory.super.commonScopeOf(scope);
+  }
+
+  @Override
+  public CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
+    return components.isDone()
+        ? components.join().databases().openEvaluator(scope)
+        : ScopeDirectory.super.openEvaluator(scope);
+  }
+
+  @Override
+  public CompletionStage<String> describeSubject(ScopeMembership memberLog, Problem problem) {
+    return components.isDone()
+        ? components.join().subjects().describe(memberLog, problem)
+        : ScopeDirectory.super.describeSubject(memberLog, problem);
+  }
+
+  @Override
+  public CompletionStage<Void> download(ChunkSet set) {
+    return components.isDone()
+        ? components.join().attachments().fetchAsync(ApiBridge.toAttachment(set))
+        : ScopeDirectory.super.download(set);
+  }
+}
