@@ -227,6 +227,34 @@ abstract class TabLifecycleContract<T extends ScriptRunner> {
   }
 
   @Test
+  void privateDatabase_tabsLeaveWhileLinkIsShown_storesOnlyTheLastLink() throws Exception {
+    String create =
+        """
+        window.links = []
+        const onRecoveryLink = link => new Promise(resolve => {
+          window.save = resolve
+          links.push(link)
+        })
+        window.created = pleach.privateDatabase('garden', { onRecoveryLink })
+          .then(database => database.address, e => e.kind)
+        """;
+    T leader = openPeer(emptyTab());
+    T other = openPeer(emptyTab());
+    leader.run(create);
+    leader.await("links.length", "1");
+    other.run(create);
+    other.await(
+        "(await navigator.locks.query()).pending.some(one => one.name.includes('garden'))", "true");
+    leader.run("dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))");
+    assertThat(leader.run("save(); return created")).isEqualTo("Interrupted");
+    other.await("links.length", "1");
+
+    assertThat(other.run("save(); return created"))
+        .isEqualTo(other.run("return (await pleach.join(links[0])).address"));
+    assertThat(other.run("return (await pleach.databases()).length")).isEqualTo("2");
+  }
+
+  @Test
   void close_endsCallsAndReleasesLocks() throws Exception {
     T tab = openPeer(emptyTab());
     assertThat(tab.run("return pleach.isPersistent()")).isEqualTo("false");
