@@ -239,4 +239,25 @@ class HostMoveTest extends HostFixture {
     assertThatThrownBy(() -> host.pleach().deleteDatabase(id, UnsentChanges.KEEP))
         .hasMessageContaining("only copy");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void isSaved_connectedPeersDeleteAllOtherCopies_becomesFalse(boolean isByOperator) {
+    hostAt(database(owner), host);
+    TestDevice writer = add("writer", Role.WRITE);
+
+    insert(writer, "note");
+    network.settle();
+    assertThat(database(writer).syncState().isSaved()).isTrue();
+
+    if (isByOperator) {
+      host.pleach().deleteDatabase(created.database().id(), UnsentChanges.DISCARD);
+    } else {
+      database(owner).stopHostingAt(host.address().text(), "user", UnsentChanges.DISCARD);
+    }
+    owner.pleach().deleteDatabase(created.database().id(), UnsentChanges.DISCARD);
+    network.pass(Duration.ofSeconds(5));
+
+    assertThat(database(writer).syncState().isSaved()).isFalse();
+  }
 }

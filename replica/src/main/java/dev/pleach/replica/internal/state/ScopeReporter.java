@@ -10,6 +10,7 @@ import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.DeliveryFailureListener;
 import dev.pleach.replica.internal.event.NoticeKind;
 import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -32,7 +33,7 @@ import java.util.Set;
  * the engine thread.
  */
 final class ScopeReporter
-    implements AcknowledgementListener, DeliveryFailureListener, PeerListener {
+    implements AcknowledgementListener, DeliveryFailureListener, PeerListener, ScopeListener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -172,9 +173,20 @@ final class ScopeReporter
     return Optional.ofNullable(refusals.getOrDefault(peer, Map.of()).get(scope));
   }
 
-  /** Tells the peer why its blocks were refused. The number 0 belongs to no pending question. */
+  /** Tells the peer why its blocks were refused. */
   @Override
   public void quotaExceeded(PeerId peer, ScopeId scope) {
+    sendUnrequested(peer, scope);
+  }
+
+  /** Tells the connected peers, which would otherwise go on relying on the copy of this device. */
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    links.peersSharing(scope).forEach(peer -> sendUnrequested(peer, scope));
+  }
+
+  /** Sends a report with the number 0, which belongs to no pending question. */
+  private void sendUnrequested(PeerId peer, ScopeId scope) {
     if (links.sendsReports(peer)) {
       notices.send(
           peer, NoticeKind.QUESTION, create(0, peer, scope, Set.of(), Optional.empty()).encode());
