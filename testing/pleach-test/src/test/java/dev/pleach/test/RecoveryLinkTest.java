@@ -9,6 +9,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RecoverableDatabase;
 import dev.pleach.port.PeerId;
@@ -149,5 +150,21 @@ class RecoveryLinkTest extends MemberFixture {
     assertThat(List.of(invite("bob", Role.READ), recovery))
         .extracting(one -> (int) Multibase.parseBase32(one.link().substring("pleach:".length()))[0])
         .containsExactly(4, 5);
+  }
+
+  @Test
+  void joinFailure_restartBeforeAMemberIsReached_asksForTheLinkAgain() {
+    network.partition(replacement);
+    replacement.pleach().join(recovery).setName("db");
+    replacement.restart();
+    assertThat(members(replacement).joinFailure().orElseThrow()).contains("recovery link");
+    network.heal();
+    network.pass(Duration.ofMinutes(1));
+    assertThat(members(replacement).joinFailure().orElseThrow()).contains("recovery link");
+
+    replacement.pleach().join(recovery);
+    network.settle();
+    assertThat(members(replacement).joinFailure()).isEmpty();
+    assertThat(members(replacement).self().flatMap(Member::role)).contains(Role.OWNER);
   }
 }
