@@ -27,7 +27,10 @@ public enum UploadOutcome {
       "the host lacks an attachment whose reference this device has copied; connect to a device or host that has the content, or remove the reference"),
   /** This device is a host that may not upload to the other host. */
   NEEDS_ADMIN(
-      "this host may not copy its attachments to a node that was already a member; let an admin of the database call hostAt and stopHostingAt");
+      "this host may not copy its attachments to a node that was already a member; let an admin of the database call hostAt and stopHostingAt"),
+  /** This device has unsent attachments, and may no longer write. */
+  NOT_A_WRITER(
+      "the host lacks attachments of this device, and accepts them only from a writer; ask an admin for the role WRITE, and sync again");
 
   private final String explanation;
 

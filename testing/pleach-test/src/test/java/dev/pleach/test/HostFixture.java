@@ -14,14 +14,20 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Provides a recoverable database with a host. */
 abstract class HostFixture extends MemberFixture {
   static final int PHOTO_BYTES = 100_000;
   static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** The quota of each host in bytes, which takes effect at its next start. */
+  final Map<String, Long> quotas = new HashMap<>();
 
   final TestDevice host = newHost("host", 1_000_000);
   final DeviceSnapshot emptyHost = host.snapshot();
@@ -32,12 +38,16 @@ abstract class HostFixture extends MemberFixture {
   }
 
   final TestDevice newHost(String name, long quota) {
-    HostTerms terms =
-        new HostTerms(
-            (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), quota, 5);
+    quotas.put(name, quota);
+    Supplier<HostTerms> terms =
+        () ->
+            new HostTerms(
+                (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)),
+                quotas.get(name),
+                5);
     return network
         .device(name, options -> options.keepsAttachments(true))
-        .onStart(pleach -> pleach.hostFor(terms));
+        .onStart(pleach -> pleach.hostFor(terms.get()));
   }
 
   static void hostAt(Database database, TestDevice node) {

@@ -9,6 +9,7 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>The state record {@code leaving/<scope>} contains one byte, which is 1 if the documents are to
  * be deleted, and the caller's label in UTF-8.
  */
-public final class DeferredLeaves implements AcknowledgementListener {
+public final class DeferredLeaves implements AcknowledgementListener, SyncStateListener {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
   private static final String LEAVING = StoreSchema.Records.LEAVING_SCOPES;
   private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
@@ -63,6 +64,7 @@ public final class DeferredLeaves implements AcknowledgementListener {
   private final Function<ScopeId, CompletionStage<Void>> discard;
   private final Consumer<ScopeId> retainAttachments;
   private final Map<ScopeId, Request> requests = new TreeMap<>();
+  private final JobRunner.Handle uploadCheck;
 
   private static final class Request {
     final boolean deletesDocuments;
@@ -71,6 +73,9 @@ public final class DeferredLeaves implements AcknowledgementListener {
 
     /** True for a member log that is sent, and only waits for the other scopes of its database. */
     boolean isSent;
+
+    /** True while only the upload of attachments prevents the scope from being left. */
+    boolean awaitsUploads;
 
     /** Completes when the documents are deleted, if the deletion has begun. */
     CompletionStage<Void> deleted = CompletableFuture.completedFuture(null);
@@ -122,6 +127,7 @@ public final class DeferredLeaves implements AcknowledgementListener {
     this.state = state;
     this.leave = leave;
     this.discard = discard;
+    uploadCheck = jobs.register(JobRunner.Policy.RETRYING, this::checkUploads);
   }
 
   void resume() {
@@ -290,6 +296,27 @@ public final class DeferredLeaves implements AcknowledgementListener {
                 logFailure(scope, leaveUnlessChanged(scope, request, commitSequence, any -> true)));
   }
 
+  @Override
+  public void syncStateChanged() {
+    if (!requests.isEmpty() && requests.values().stream().anyMatch(one -> one.awaitsUploads)) {
+      uploadCheck.start();
+    }
+  }
+
+  /** Asks for a new acceptance after an upload, because the earlier acceptance may be old. */
+  private boolean checkUploads() {
+    new TreeMap<>(requests)
+        .forEach(
+            (scope, request) -> {
+              if (request.awaitsUploads && !state.attachments().hasPendingUploads(scope)) {
+                request.awaitsUploads = false;
+                request.acceptance.ifPresent(Acceptance.Request::close);
+                askPeers(scope, request);
+              }
+            });
+    return false;
+  }
+
   // ---- leaving
 
   /**
@@ -319,6 +346,12 @@ public final class DeferredLeaves implements AcknowledgementListener {
   private CompletionStage<Boolean> leaveUnlessNeeded(ScopeId scope, Request request) {
     if (requests.get(scope) != request) {
       return CompletableFuture.completedFuture(scopes.find(scope).isEmpty());
+    }
+    // Nothing would report or upload the attachments of a database that this device has left.
+    request.awaitsUploads =
+        !request.deletesDocuments && state.attachments().hasPendingUploads(scope);
+    if (request.awaitsUploads) {
+      return CompletableFuture.completedFuture(false);
     }
     request.isSent =
         scopes

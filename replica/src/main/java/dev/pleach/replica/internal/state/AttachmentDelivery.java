@@ -113,6 +113,11 @@ public final class AttachmentDelivery
         : List.of();
   }
 
+  /** Returns true if a scope has unsent attachments, and a host that is expected to store them. */
+  public boolean hasPendingUploads(ScopeId scope) {
+    return hasAny() && !uploader.hostsOf(scope).isEmpty() && !unsent(scope).isEmpty();
+  }
+
   List<LocalAttachment> unsent(ScopeId scope) {
     return hasAny() ? local().unsent(scope) : List.of();
   }

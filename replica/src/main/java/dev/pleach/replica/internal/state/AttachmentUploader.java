@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
@@ -185,8 +186,38 @@ public final class AttachmentUploader
     return keyOf(peer, scope).filter(this::mayUpload).isPresent();
   }
 
+  /** Returns the hosts of a scope's private database, or no hosts if this device is one of them. */
+  Set<PublicKey> hostsOf(ScopeId scope) {
+    return scopes
+        .find(scope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(scopes.logs()::log)
+        .flatMap(
+            log ->
+                Optional.of(new Hosts(log.state()).current().keySet())
+                    .filter(hosts -> !hosts.contains(log.self())))
+        .orElse(Set.of());
+  }
+
+  /**
+   * Returns true if a peer is a host, and this device lacks the role to upload its unsent
+   * attachments.
+   */
+  private boolean lacksRole(PeerId peer, ScopeId scope) {
+    return keyOf(peer, scope)
+            .flatMap(key -> scopes.logs().log(key.database).role())
+            .filter(role -> !role.mayWrite())
+            .isPresent()
+        && collector.get().filter(AttachmentGc::hasLocalAttachments).isPresent()
+        && hostsOf(scope).contains(peer.key())
+        && hasUnsent(scope);
+  }
+
   /** Returns the outcome of the last round on the current connection. */
   UploadOutcome lastOutcome(PeerId peer, ScopeId scope) {
+    if (lacksRole(peer, scope)) {
+      return UploadOutcome.NOT_A_WRITER;
+    }
     return keyOf(peer, scope)
         .map(targets::get)
         .map(target -> target.outcome)
@@ -233,7 +264,11 @@ public final class AttachmentUploader
    * while this device has the only copy of an attachment.
    */
   CompletableFuture<UploadOutcome> uploadAll(PeerId peer, Collection<ScopeId> shared) {
-    CompletableFuture<UploadOutcome> all = CompletableFuture.completedFuture(UploadOutcome.STORED);
+    boolean isRefused =
+        shared.stream().anyMatch(scope -> stored.isMemberLog(scope) && lacksRole(peer, scope));
+    CompletableFuture<UploadOutcome> all =
+        CompletableFuture.completedFuture(
+            isRefused ? UploadOutcome.NOT_A_WRITER : UploadOutcome.STORED);
     for (ScopeId log :
         shared.stream()
             .filter(scope -> stored.isMemberLog(scope) && uploadsTo(peer, scope))
