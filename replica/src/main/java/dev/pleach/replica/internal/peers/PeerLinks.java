@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
@@ -58,6 +59,18 @@ public final class PeerLinks {
   /** Returns true if this replica would sync a scope with a connected peer. */
   public boolean offers(PeerId peer, ScopeId scope) {
     return find(peer).flatMap(link -> link.visibleReplica().scope(scope)).isPresent();
+  }
+
+  /**
+   * Returns the scopes that this replica offers to a connected peer, and that the peer does not
+   * share.
+   */
+  public List<ScopeId> unsharedScopes(PeerId peer) {
+    return find(peer).stream()
+        .flatMap(link -> link.visibleReplica().scopes().stream())
+        .map(ScopeView::id)
+        .filter(scope -> !shares(peer, scope))
+        .toList();
   }
 
   public boolean sendsReports(PeerId peer) {

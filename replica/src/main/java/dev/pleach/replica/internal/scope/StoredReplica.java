@@ -228,8 +228,8 @@ public final class StoredReplica implements ReplicaView {
    */
   public void recordAgreement(PeerId peer, ScopeId scope, boolean isSent) {
     if (!isInDoubt()) {
-      boolean isReleased = released.getOrDefault(peer, Set.of()).contains(scope);
-      recordSync(peer, scope, commitSequence(), isSent && !isReleased);
+
+      recordSync(peer, scope, commitSequence(), isSent && !isReleased(peer, scope));
     }
     events.notifySyncProgressListeners(any -> any.scopeInSync(scope));
     events.notifySyncProgressListeners(any -> any.peerInSync(peer, scope));
@@ -262,6 +262,11 @@ public final class StoredReplica implements ReplicaView {
     events.notifyAcknowledgementListeners(any -> any.agreementWithdrawn(peer, scope));
     events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
     commitWithAgreements(Stream.empty());
+  }
+
+  /** Returns true if only a new report can confirm that a connected peer has a scope. */
+  public boolean isReleased(PeerId peer, ScopeId scope) {
+    return released.getOrDefault(peer, Set.of()).contains(scope);
   }
 
   /** Trusts the claims of a peer again, because the next session receives new claims. */

@@ -12,17 +12,20 @@ import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that a peer no longer has a database, for example a host that was reinstalled or
- * replaced. Withdraws the confirmations of the peer, and follows its redirect. Must be used only on
- * the engine thread.
+ * Detects that a peer no longer has a database or a collection, for example a host that was
+ * reinstalled or replaced. Withdraws the confirmations of the peer, and follows its redirect. Must
+ * be used only on the engine thread.
  */
 final class DepartureDetector implements PeerListener, ReplicatorListener {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureDetector.class);
@@ -37,7 +40,7 @@ final class DepartureDetector implements PeerListener, ReplicatorListener {
   private final Questions questions;
   private final PendingWork work;
   private final UnaryOperator<ScopeId> commonScopes;
-  private final Set<Check> running = new HashSet<>();
+  private final Map<Check, CompletableFuture<Void>> running = new HashMap<>();
 
   DepartureDetector(
       Store store,
@@ -62,35 +65,60 @@ final class DepartureDetector implements PeerListener, ReplicatorListener {
   public void replicatorAnswered(PeerId peer) {
     replicators.ownersOf(peer).stream()
         .filter(scope -> !links.shares(peer, scope))
-        .forEach(scope -> check(peer, scope));
+        .forEach(
+            scope -> {
+              var unused = check(peer, scope);
+            });
   }
 
   @Override
   public void peerDeclined(PeerId peer, ScopeId scope) {
-    check(peer, commonScopes.apply(scope));
+    var unused = onDeclined(peer, scope);
   }
 
-  private void check(PeerId peer, ScopeId commonScope) {
+  /**
+   * Withdraws the confirmation of a scope, unless the peer declines the scope because a role has
+   * ended. Never fails.
+   */
+  CompletableFuture<Void> onDeclined(PeerId peer, ScopeId scope) {
+    return check(peer, commonScopes.apply(scope))
+        .thenRun(
+            () -> {
+              if (links.offers(peer, scope)
+                  && stored.areBothMembers(scope, peer.key())
+                  && !stored.isReleased(peer, scope)) {
+                stored.withdrawAgreement(peer, scope, links.shares(peer, scope));
+              }
+            })
+        .exceptionally(DepartureDetector::onFailure);
+  }
+
+  private CompletableFuture<Void> check(PeerId peer, ScopeId commonScope) {
     Check check = new Check(peer, commonScope);
-    if (links.offers(peer, commonScope) && links.sendsReports(peer) && running.add(check)) {
-      work.addDownload(
-          commonScope::equals,
-          questions
-              .askAboutUnshared(peer, commonScope, Set.of(Flag.WAIT, Flag.REDIRECT))
-              .thenAccept(
-                  answer -> {
-                    running.remove(check);
-                    if (answer.has(Flag.DECLINES)) {
-                      withdraw(peer, commonScope);
-                      follow(answer, commonScope);
-                    }
-                  })
-              .exceptionally(
-                  failure -> {
-                    LOG.debug("the peer is asked again on the next connection", failure);
-                    return null;
-                  }));
+    if (running.containsKey(check)
+        || !links.offers(peer, commonScope)
+        || !links.sendsReports(peer)) {
+      return running.getOrDefault(check, CompletableFuture.completedFuture(null));
     }
+    CompletableFuture<Void> done =
+        questions
+            .askAboutUnshared(peer, commonScope, Set.of(Flag.WAIT, Flag.REDIRECT))
+            .thenAccept(
+                answer -> {
+                  if (answer.has(Flag.DECLINES)) {
+                    withdraw(peer, commonScope);
+                    follow(answer, commonScope);
+                  }
+                })
+            .exceptionally(DepartureDetector::onFailure);
+    running.put(check, done);
+    work.addDownload(commonScope::equals, done.thenRun(() -> running.remove(check)));
+    return done;
+  }
+
+  private static @Nullable Void onFailure(Throwable failure) {
+    LOG.debug("the peer is asked again on the next connection", failure);
+    return null;
   }
 
   /** Records that a peer has no data of a database. */

@@ -10,7 +10,6 @@ import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.DeliveryFailureListener;
 import dev.pleach.replica.internal.event.NoticeKind;
 import dev.pleach.replica.internal.event.PeerListener;
-import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -33,7 +32,7 @@ import java.util.Set;
  * the engine thread.
  */
 final class ScopeReporter
-    implements AcknowledgementListener, DeliveryFailureListener, PeerListener, ScopeListener {
+    implements AcknowledgementListener, DeliveryFailureListener, PeerListener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -149,7 +148,7 @@ final class ScopeReporter
   /** Records that a peer may now delete its copy. A subscriber's copy has never counted. */
   void onReleased(PeerId peer, ScopeId scope) {
     if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
-      recordRefusal(peer, scope, SyncReason.NOT_ACCEPTED);
+
       stored.withdrawAgreement(peer, scope, true);
     }
   }
@@ -170,23 +169,15 @@ final class ScopeReporter
   }
 
   Optional<SyncReason> refusal(PeerId peer, ScopeId scope) {
-    return Optional.ofNullable(refusals.getOrDefault(peer, Map.of()).get(scope));
+    return Optional.ofNullable(refusals.getOrDefault(peer, Map.of()).get(scope))
+        .or(
+            () ->
+                Optional.of(SyncReason.NOT_ACCEPTED).filter(any -> stored.isReleased(peer, scope)));
   }
 
-  /** Tells the peer why its blocks were refused. */
+  /** Tells the peer why its blocks were refused. The number 0 belongs to no pending question. */
   @Override
   public void quotaExceeded(PeerId peer, ScopeId scope) {
-    sendUnrequested(peer, scope);
-  }
-
-  /** Tells the connected peers, which would otherwise go on relying on the copy of this device. */
-  @Override
-  public void scopeLeft(ScopeId scope) {
-    links.peersSharing(scope).forEach(peer -> sendUnrequested(peer, scope));
-  }
-
-  /** Sends a report with the number 0, which belongs to no pending question. */
-  private void sendUnrequested(PeerId peer, ScopeId scope) {
     if (links.sendsReports(peer)) {
       notices.send(
           peer, NoticeKind.QUESTION, create(0, peer, scope, Set.of(), Optional.empty()).encode());

@@ -355,7 +355,8 @@ public final class SyncDiagnosis {
   private boolean wasEverShared(ScopeId scope) {
     ScopeId commonScope = commonScopeOf(scope);
     return !stored.completeness().isComplete(commonScope)
-        || stored.sentUpTo(commonScope).isPresent();
+        || stored.sentUpTo(commonScope).isPresent()
+        || stored.lastSyncTime(commonScope).isPresent();
   }
 
   /** Describes the given peers, and all peers that have synced one of the scopes of a database. */

@@ -160,6 +160,8 @@ public final class SyncStateService {
   private void addListeners(ReplicaEvents events, HostReplicators hosts) {
     events.addObserver(hosts);
     events.addObserver(departures);
+    events.addObserver(
+        new ConfirmationChecker(executor, stored, links, questions, inquiries, departures));
     events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, attachments.uploader());
     events.addListener(ListenerOrder.QUESTIONS, questions);
     events.addListener(ListenerOrder.INQUIRIES, inquiries);

@@ -1,0 +1,145 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.PeerListener;
+import dev.pleach.replica.internal.event.ScopeListener;
+import dev.pleach.replica.internal.event.SyncProgressListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Asks a peer about the scopes whose recorded confirmation disagrees with the session: the peer may
+ * have deleted a scope while it was disconnected, or may have joined a deleted scope again. Also
+ * tells the peers when this device leaves a scope. Must be used only on the engine thread.
+ */
+final class ConfirmationChecker
+    implements AcknowledgementListener,
+        PeerListener,
+        ScopeListener,
+        SyncProgressListener,
+        SyncRequestListener {
+  /** The time that a peer with many scopes gets to list them, so that few questions are needed. */
+  private static final Duration DELAY = Duration.ofSeconds(2);
+
+  private final Scheduler scheduler;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final Inquiries inquiries;
+  private final DepartureDetector departures;
+  private final Set<PeerId> linked = new HashSet<>();
+
+  /**
+   * The scopes that each peer has left during its connection. A peer that is only about to leave
+   * must not confirm again.
+   */
+  private final Map<PeerId, Set<ScopeId>> declined = new HashMap<>();
+
+  /** The confirmed scopes that each peer did not share at the start of its connection. */
+  private final Map<PeerId, List<ScopeId>> unchecked = new TreeMap<>();
+
+  ConfirmationChecker(
+      Scheduler scheduler,
+      StoredReplica stored,
+      PeerLinks links,
+      Questions questions,
+      Inquiries inquiries,
+      DepartureDetector departures) {
+    this.scheduler = scheduler;
+    this.stored = stored;
+    this.links = links;
+    this.questions = questions;
+    this.inquiries = inquiries;
+    this.departures = departures;
+  }
+
+  @Override
+  public void peerLinked(PeerId peer) {
+    if (links.sendsReports(peer) && linked.add(peer)) {
+      List<ScopeId> missing =
+          links.unsharedScopes(peer).stream()
+              .filter(scope -> stored.lastAgreement(peer, scope).isPresent())
+              .toList();
+      if (!missing.isEmpty()) {
+        unchecked.put(peer, missing);
+        scheduler.runAfter(DELAY, () -> check(peer, any -> {}));
+      }
+    }
+  }
+
+  @Override
+  public void syncFinishing(Consumer<CompletionStage<?>> work) {
+    List.copyOf(unchecked.keySet()).forEach(peer -> check(peer, work));
+  }
+
+  private void check(PeerId peer, Consumer<CompletionStage<?>> work) {
+    for (ScopeId scope : Objects.requireNonNullElse(unchecked.remove(peer), List.<ScopeId>of())) {
+      if (links.offers(peer, scope)
+          && !links.shares(peer, scope)
+          && stored.areBothMembers(scope, peer.key())) {
+        work.accept(
+            questions
+                .askAboutUnshared(peer, scope, Set.of(Flag.WAIT))
+                .thenCompose(
+                    answer ->
+                        answer.has(Flag.DECLINES)
+                            ? departures.onDeclined(peer, scope)
+                            : CompletableFuture.completedFuture(null)));
+      }
+    }
+  }
+
+  @Override
+  public void peerDeclined(PeerId peer, ScopeId scope) {
+    declined.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
+  }
+
+  @Override
+  public void agreementWithdrawn(PeerId peer, ScopeId scope) {
+    checkRejoin(peer, scope);
+  }
+
+  @Override
+  public void peerInSync(PeerId peer, ScopeId scope) {
+    checkRejoin(peer, scope);
+  }
+
+  private void checkRejoin(PeerId peer, ScopeId scope) {
+    if (stored.isReleased(peer, scope) && declined.getOrDefault(peer, Set.of()).contains(scope)) {
+      inquiries.confirmSoon(scope);
+    }
+  }
+
+  /** The question has the flag DECLINES, and is repeated until the peer answers. */
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    for (PeerId peer : links.peersSharing(scope)) {
+      if (links.sendsReports(peer)) {
+        var unused = questions.askAboutUnshared(peer, scope, Set.of());
+      }
+    }
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    linked.remove(peer);
+    declined.remove(peer);
+    unchecked.remove(peer);
+  }
+}
