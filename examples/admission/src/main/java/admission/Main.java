@@ -7,6 +7,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
@@ -48,8 +49,10 @@ public final class Main {
         Pleach bob = open(network);
         Pleach carol = open(network);
         Pleach tablet = open(network)) {
-      // A real application shows the recoveryInvite() of the result to the owner.
-      Database garden = alice.createRecoverableDatabase("Alice").database();
+      // A real application shows the recovery link to the owner.
+      DatabaseOptions options =
+          DatabaseOptions.defaults().withMemberName("Alice").withRecoveryLink(link -> {});
+      Database garden = alice.privateDatabase("garden", options);
       garden.createCollection("plans");
       InviteIssuer invites =
           new InviteIssuer(garden, Map.of(ISSUER + "#bob", Role.WRITE, carolsAccount, Role.READ));

@@ -39,7 +39,7 @@ final class BookPanel extends BookLayout {
     super(member);
     this.book = book;
     this.dialogs = dialogs;
-    table.getSelectionModel().addListSelectionListener(event -> fillForm());
+    table.getSelectionModel().addListSelectionListener(event -> fillForm(false));
     offline.addActionListener(event -> run(offline.isSelected(), off -> book.setOnline(!off)));
     invite.addActionListener(event -> run("Bob", this::createInvite));
     join.addActionListener(event -> run(link.getText(), book::join));
@@ -110,7 +110,7 @@ final class BookPanel extends BookLayout {
               () -> {
                 if (formText().equals(typed)) {
                   table.clearSelection();
-                  fillForm();
+                  fillForm(true);
                 }
               });
         });
@@ -162,17 +162,22 @@ final class BookPanel extends BookLayout {
     }
     isDisplaying = false;
     if (formText().equals(textOf(edited)) && !Objects.equals(edited, selectedExpense())) {
-      fillForm();
+      fillForm(false);
     }
     status.setText(next.status());
     updateButtons();
   }
 
-  private void fillForm() {
+  /** Copies the selected expense into the form, unless the form has text that is not stored. */
+  private void fillForm(boolean isStored) {
     if (!isDisplaying) {
+      boolean mayReplace =
+          isStored || formText().equals(textOf(edited)) || formText().equals(textOf(null));
       edited = selectedExpense();
-      title.setText(textOf(edited).get(0));
-      amount.setText(textOf(edited).get(1));
+      if (mayReplace) {
+        title.setText(textOf(edited).get(0));
+        amount.setText(textOf(edited).get(1));
+      }
       updateButtons();
     }
   }

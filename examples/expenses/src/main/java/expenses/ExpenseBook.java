@@ -3,6 +3,7 @@ package expenses;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.*;
+import dev.pleach.docdb.Invite;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.SyncReason;
 import java.io.*;
@@ -63,11 +64,15 @@ final class ExpenseBook {
   }
 
   void join(String link) {
-    Database joined = pleach.join(link.strip());
-    if (database != null) {
-      database.setName("unused " + UUID.randomUUID()); // The former link may have been wrong.
+    Invite invite = Invite.parse(link.strip());
+    if (!invite.database().isPrivate()) {
+      throw new IllegalArgumentException(
+          "This link is no invite to a club. Ask the treasurer for an invite.");
     }
-    use(joined.setName(NAME));
+    if (database != null && !database.id().equals(invite.database())) {
+      pleach.leaveDatabase(database.id()); // The former link was wrong.
+    }
+    use(pleach.join(invite).setName(NAME));
   }
 
   private void use(Database club) {
@@ -100,6 +105,7 @@ final class ExpenseBook {
 
   void approve(Expense seen) {
     approvals.insertOne(new Approval(null, seen));
+    undo.clear(); // An approval is final, so "Undo" would surprise the user with an earlier step.
   }
 
   void resolve(Expense expense, Choice choice) {

@@ -144,6 +144,8 @@ class ExpensesTest implements BookPanel.Dialogs {
   void wrongInput_isExplained_andMarkupStaysText() {
     join("hello");
     awaitText(bob.error, "invite");
+    join(devices.alice().database("public").invite().link());
+    awaitText(bob.error, "no invite to a club");
     join(devices.alice().privateDatabase("another club").invite().link());
     awaitText(bob.status, "Joining");
     inviteBob();
@@ -162,8 +164,13 @@ class ExpensesTest implements BookPanel.Dialogs {
     var cell = get(() -> bob.table.prepareRenderer(bob.table.getCellRenderer(0, 0), 0, 0));
     assertNull(((JComponent) cell).getClientProperty(BasicHTML.propertyKey));
 
-    select(bob);
+    selectAndClick(alice, alice.approve);
+    awaitBoth("[<html><b>Tea, Alice, 3.50, , Approved]");
+    assertFalse(get(alice.undo::isEnabled));
+
     type(bob, "Coffee", "4");
+    select(bob);
+    assertEquals("Coffee", get(bob.title::getText));
     click(bob.change);
     awaitText(bob.error, "creator");
   }
