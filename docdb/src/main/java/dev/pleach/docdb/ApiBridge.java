@@ -83,7 +83,7 @@ public final class ApiBridge {
   }
 
   public static Optional<Database> openPrivateDatabase(Pleach pleach, String name) {
-    return pleach.privateDatabases().find(name).map(pleach::getOrJoin);
+    return pleach.privateDatabases().open(name);
   }
 
   public static DatabaseDraft preparePrivateDatabase(Pleach pleach, DatabaseOptions options) {
@@ -92,7 +92,7 @@ public final class ApiBridge {
 
   public static Optional<Database> storePrivateDatabase(
       Pleach pleach, String name, Founding genesis, AuthorId author) {
-    return pleach.storePrivateDatabase(name, genesis, author);
+    return pleach.privateDatabases().store(name, genesis, author);
   }
 
   // ---------------------------------------------------------------- documents

@@ -53,9 +53,9 @@ public final class DatabaseOptions {
    * added, revoked or shown again later.
    *
    * <p>The handler receives the link <em>before</em> the database is stored, so a crash cannot
-   * leave a database whose link nobody has. If the handler throws or the creation is cut short, the
-   * next call passes a new link to the handler. The link that the handler has received last is the
-   * valid link.
+   * leave a database whose link nobody has. If the handler throws, the thread is interrupted or the
+   * process ends first, the next call passes a new link to the handler. The link that the handler
+   * has received last is the valid link.
    *
    * @param handler called on the thread that creates the database; should return only when the user
    *     has saved the link

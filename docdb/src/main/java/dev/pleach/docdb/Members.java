@@ -219,7 +219,8 @@ public final class Members {
   /**
    * Returns the reason why this device has not joined yet although it has accepted an invite, for
    * example that it has not reached a member yet. Also reports an invite that had no effect because
-   * this device belongs to another member. Returns empty if the device has joined.
+   * this device belongs to another member, and a recovery that a restart may have ended. Returns
+   * empty if the device has joined.
    */
   public Optional<String> joinFailure() {
     return await(members::trouble);

@@ -1,10 +1,8 @@
 package dev.pleach.docdb;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
@@ -213,7 +211,8 @@ public final class Pleach implements AutoCloseable {
       relays = new RelaySettings(options.store(), options.transports());
       invites = new InviteFactory(replica, executor, relays);
       privateDatabases =
-          new PrivateDatabaseFactory(replica, executor, names, invites, options.entropy());
+          new PrivateDatabaseFactory(
+              replica, executor, names, invites, options.entropy(), this::getOrJoin);
       leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery, relays);
       deleter = new DatabaseDeleter(replica, executor, options.store(), databases, names, leaver);
     } catch (RuntimeException | Error e) {
@@ -452,16 +451,11 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalStateException if a public database has the name; nothing is changed
    */
   public Database privateDatabase(String name, DatabaseOptions creation) {
-    return executor.runWrite(() -> getOrJoin(privateDatabases.findOrCreate(name, creation)));
+    return privateDatabases.openOrCreate(name, creation);
   }
 
   PrivateDatabaseFactory privateDatabases() {
     return privateDatabases;
-  }
-
-  Optional<Database> storePrivateDatabase(String name, Founding genesis, AuthorId author) {
-    return executor.runWrite(
-        () -> privateDatabases.store(name, genesis, author).map(this::getOrJoin));
   }
 
   private Database createUnnamed(
@@ -502,7 +496,7 @@ public final class Pleach implements AutoCloseable {
    * Returns a database, joining it first if necessary. Nothing is written for a database that is
    * already joined, so that it can be opened even if the disk is full.
    */
-  Database getOrJoin(DatabaseId database) {
+  private Database getOrJoin(DatabaseId database) {
     return databases.contains(database) ? database(database) : joinDatabase(database);
   }
 

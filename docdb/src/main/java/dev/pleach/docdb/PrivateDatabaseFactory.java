@@ -10,13 +10,16 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.network.InviteFactory;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.Replica;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /**
- * Stores the member log and the name of a new private database, which the caller then joins. See
- * docs/design/0052-opening-a-database.md. Thread-safe, but must not be called on the engine thread.
+ * Opens and creates private databases. See docs/design/0052-opening-a-database.md. Thread-safe, but
+ * must not be called on the engine thread.
  */
 final class PrivateDatabaseFactory {
   private final Replica replica;
@@ -25,20 +28,24 @@ final class PrivateDatabaseFactory {
   private final InviteFactory invites;
   private final Entropy entropy;
 
-  /** Prevents two threads from handing out different recovery links for one name. */
-  private final Lock recoveryLock = new ReentrantLock();
+  private final Function<DatabaseId, Database> join;
+
+  /** Makes other calls with the same name wait while a recovery link is shown. */
+  private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
   PrivateDatabaseFactory(
       Replica replica,
       EngineInvoker executor,
       DatabaseNames names,
       InviteFactory invites,
-      Entropy entropy) {
+      Entropy entropy,
+      Function<DatabaseId, Database> join) {
     this.replica = replica;
     this.executor = executor;
     this.names = names;
     this.invites = invites;
     this.entropy = entropy;
+    this.join = join;
   }
 
   /**
@@ -49,31 +56,53 @@ final class PrivateDatabaseFactory {
     return names.find(name).map(id -> requirePrivate(name, id));
   }
 
-  DatabaseId findOrCreate(String name, DatabaseOptions options) {
+  /** Returns the database with a name, and joins the database again if this device has left it. */
+  Optional<Database> open(String name) {
+    return executor.runWrite(() -> find(name).map(join));
+  }
+
+  Database openOrCreate(String name, DatabaseOptions options) {
     executor.requireNotOnEngineThread();
-    if (options.recoveryLinkHandler().isEmpty()) {
-      return requirePrivate(
-          name, names.findOrAssign(name, () -> create(options, Optional.empty())));
-    }
-    return find(name).orElseGet(() -> findOrCreateRecoverable(name, options));
-  }
-
-  private DatabaseId findOrCreateRecoverable(String name, DatabaseOptions options) {
-    recoveryLock.lock();
-    try {
-      Optional<DatabaseId> database = find(name);
-      while (database.isEmpty()) {
-        DatabaseDraft draft = prepare(options);
-        options.recoveryLinkHandler().orElseThrow().accept(draft.recoveryInvite().link());
-        database = store(name, draft.genesis(), draft.author());
+    Optional<Database> database = open(name);
+    while (database.isEmpty()) {
+      Lock lock = acquireLock(name);
+      try {
+        database = open(name).or(() -> createNamed(name, options));
+      } finally {
+        lock.unlock();
       }
-      return database.get();
-    } finally {
-      recoveryLock.unlock();
+    }
+    locks.remove(name);
+    return database.get();
+  }
+
+  private Lock acquireLock(String name) {
+    Lock lock = locks.computeIfAbsent(name, any -> new ReentrantLock());
+    try {
+      lock.lockInterruptibly();
+      return lock;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(
+          "interrupted while another thread creates the database '" + name + "'", e);
     }
   }
 
-  /** Creates a database without a name, and does not call the handler of the options. */
+  private Optional<Database> createNamed(String name, DatabaseOptions options) {
+    if (options.recoveryLinkHandler().isEmpty()) {
+      return executor.runWrite(
+          () -> {
+            names.findOrAssign(name, () -> create(options, Optional.empty()));
+            return open(name);
+          });
+    }
+    DatabaseDraft draft = prepare(options);
+    // The handler runs before the write begins, so that an interrupt cancels the creation.
+    options.recoveryLinkHandler().orElseThrow().accept(draft.recoveryInvite().link());
+    return store(name, draft.genesis(), draft.author());
+  }
+
+  /** Stores the member log of a new database, and does not call the handler of the options. */
   DatabaseId create(DatabaseOptions options, Optional<InviteSecret> recovery) {
     return executor
         .await(
@@ -106,16 +135,17 @@ final class PrivateDatabaseFactory {
    *
    * @throws IllegalStateException if another database has the name
    */
-  Optional<DatabaseId> store(String name, Founding genesis, AuthorId author) {
+  Optional<Database> store(String name, Founding genesis, AuthorId author) {
+    return executor.runWrite(() -> assignName(name, genesis, author).map(join));
+  }
+
+  private Optional<DatabaseId> assignName(String name, Founding genesis, AuthorId author) {
     if (!author.equals(replica.authorId()) && names.find(name).isEmpty()) {
       return Optional.empty();
     }
     DatabaseId named =
-        executor.runWrite(
-            () ->
-                names.findOrAssign(
-                    name,
-                    () -> executor.await(() -> replica.writeGenesisEntry(genesis)).database()));
+        names.findOrAssign(
+            name, () -> executor.await(() -> replica.writeGenesisEntry(genesis)).database());
     if (!named.equals(idOf(genesis))) {
       throw new IllegalStateException(
           "another database has received the name '"

@@ -125,4 +125,18 @@ class PrivateDatabaseOptionsTest {
     assertThatThrownBy(() -> open(pleach)).hasMessageContaining("is public");
     assertThat(links).isEmpty();
   }
+
+  @Test
+  void privateDatabase_handlerIsInterrupted_storesNothing() {
+    Pleach pleach = network.device("alice").pleach();
+    DatabaseOptions options =
+        DatabaseOptions.defaults().withRecoveryLink(link -> Thread.currentThread().interrupt());
+
+    Throwable thrown = catchThrowable(() -> pleach.privateDatabase("garden", options));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(thrown).hasMessageContaining("interrupted");
+    open(pleach);
+    assertThat(links).hasSize(1);
+  }
 }

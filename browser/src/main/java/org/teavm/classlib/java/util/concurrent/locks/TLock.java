@@ -4,6 +4,8 @@ package org.teavm.classlib.java.util.concurrent.locks;
 public interface TLock {
   void lock();
 
+  void lockInterruptibly();
+
   void unlock();
 
   boolean tryLock();

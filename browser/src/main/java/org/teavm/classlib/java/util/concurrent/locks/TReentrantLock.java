@@ -13,6 +13,9 @@ public class TReentrantLock implements TLock {
   public void lock() {}
 
   @Override
+  public void lockInterruptibly() {}
+
+  @Override
   public void unlock() {}
 
   @Override
