@@ -73,7 +73,7 @@ public final class SelectedReplica implements ReplicaView {
   }
 
   private boolean isVisible(ScopeView scope) {
-    return selection.covers(scope.id())
+    return replica.isSelected(selection, scope.id())
         && (requested.isEmpty() || requested.get().contains(scope.id()))
         && replica.isVisibleTo(scope.id(), peer);
   }

@@ -136,6 +136,21 @@ public final class StoredReplica implements ReplicaView {
     return privateScopeCount > 0;
   }
 
+  /**
+   * Returns true if a selection covers a scope. A selection includes the member logs of its scopes,
+   * so that removals reach the peer.
+   */
+  public boolean isSelected(Selection selection, ScopeId scope) {
+    return selection.covers(scope)
+        || (isMemberLog(scope)
+            && memberships
+                .find(scope)
+                .flatMap(ScopeMembership::closedDatabase)
+                .filter(
+                    database -> memberships.scopesOf(database).stream().anyMatch(selection::covers))
+                .isPresent());
+  }
+
   /** Returns true if a peer may sync a joined scope. */
   public boolean isVisibleTo(ScopeId scope, PublicKey peer) {
     return memberships.access(scope).isVisibleTo(peer);
@@ -352,7 +367,7 @@ public final class StoredReplica implements ReplicaView {
     int count = 0;
     for (ScopeId scope : joined.keySet()) {
       int left = Replicator.BEHIND_MAX - count;
-      if (selection.covers(scope) && selection.direction() != Direction.PULL && left > 0) {
+      if (isSelected(selection, scope) && selection.direction() != Direction.PULL && left > 0) {
         Position agreed =
             agreements.find(peer, scope).map(ChangeLog::positionAfter).orElse(Position.START);
         count += changeLog.changes(scope, agreed, left).documents().size();

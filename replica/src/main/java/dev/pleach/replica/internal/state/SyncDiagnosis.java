@@ -343,8 +343,9 @@ public final class SyncDiagnosis {
   }
 
   /** Data that the application withholds with a replicator is no gap. */
-  private static boolean isSelected(List<Selection> selections, ScopeId scope, Direction opposite) {
-    return selections.stream().anyMatch(one -> one.covers(scope) && one.direction() != opposite);
+  private boolean isSelected(List<Selection> selections, ScopeId scope, Direction opposite) {
+    return selections.stream()
+        .anyMatch(one -> stored.isSelected(one, scope) && one.direction() != opposite);
   }
 
   ScopeId commonScopeOf(ScopeId scope) {

@@ -1,0 +1,34 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests a replicator for some collections of a private database. */
+@Tag("long")
+class RestrictedReplicatorTest extends HostFixture {
+  @Test
+  void revoke_peerReplicatesOneCollection_reachesThePeer() {
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice removed = add("removed", Role.WRITE);
+    database(bob).addReplicator(owner.address(), List.of("notes"));
+    bob.restart();
+    network.pass(TIMEOUT);
+    removed.stop();
+
+    members(owner).revoke("removed");
+    insert(owner, "after the removal");
+    network.pass(TIMEOUT);
+
+    assertThat(notes(bob).findById("after the removal")).isPresent();
+    assertThat(database(owner).syncState().isSaved()).isTrue();
+    owner.stop();
+    insert(bob, "secret");
+    removed.start();
+    network.pass(TIMEOUT);
+    assertThat(notes(removed).findById("secret")).isEmpty();
+  }
+}
