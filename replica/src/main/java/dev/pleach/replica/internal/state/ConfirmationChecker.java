@@ -6,7 +6,6 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.event.ScopeListener;
-import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -17,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +29,7 @@ import java.util.function.Consumer;
  * tells the peers when this device leaves a scope. Must be used only on the engine thread.
  */
 final class ConfirmationChecker
-    implements AcknowledgementListener,
-        PeerListener,
-        ScopeListener,
-        SyncProgressListener,
-        SyncRequestListener {
+    implements AcknowledgementListener, PeerListener, ScopeListener, SyncRequestListener {
   /** The time that a peer with many scopes gets to list them, so that few questions are needed. */
   private static final Duration DELAY = Duration.ofSeconds(2);
 
@@ -46,10 +42,10 @@ final class ConfirmationChecker
   private final Set<PeerId> linked = new HashSet<>();
 
   /**
-   * The scopes that each peer has left during its connection. A peer that is only about to leave
-   * must not confirm again.
+   * The inquiries that notice when a peer joins a scope again that the peer has left during its
+   * connection. A peer that is only about to leave must not confirm again.
    */
-  private final Map<PeerId, Set<ScopeId>> declined = new HashMap<>();
+  private final Map<PeerId, Map<ScopeId, Inquiries.Inquiry>> declined = new HashMap<>();
 
   /** The confirmed scopes that each peer did not share at the start of its connection. */
   private final Map<PeerId, List<ScopeId>> unchecked = new TreeMap<>();
@@ -107,23 +103,22 @@ final class ConfirmationChecker
 
   @Override
   public void peerDeclined(PeerId peer, ScopeId scope) {
-    declined.computeIfAbsent(peer, any -> new HashSet<>()).add(scope);
+    declined
+        .computeIfAbsent(peer, any -> new HashMap<>())
+        .computeIfAbsent(
+            scope,
+            any ->
+                inquiries.start(
+                    scope,
+                    Set.of(),
+                    one -> one.equals(peer) && stored.isReleased(peer, scope),
+                    answer -> {}));
   }
 
   @Override
   public void agreementWithdrawn(PeerId peer, ScopeId scope) {
-    checkRejoin(peer, scope);
-  }
-
-  @Override
-  public void peerInSync(PeerId peer, ScopeId scope) {
-    checkRejoin(peer, scope);
-  }
-
-  private void checkRejoin(PeerId peer, ScopeId scope) {
-    if (stored.isReleased(peer, scope) && declined.getOrDefault(peer, Set.of()).contains(scope)) {
-      inquiries.confirmSoon(scope);
-    }
+    Optional.ofNullable(declined.getOrDefault(peer, Map.of()).get(scope))
+        .ifPresent(inquiry -> inquiry.ask(peer));
   }
 
   /** The question has the flag DECLINES, and is repeated until the peer answers. */
@@ -139,7 +134,8 @@ final class ConfirmationChecker
   @Override
   public void peerDisconnected(PeerId peer) {
     linked.remove(peer);
-    declined.remove(peer);
+    Optional.ofNullable(declined.remove(peer))
+        .ifPresent(all -> all.values().forEach(Inquiries.Inquiry::close));
     unchecked.remove(peer);
   }
 }
