@@ -79,4 +79,30 @@ class RefusedUploadsTest extends HostFixture {
     assertThat(owner.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isFalse();
     assertThat(owner.pleach().deleteDatabase(id, UnsentChanges.DISCARD)).isTrue();
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removal_hostIsOffAndAnotherDocumentIsErased_endsAfterTheUpload(boolean isEviction)
+      throws IOException {
+    hostAt(database(owner), host);
+    insert(owner, "erased");
+    TestDevice phone = add("bob", Role.WRITE);
+    host.stop();
+    Attachment photo = attach(phone, "receipt");
+    network.pass(TIMEOUT);
+
+    assertThat(
+            isEviction
+                ? database(phone).evictCollection("notes", UnsentChanges.KEEP)
+                : phone.pleach().deleteDatabase(id, UnsentChanges.KEEP))
+        .isFalse();
+    notes(owner).eraseById("erased");
+    network.pass(TIMEOUT);
+    host.start();
+    network.pass(Duration.ofMinutes(10));
+
+    assertThat(phone.pleach().pendingRemovals()).isEmpty();
+    phone.stop();
+    assertReads(owner, photo);
+  }
 }

@@ -308,13 +308,21 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
     new TreeMap<>(requests)
         .forEach(
             (scope, request) -> {
-              if (request.awaitsUploads && !state.attachments().hasPendingUploads(scope)) {
+              if (request.awaitsUploads && !hasPendingUploads(scope, request)) {
                 request.awaitsUploads = false;
                 request.acceptance.ifPresent(Acceptance.Request::close);
                 askPeers(scope, request);
               }
             });
     return false;
+  }
+
+  /**
+   * Nothing uploads the attachments of a scope that was left. A leaving database keeps all its
+   * scopes meanwhile, because a collection cannot sync without the erasures in the catalogue.
+   */
+  private boolean hasPendingUploads(ScopeId scope, Request request) {
+    return state.attachments().hasPendingUploads(scope, !request.deletesDocuments);
   }
 
   // ---- leaving
@@ -347,9 +355,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
     if (requests.get(scope) != request) {
       return CompletableFuture.completedFuture(scopes.find(scope).isEmpty());
     }
-    // Nothing would report or upload the attachments of a database that this device has left.
-    request.awaitsUploads =
-        !request.deletesDocuments && state.attachments().hasPendingUploads(scope);
+    request.awaitsUploads = hasPendingUploads(scope, request);
     if (request.awaitsUploads) {
       return CompletableFuture.completedFuture(false);
     }

@@ -113,9 +113,14 @@ public final class AttachmentDelivery
         : List.of();
   }
 
-  /** Returns true if a scope has unsent attachments, and a host that is expected to store them. */
-  public boolean hasPendingUploads(ScopeId scope) {
-    return hasAny() && !uploader.hostsOf(scope).isEmpty() && !unsent(scope).isEmpty();
+  /**
+   * Returns true if a scope or its whole database has unsent attachments, and a host that is
+   * expected to store them.
+   */
+  public boolean hasPendingUploads(ScopeId scope, boolean inWholeDatabase) {
+    return hasAny()
+        && !uploader.hostsOf(scope).isEmpty()
+        && (inWholeDatabase ? uploader.hasUnsent(scope) : !unsent(scope).isEmpty());
   }
 
   List<LocalAttachment> unsent(ScopeId scope) {

@@ -285,10 +285,11 @@ public final class AttachmentUploader
     return all.exceptionally(AttachmentUploader::onFailure);
   }
 
-  private boolean hasUnsent(ScopeId log) {
+  /** Returns true if the private database of a scope has unsent attachments. */
+  boolean hasUnsent(ScopeId anyScope) {
     LocalAttachments local = collector.get().orElseThrow().localAttachments();
     return scopes
-        .find(log)
+        .find(anyScope)
         .flatMap(ScopeMembership::closedDatabase)
         .map(scopes::scopesOf)
         .orElse(List.of())
