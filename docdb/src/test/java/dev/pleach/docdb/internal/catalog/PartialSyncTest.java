@@ -273,6 +273,7 @@ class PartialSyncTest {
     assertThat(scopeCount()).isZero();
     assertThat(phone.join(serverDatabase).syncedCollections()).containsExactly("*");
     assertThat(phoneDatabase().localCollections()).isEqualTo(ALL_NAMES);
+    assertThat(phoneDatabase().awaitInitialSync("house-5/a", TIMEOUT)).isTrue();
     assertThat(phoneDatabase().collectionState("house-5/a")).isEqualTo(HERE);
   }
 
