@@ -158,7 +158,7 @@ test('a takeover does not resume a recovery after a sign-out or a deletion', OPT
   await signedOut.signOut()
   await deleted.delete({ discardUnsent: true })
   await second.restart()
-  assert.equal(await signedOut.joinFailure(), null)
+  assert.match(await signedOut.joinFailure(), /join again with the recovery link/)
   assert.ok((await second.pleach.databases()).every(one => one.address !== deleted.address))
 })
 
@@ -182,7 +182,7 @@ test('a recovery that another tab has ended stays ended, even if the engine stop
   const ofBob = await otherTab.join(await shared.invite({ role: 'read', name: 'Bob' }))
   await second.restart()
 
-  for (const database of ended) assert.equal(await database.joinFailure(), null)
+  for (const database of ended) assert.match(await database.joinFailure(), /join again with the recovery link/)
   await shared.hostAt(url, token)
   await otherTab.addPeer(url)
   await ofBob.awaitCollection('todos')
