@@ -21,7 +21,7 @@ final class ResultTypes {
   private static final Set<String> EXCLUDED =
       Set.of(
           """
-          Accumulator Aggregation Attachments BackupOptions Builder BulkWriteOptions Collection
+          Accumulator Aggregation Attachments BackupOptions Builder BulkWriteOptions Collection DatabaseOptions
           Filter Find HostTerms InviteSecret Mapping Members MessageTopic PleachOptions
           RelayAddress ScopeMembership ScopeSecret SigningKey Sort Stage Subscriptions Transaction
           TypedAggregation TypedCollection TypedFind Update UpdateOptions WriteModel
@@ -53,7 +53,7 @@ final class ResultTypes {
 
   private void visitMethods(Class<?> type) {
     if (!Modifier.isPublic(type.getModifiers())
-        || type == ApiBridge.class
+        || type.getNestHost() == ApiBridge.class
         || type == PleachOptions.class) {
       return;
     }

@@ -77,7 +77,7 @@ class PrivateDatabaseOptionsTest {
     for (int write = 1; write <= writes; write++) {
       TestDevice device = network.device("alice" + write);
       device.crashAtWrite(write, point);
-      catchThrowable(() -> open(device.pleach()));
+      var unused = catchThrowable(() -> open(device.pleach()));
       assertThat(device.isRunning()).isFalse();
       device.start();
       open(device.pleach()).createCollection("todos").insertOne(Document.of("_id", 1));
