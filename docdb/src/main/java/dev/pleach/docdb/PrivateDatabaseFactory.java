@@ -64,10 +64,12 @@ final class PrivateDatabaseFactory {
   Database openOrCreate(String name, DatabaseOptions options) {
     executor.requireNotOnEngineThread();
     Optional<Database> database = open(name);
-    while (database.isEmpty()) {
+    if (database.isEmpty()) {
       Lock lock = acquireLock(name);
       try {
-        database = open(name).or(() -> createNamed(name, options));
+        while (database.isEmpty()) {
+          database = open(name).or(() -> createNamed(name, options));
+        }
       } finally {
         lock.unlock();
       }
