@@ -21,10 +21,10 @@ final class ResultTypes {
   private static final Set<String> EXCLUDED =
       Set.of(
           """
-          Accumulator Aggregation Attachments BackupOptions Builder BulkWriteOptions Collection DatabaseOptions
-          Filter Find HostTerms InviteSecret Mapping Members MessageTopic PleachOptions
-          RelayAddress ScopeMembership ScopeSecret SigningKey Sort Stage Subscriptions Transaction
-          TypedAggregation TypedCollection TypedFind Update UpdateOptions WriteModel
+          Accumulator Aggregation Attachments BackupOptions Builder BulkWriteOptions Collection
+          DatabaseOptions Filter Find HostTerms InviteSecret Mapping Members MessageTopic
+          PleachOptions RelayAddress ScopeMembership ScopeSecret SigningKey Sort Stage Subscriptions
+          Transaction TypedAggregation TypedCollection TypedFind Update UpdateOptions WriteModel
           """
               .split("\\s+"));
 
