@@ -3,26 +3,36 @@ package dev.pleach.benchmark.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests that merging does not become 50 % slower. The processor time is measured relative to {@link
- * JdkBaseline}, which runs in alternation with the merge, so the machine and its load have little
- * effect. The ratio varies more under the C2 compiler, so the expected ratios are those of C1,
- * which the tests use.
+ * Tests that merging does not become 50 % slower. The processor time is measured relative to an
+ * earlier build, which merges the same history in alternation, so the machine and its load have
+ * little effect. A baseline of unrelated code would not do: its ratio to the merge differs by 40 %
+ * between machines.
  */
 @Tag("long")
 class MergeSpeedTest {
-  private static final String C1 = "-XX:TieredStopAtLevel=1";
+  private static final Path EARLIER_BUILD =
+      Path.of(System.getProperty("pleach.root"), "target", "earlier-build", "09f75c87");
   private static final int EDITS = 10_000;
-  private static final int WARMUPS = 5;
-  private static final int ROUNDS = 11;
+  private static final int WARMUPS = 30;
+  private static final int ROUNDS = 31;
 
   /**
    * The allowed slowdown. A 50 % regression is a factor of 1.5, and a busy machine changes a median
@@ -30,55 +40,87 @@ class MergeSpeedTest {
    */
   private static final double SLOWDOWN_MAX = 1.35;
 
-  @Test
-  void merge_oneWriterEditByEdit_hasNotRegressed() {
-    assertSpeed(
-        new InternalMerge(TypingHistoryGenerator.singleWriter(EDITS), true),
-        new JdkBaseline(TypingHistoryGenerator.singleWriter(EDITS)),
-        1.25);
+  /** A merge that each class loader runs with its own build. */
+  public static final class Merge implements Supplier<String> {
+    private final InternalMerge merge;
+
+    public Merge(String shape, boolean isOneByOne) {
+      History history =
+          switch (shape) {
+            case "one writer" -> TypingHistoryGenerator.singleWriter(EDITS);
+            case "two writers" -> TypingHistoryGenerator.liveCollaboration(EDITS);
+            case "long branches" -> TypingHistoryGenerator.offlineBranches(EDITS);
+            default -> throw new IllegalArgumentException(shape);
+          };
+      merge = new InternalMerge(history, isOneByOne);
+    }
+
+    @Override
+    public String get() {
+      return merge.run();
+    }
   }
 
-  @Test
-  void merge_twoWritersEditByEdit_hasNotRegressed() {
-    History history = TypingHistoryGenerator.liveCollaboration(EDITS);
-    assertSpeed(new InternalMerge(history, true), new JdkBaseline(history), 2.0);
-  }
-
-  @Test
-  void merge_twoWritersAtOnce_hasNotRegressed() {
-    History history = TypingHistoryGenerator.liveCollaboration(EDITS);
-    assertSpeed(new InternalMerge(history, false), new JdkBaseline(history), 1.4);
-  }
-
-  @Test
-  void merge_longBranchesAtOnce_hasNotRegressed() {
-    History history = TypingHistoryGenerator.offlineBranches(EDITS);
-    assertSpeed(new InternalMerge(history, false), new JdkBaseline(history), 0.85);
-  }
-
-  private static void assertSpeed(InternalMerge merge, JdkBaseline baseline, double expectedRatio) {
+  @ParameterizedTest
+  @CsvSource({
+    "one writer, true",
+    "two writers, true",
+    "two writers, false",
+    "long branches, false"
+  })
+  void merge_comparedWithTheEarlierBuild_hasNotRegressed(String shape, boolean isOneByOne)
+      throws Exception {
     assumeTrue(
-        ManagementFactory.getRuntimeMXBean().getInputArguments().contains(C1),
-        "skipped: the expected ratios require a JVM with " + C1);
+        Files.isDirectory(EARLIER_BUILD), "the earlier build is missing: run .ci/earlier-build");
+    try (Stream<Path> jars = Files.list(EARLIER_BUILD);
+        URLClassLoader earlier = newLoader(jars);
+        URLClassLoader current = newLoader(Stream.empty())) {
+      assertThat(earlier.getResource("dev/pleach/crdt/DocumentCrdt.class").toString())
+          .contains("earlier-build");
+      assertSpeed(newMerge(current, shape, isOneByOne), newMerge(earlier, shape, isOneByOne));
+    }
+  }
+
+  /** Returns an isolated loader that searches some jars before the class path. */
+  private static URLClassLoader newLoader(Stream<Path> jars) throws IOException {
+    Stream<Path> classPath =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .map(Path::of);
+    List<URL> urls = new ArrayList<>();
+    for (Path entry : Stream.concat(jars, classPath).toList()) {
+      urls.add(entry.toUri().toURL());
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+  }
+
+  private static Supplier<?> newMerge(ClassLoader loader, String shape, boolean isOneByOne)
+      throws ReflectiveOperationException {
+    return (Supplier<?>)
+        loader
+            .loadClass(Merge.class.getName())
+            .getConstructor(String.class, boolean.class)
+            .newInstance(shape, isOneByOne);
+  }
+
+  private static void assertSpeed(Supplier<?> merge, Supplier<?> baseline) {
     List<Double> ratios = new ArrayList<>();
     for (int i = -WARMUPS; i < ROUNDS; i++) {
       long start = nanos();
-      int characters = baseline.run();
+      Object expected = baseline.get();
       long between = nanos();
-      int merged = merge.run().length();
+      Object merged = merge.get();
       long end = nanos();
-      assertThat(Math.min(characters, merged)).isPositive();
+      assertThat(merged).isEqualTo(expected).isNotEqualTo("");
       if (i >= 0) {
         ratios.add((double) (end - between) / (between - start));
       }
     }
     Collections.sort(ratios);
     double ratio = ratios.get(ROUNDS / 2);
-    System.out.printf(
-        Locale.ROOT, "merging: %.2f times the baseline, expected %.2f%n", ratio, expectedRatio);
+    System.out.printf(Locale.ROOT, "merging: %.2f times the earlier build%n", ratio);
     assertThat(ratio)
-        .as("merging takes %.2f times as long as the baseline, expected %.2f", ratio, expectedRatio)
-        .isLessThan(SLOWDOWN_MAX * expectedRatio);
+        .as("merging takes %.2f times as long as in the earlier build", ratio)
+        .isLessThan(SLOWDOWN_MAX);
   }
 
   private static long nanos() {
