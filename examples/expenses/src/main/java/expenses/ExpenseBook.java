@@ -5,6 +5,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.*;
 import dev.pleach.docdb.Invite;
 import dev.pleach.replica.CollectionRules;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.SyncReason;
 import java.io.*;
 import java.nio.file.Path;
@@ -55,7 +56,12 @@ final class ExpenseBook {
   /** Starts to report changes and background failures. The listeners run on Pleach's threads. */
   void start(Runnable onChange, Consumer<String> onProblem) {
     this.onChange = onChange;
-    pleach.watchProblems(problem -> onProblem.accept(problem.message()));
+    pleach.watchProblems(
+        problem -> {
+          if (problem.kind() != Problem.Kind.DIAL_FAILED) {
+            onProblem.accept(problem.message());
+          }
+        });
     pleach.findDatabase(NAME).ifPresent(this::use);
   }
 

@@ -47,7 +47,13 @@ public final class Main implements BookPanel.Dialogs {
           Object[] message = {
             "Alice needs this link if she loses her device. Keep the link on paper.", text
           };
-          JOptionPane.showMessageDialog(null, message, "Recovery link", JOptionPane.PLAIN_MESSAGE);
+          int answer =
+              JOptionPane.showConfirmDialog(
+                  null, message, "Recovery link", JOptionPane.OK_CANCEL_OPTION);
+          if (answer != JOptionPane.OK_OPTION) {
+            throw new IllegalStateException(
+                "The recovery link was not saved. Start again for a new link.");
+          }
         };
     CompletableFuture.runAsync(dialog, EventQueue::invokeLater).join();
   }
