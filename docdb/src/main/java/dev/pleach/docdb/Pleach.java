@@ -890,8 +890,9 @@ public final class Pleach implements AutoCloseable {
    *
    * <p>With {@link UnsentChanges#KEEP}, no document is deleted until a peer or a remote storage has
    * accepted the data, and the attachments that were added on this device are kept unless a peer
-   * accepts them. Joining the database before then cancels the deletion. A database that was never
-   * shared needs {@link UnsentChanges#DISCARD}.
+   * accepts them. If a private database has a host, the deletion also waits for their upload.
+   * Joining the database before then cancels the deletion. A database that was never shared needs
+   * {@link UnsentChanges#DISCARD}.
    *
    * @return true if the database is deleted, or false if the database is among the {@linkplain
    *     #pendingRemovals pending removals}

@@ -34,8 +34,7 @@ public interface DocumentListener {
   }
 
   /**
-   * Called for a listener of a scope after the views have been updated that a failure of the store
-   * had left outdated.
+   * Called for a listener of a scope when its views are current again after a failure of the store.
    *
    * @hidden
    */
