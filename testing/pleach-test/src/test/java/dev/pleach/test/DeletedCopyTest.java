@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UnsentChanges;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,5 +88,26 @@ class DeletedCopyTest extends HostFixture {
     network.pass(TIMEOUT.multipliedBy(2));
     assertThat(notes(peer).findById("note")).isPresent();
     assertThat(database(writer).syncState().isSaved()).isTrue();
+  }
+
+  @Test
+  void idleTraffic_peerEvictsAndSubscribes_equalsThatOfANewConnection() {
+    TestDevice bob = add("bob", Role.WRITE);
+    insert(owner, "note");
+    network.settle();
+    database(bob).evictCollection("notes", UnsentChanges.DISCARD);
+    network.pass(TIMEOUT);
+    database(bob).subscriptions("notes").subscribe("one", Filter.eq("_id", "note"));
+    long afterEviction = bytesOfAnIdleHour();
+    bob.restart();
+
+    assertThat(afterEviction).isLessThan(bytesOfAnIdleHour() * 5 / 4);
+  }
+
+  private long bytesOfAnIdleHour() {
+    network.pass(TIMEOUT.multipliedBy(5));
+    long before = network.bytesSent();
+    network.pass(Duration.ofHours(1));
+    return network.bytesSent() - before;
   }
 }

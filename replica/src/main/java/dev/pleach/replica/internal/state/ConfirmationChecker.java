@@ -111,8 +111,17 @@ final class ConfirmationChecker
                 inquiries.start(
                     scope,
                     Set.of(),
-                    one -> one.equals(peer) && stored.isReleased(peer, scope),
+                    one -> one.equals(peer) && mayConfirmAgain(peer, scope),
                     answer -> {}));
+  }
+
+  /** A subscriber or a peer that receives nothing never confirms a scope. */
+  private boolean mayConfirmAgain(PeerId peer, ScopeId scope) {
+    return stored.isReleased(peer, scope)
+        && links
+            .stateOf(peer, scope)
+            .filter(state -> state.peerRequestsAll() && state.flow().sends())
+            .isPresent();
   }
 
   @Override
