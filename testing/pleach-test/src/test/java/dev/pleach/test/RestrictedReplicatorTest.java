@@ -3,7 +3,9 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.UnsentChanges;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,5 +32,20 @@ class RestrictedReplicatorTest extends HostFixture {
     removed.start();
     network.pass(TIMEOUT);
     assertThat(notes(removed).findById("secret")).isEmpty();
+  }
+
+  @Test
+  void deleteDatabase_unsentEntryOfTheMemberLog_endsAfterTheNextConnection() {
+    TestDevice bob = add("bob", Role.WRITE);
+    database(bob).addReplicator(owner.address(), List.of("notes"));
+    network.pass(TIMEOUT);
+    network.disconnectAll();
+    members(bob).inviteOwnDevice(Optional.empty());
+    assertThat(bob.pleach().deleteDatabase(created.database().id(), UnsentChanges.KEEP)).isFalse();
+
+    network.heal();
+    network.pass(TIMEOUT.multipliedBy(5));
+
+    assertThat(bob.pleach().pendingRemovals()).isEmpty();
   }
 }

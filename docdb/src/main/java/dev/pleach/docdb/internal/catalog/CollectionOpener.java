@@ -11,6 +11,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +137,12 @@ public final class CollectionOpener {
     Set<ScopeId> scopes = new HashSet<>();
     for (String name : names) {
       states.requireListed(name);
-      scopes.add(secrets.membership(name).scopeId());
+      ScopeMembership membership = secrets.membership(name);
+      scopes.add(membership.scopeId());
+      // A leaving database still syncs its member log after its collections were left.
+      membership
+          .closedDatabase()
+          .ifPresent(id -> scopes.add(ScopeMembership.memberLog(id).scopeId()));
     }
     if (!scopes.isEmpty()) {
       scopes.add(catalogue.scope());
