@@ -39,12 +39,24 @@ public final class Leaves {
    * @return true if the scope was left now
    */
   public CompletionStage<Boolean> leaveWhenSent(ScopeId scope, String label) {
-    return executor.call(() -> leaves.request(scope, false, label)).thenCompose(left -> left);
+    return request(scope, DeferredLeaves.Mode.LEAVE, label);
+  }
+
+  /**
+   * Does what {@link #leaveWhenSent} does, but also waits for the leaving scopes whose labels start
+   * with the given label.
+   */
+  public CompletionStage<Boolean> leaveLast(ScopeId scope, String label) {
+    return request(scope, DeferredLeaves.Mode.LEAVE_LAST, label);
   }
 
   /** Does what {@link Replica#discard} does, now or later. See {@link #leaveWhenSent}. */
   public CompletionStage<Boolean> discardWhenSent(ScopeId scope, String label) {
-    return executor.call(() -> leaves.request(scope, true, label)).thenCompose(left -> left);
+    return request(scope, DeferredLeaves.Mode.DISCARD, label);
+  }
+
+  private CompletionStage<Boolean> request(ScopeId scope, DeferredLeaves.Mode mode, String label) {
+    return executor.call(() -> leaves.request(scope, mode, label)).thenCompose(left -> left);
   }
 
   /**

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UnsentChanges;
@@ -184,6 +186,27 @@ class DeleteDatabaseTest {
       assertThatThrownBy(
               () -> database.stopHostingAt(host.address().text(), "ann", UnsentChanges.DISCARD))
           .hasMessageContaining("only the operator");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deleteDatabase_erasureAfterAPeerHasAcceptedOnlyTheCatalogue_ends(boolean isPrivate) {
+    try (Team team = new Team(isPrivate)) {
+      TestDevice bob = team.join("bob");
+      TestDevice carl = team.join("carl", Role.WRITE, "till");
+      team.transfer(bob);
+      team.collection(bob, "bank").insertOne(Document.of("_id", "unsent"));
+      assertThat(bob.pleach().deleteDatabase(team.id, UnsentChanges.KEEP)).isFalse();
+      bob.restart();
+      team.network.meet(bob, carl);
+      team.network.meet(team.ann, carl);
+      team.collection(team.ann, "bank").erase(Filter.eq("_id", "x"));
+
+      team.connect();
+
+      assertThat(team.collection(team.ann, "bank").findById("unsent")).isPresent();
+      assertThat(bob.pleach().pendingRemovals()).isEmpty();
     }
   }
 }

@@ -2,12 +2,18 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.ScopeMembership;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a replicator for some collections of a private database. */
 @Tag("long")
@@ -34,10 +40,18 @@ class RestrictedReplicatorTest extends HostFixture {
     assertThat(notes(removed).findById("secret")).isEmpty();
   }
 
-  @Test
-  void deleteDatabase_unsentEntryOfTheMemberLog_endsAfterTheNextConnection() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deleteDatabase_unsentEntryOfTheMemberLog_endsAfterTheNextConnection(
+      boolean isFromEarlierRelease) {
     TestDevice bob = add("bob", Role.WRITE);
-    database(bob).addReplicator(owner.address(), List.of("notes"));
+    if (isFromEarlierRelease) {
+      Set<ScopeId> scopes = new HashSet<>(database(bob).scopes());
+      scopes.remove(ScopeMembership.memberLog(created.database().id()).scopeId());
+      network.await(bob.pleach().replica().addReplicator(owner.address(), scopes));
+    } else {
+      database(bob).addReplicator(owner.address(), List.of("notes"));
+    }
     network.pass(TIMEOUT);
     network.disconnectAll();
     members(bob).inviteOwnDevice(Optional.empty());

@@ -110,27 +110,29 @@ public final class CollectionRemover {
   }
 
   /**
-   * Leaves every scope of the database. The list is left first, because it could otherwise cause
+   * Leaves every scope of the database. The list is closed first, because it could otherwise cause
    * more collections to be joined.
    */
   public CompletionStage<Void> leave(UnsentChanges unsent) {
     selector.markLeft();
     return executor
-        .compose(() -> joined.runSerialized(Catalogue.LISTING, () -> leaveListing(unsent)))
+        .compose(() -> joined.runSerialized(Catalogue.LISTING, this::closeListing))
         .thenCompose(
             ignored ->
                 executor.compose(
                     () ->
                         SequentialRunner.run(
                             states.localNames(), name -> joined.leave(name, unsent))))
+        .thenCompose(
+            left ->
+                new PendingRemovals(replica)
+                    .leaveCatalogue(catalogue.database(), catalogue.scope(), unsent))
         .thenCompose(left -> selection.deleteRecords());
   }
 
-  private CompletionStage<Void> leaveListing(UnsentChanges unsent) {
+  private CompletionStage<Void> closeListing() {
     return catalogue.isOpen()
-        ? new PendingRemovals(replica)
-            .leave(catalogue.database(), catalogue.scope(), unsent)
-            .thenCompose(left -> catalogue.listing().deleteDerivedData())
+        ? catalogue.listing().deleteDerivedData()
         : CompletableFuture.completedFuture(null);
   }
 }

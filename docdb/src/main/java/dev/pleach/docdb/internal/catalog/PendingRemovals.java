@@ -42,6 +42,13 @@ public final class PendingRemovals {
         : replica.leave(scope);
   }
 
+  /** Leaves the catalogue of a database after the other leaving scopes, which need its erasures. */
+  CompletionStage<Void> leaveCatalogue(DatabaseId database, ScopeId scope, UnsentChanges unsent) {
+    return unsent == UnsentChanges.KEEP && replica.hasJoined(scope)
+        ? replica.leaves().leaveLast(scope, database.address()).thenAccept(hasLeft -> {})
+        : leave(database, scope, unsent);
+  }
+
   /** Leaves the remaining scopes of a private database, including those that a relay stores. */
   public CompletionStage<Void> leavePrivate(DatabaseId database, UnsentChanges unsent) {
     return replica

@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * remote storage. Until then the scope is <i>leaving</i>, and syncs as before. Must be used only on
  * the engine thread.
  *
- * <p>The state record {@code leaving/<scope>} contains one byte, which is 1 if the documents are to
- * be deleted, and the caller's label in UTF-8.
+ * <p>The state record {@code leaving/<scope>} contains the ordinal of a {@link Mode} in one byte,
+ * and the caller's label in UTF-8.
  */
 public final class DeferredLeaves implements AcknowledgementListener, SyncStateListener {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
@@ -66,12 +66,22 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   private final Map<ScopeId, Request> requests = new TreeMap<>();
   private final JobRunner.Handle uploadCheck;
 
+  /** The way in which a scope is left. The ordinals are stored. */
+  public enum Mode {
+    LEAVE,
+    /** Also deletes the documents. */
+    DISCARD,
+    /** Also waits for the scopes whose labels start with the label of this request. */
+    LEAVE_LAST
+  }
+
   private static final class Request {
+    final Mode mode;
     final boolean deletesDocuments;
     final String label;
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** True for a member log that is sent, and only waits for the other scopes of its database. */
+    /** True for a scope that is sent, and only waits for the other scopes of its database. */
     boolean isSent;
 
     /** True while only the upload of attachments prevents the scope from being left. */
@@ -82,22 +92,20 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
 
     Optional<Acceptance.Request> acceptance = Optional.empty();
 
-    Request(boolean deletesDocuments, String label) {
-      this.deletesDocuments = deletesDocuments;
+    Request(Mode mode, String label) {
+      this.mode = mode;
+      this.deletesDocuments = mode == Mode.DISCARD;
       this.label = label;
     }
 
     byte[] toBytes() {
       byte[] text = label.getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.allocate(1 + text.length)
-          .put((byte) (deletesDocuments ? 1 : 0))
-          .put(text)
-          .array();
+      return ByteBuffer.allocate(1 + text.length).put((byte) mode.ordinal()).put(text).array();
     }
 
     static Request read(byte[] bytes) {
       return new Request(
-          bytes[0] == 1, new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
+          Mode.values()[bytes[0]], new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
     }
   }
 
@@ -166,10 +174,10 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   }
 
   /** Leaves a scope now or later. Completes with true if the scope was left now. */
-  public CompletionStage<Boolean> request(ScopeId scope, boolean deletesDocuments, String label) {
-    Request request = new Request(deletesDocuments, label);
+  public CompletionStage<Boolean> request(ScopeId scope, Mode mode, String label) {
+    Request request = new Request(mode, label);
     if (scopes.find(scope).isEmpty()) {
-      if (deletesDocuments) {
+      if (request.deletesDocuments) {
         retainAttachments.accept(scope);
       }
       return leaveNow(scope, request).thenApply(left -> true);
@@ -239,13 +247,19 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   void onLeft(ScopeId scope) {
 
     Optional.ofNullable(requests.remove(scope)).ifPresent(one -> one.ended.complete(null));
+    retrySentRequests();
+  }
+
+  private void retrySentRequests() {
     new TreeMap<>(requests)
         .forEach(
-            (log, request) -> {
+            (scope, request) -> {
               if (request.isSent) {
                 logFailure(
-                    log,
-                    executor.call(() -> leaveUnlessNeeded(log, request)).thenCompose(left -> left));
+                    scope,
+                    executor
+                        .call(() -> leaveUnlessNeeded(scope, request))
+                        .thenCompose(left -> left));
               }
             });
   }
@@ -350,7 +364,21 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
     return jobs.runNow(JobRunner.Policy.CONTINUOUS, search).thenCompose(done -> result.get(0));
   }
 
-  /** The other scopes of a private database cannot sync without its member log. */
+  /** Collections cannot sync without the member log, or without the erasures in the catalogue. */
+  private boolean isNeeded(ScopeId scope, Request request) {
+    if (request.mode == Mode.LEAVE_LAST) {
+      return requests.values().stream()
+          .anyMatch(
+              other -> other != request && !other.isSent && other.label.startsWith(request.label));
+    }
+    return scopes
+        .find(scope)
+        .filter(ScopeMembership::isMemberLog)
+        .flatMap(ScopeMembership::closedDatabase)
+        .filter(database -> scopes.scopesOf(database).size() > 1)
+        .isPresent();
+  }
+
   private CompletionStage<Boolean> leaveUnlessNeeded(ScopeId scope, Request request) {
     if (requests.get(scope) != request) {
       return CompletableFuture.completedFuture(scopes.find(scope).isEmpty());
@@ -359,16 +387,14 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
     if (request.awaitsUploads) {
       return CompletableFuture.completedFuture(false);
     }
-    request.isSent =
-        scopes
-            .find(scope)
-            .filter(ScopeMembership::isMemberLog)
-            .flatMap(ScopeMembership::closedDatabase)
-            .filter(database -> scopes.scopesOf(database).size() > 1)
-            .isPresent();
+    boolean wasSent = request.isSent;
+    request.isSent = isNeeded(scope, request);
+    if (request.isSent && !wasSent) {
+      retrySentRequests();
+    }
     if (request.deletesDocuments && !request.isSent) {
-      retainAttachments.accept(
-          scope); // Peers sync documents, but fetch attachments only on demand.
+      // Peers sync documents, but fetch attachments only on demand.
+      retainAttachments.accept(scope);
     }
     return request.isSent
         ? CompletableFuture.completedFuture(false)
