@@ -1,6 +1,6 @@
 // Binds a Quill 2 editor to a text in a document, so that several users can edit the text at the same time.
 import { TextBinding } from './binding.js'
-import { compose, normalize } from './delta.js'
+import { compose, fromChanges, isEqual, lengthOf, normalize } from './delta.js'
 import { PleachError, reportFailure } from './error.js'
 import { isSameText, textOf } from './text.js'
 
@@ -20,6 +20,29 @@ const hasFinalLineBreak = spans => Boolean(spans.at(-1)?.insert.endsWith('\n'))
 /** The contents of an editor end with a line break. The stored text may lack the line break until a user types. */
 const finalLineBreak = spans => hasFinalLineBreak(spans) ? [] : normalize([{ retain: textOf(spans).length }, { insert: '\n' }])
 
+const withFinalLineBreak = spans => compose(spans, finalLineBreak(spans))
+const hasCarriageReturn = spans => spans.some(span => span.insert.includes('\r'))
+
+/** Returns the spans that Quill displays for a text. Quill turns CR LF and CR into LF. */
+function contentsOf (spans) {
+  const lines = withFinalLineBreak(spans)
+  const omissions = [...textOf(lines).matchAll(/\r\n/g)].map(({ index }) => ({ from: index, to: index + 1, insert: '' }))
+  return compose(lines, fromChanges(omissions)).map(span => ({ ...span, insert: span.insert.replaceAll('\r', '\n') }))
+}
+
+/** Converts an edit of `contentsOf(spans)` to an edit of `withFinalLineBreak(spans)`. */
+function withStoredLengths (spans, ops) {
+  if (!hasCarriageReturn(spans)) return ops
+  const value = textOf(withFinalLineBreak(spans))
+  let at = 0
+  return ops.map(op => {
+    if (op.insert) return op
+    const from = at
+    for (let count = lengthOf(op); count > 0; count--) at += value.startsWith('\r\n', at) ? 2 : 1
+    return { ...op, [op.retain ? 'retain' : 'delete']: at - from }
+  })
+}
+
 class QuillBinding {
   #quill
   #Delta
@@ -27,6 +50,7 @@ class QuillBinding {
   #failed
   #binding
   #editor // the callbacks of the current start; undefined while the binding is stopped
+  #contents // the editor's contents that correspond to the spans of the binding
   #stoppedAt // the editor's contents when the binding was stopped
   #wasEnabled
   #isLoaded = false
@@ -60,11 +84,13 @@ class QuillBinding {
       value: this.#binding?.displayed ?? [],
       applyRemote: (delta, before) => this.#applyRemote(delta, before),
       loaded: () => this.#load(),
+      isComposing: () => this.#quill.composition?.isComposing,
       failed
     }
     this.#binding = TextBinding.bind(this, text, editor)
     this.#quill.on('text-change', this.#onChange)
-    this.#quill.on('editor-change', this.#onSilentChange)
+    this.#quill.on('editor-change', this.#onEditorChange)
+    this.#quill.on('composition-end', this.#onCompositionEnd)
     return () => { if (this.#editor === editor) this.#stop() }
   }
 
@@ -73,50 +99,78 @@ class QuillBinding {
     this.#editor = undefined
     this.#binding.stop()
     this.#quill.off('text-change', this.#onChange)
-    this.#quill.off('editor-change', this.#onSilentChange)
+    this.#quill.off('editor-change', this.#onEditorChange)
+    this.#quill.off('composition-end', this.#onCompositionEnd)
     if (this.#isLoaded) this.#stoppedAt = this.#quill.getContents()
     else this.#quill.enable(this.#wasEnabled)
   }
 
-  #contentsOf (spans) { return new this.#Delta(compose(spans, finalLineBreak(spans))) }
+  #contentsOf (spans) { return new this.#Delta(contentsOf(spans)) }
 
   #load () {
-    this.#quill.setContents(this.#contentsOf(this.#binding.displayed), 'api')
+    this.#updateEditor(expected => this.#quill.setContents(expected, 'api'))
     this.#isLoaded = true
     this.#quill.history?.clear()
     this.#quill.enable(this.#wasEnabled)
   }
 
-  /** Changes the editor without storing the change. */
-  #updateEditor (delta) {
-    if (delta.ops.length === 0) return
+  /**
+   * Runs a change that is not stored, and then makes the editor display the characters of the binding. The insertions
+   * and deletions of listeners are thereby reverted, because every editor would store the same reaction.
+   */
+  #updateEditor (change) {
+    const quill = this.#quill
+    const expected = this.#contentsOf(this.#binding.displayed)
+    const hasExpectedText = () => textOf(quill.getContents().ops) === textOf(expected.ops)
     this.#isUpdating = true
-    try { this.#quill.updateContents(delta, 'api') } finally { this.#isUpdating = false }
+    try {
+      change?.(expected)
+      if (this.#editor && !hasExpectedText()) quill.updateContents(quill.getContents().diff(expected), 'silent')
+    } finally {
+      this.#isUpdating = false
+      this.#contents = hasExpectedText() ? quill.getContents() : expected // the next edit stores a remaining difference
+    }
   }
 
   /** Applies the edits of other users. The editor keeps its final line break if the text gains or loses one. */
   #applyRemote (delta, before) {
     if (!this.#isLoaded) return
     const after = this.#binding.displayed
-    const hasSameEnd = hasFinalLineBreak(before) === hasFinalLineBreak(after)
-    this.#updateEditor(hasSameEnd ? new this.#Delta(delta) : this.#contentsOf(before).diff(this.#contentsOf(after)))
+    const hasSamePositions = hasFinalLineBreak(before) === hasFinalLineBreak(after) && ![before, after].some(hasCarriageReturn)
+    this.#updateEditor(expected =>
+      this.#quill.updateContents(hasSamePositions ? new this.#Delta(delta) : this.#contentsOf(before).diff(expected), 'api'))
   }
 
-  #onChange = delta => {
+  /**
+   * Stores the changes since `contents`. If an earlier listener edits, the event of that edit arrives before the event
+   * of its cause, so the contents are compared. A silent format, such as syntax highlighting, is not stored.
+   */
+  #onChange = (change, previous, source) => {
     if (this.#isUpdating || !this.#isLoaded) return
-    const embeds = delta.ops.filter(isEmbed)
-    if (embeds.length > 0) {
-      this.#updateEditor(new this.#Delta(delta.ops.filter(op => !op.delete).map(op =>
-        isEmbed(op) ? { delete: 1 } : { retain: op.retain ?? op.insert.length })))
-    }
-    this.#binding.edit(compose(finalLineBreak(this.#binding.displayed), delta.ops.filter(op => !isEmbed(op))))
-    if (embeds.length > 0) this.#failed(embedError(embeds))
+    const [before, after] = [this.#contents, this.#quill.getContents()]
+    if (isEqual(before.ops, after.ops)) return
+    this.#contents = after
+    if (!isEqual(before.ops, previous.ops)) this.#store(before.diff(after).ops)
+    else if (source !== 'silent' || change.ops.some(op => !op.retain)) this.#store(change.ops)
   }
 
-  /** Stores a silent insertion or deletion, which sends no `text-change` but moves the positions of later edits. */
-  #onSilentChange = (type, delta, _, source) => {
-    if (type === 'text-change' && source === 'silent' && delta.ops.some(op => !op.retain)) this.#onChange(delta)
+  #store (ops) {
+    const spans = this.#binding.displayed
+    const embeds = ops.filter(isEmbed)
+    this.#binding.edit(compose(finalLineBreak(spans), withStoredLengths(spans, ops.filter(op => !isEmbed(op)))))
+    if (embeds.length > 0) {
+      const removal = ops.filter(op => !op.delete).map(op => isEmbed(op) ? { delete: 1 } : { retain: lengthOf(op) })
+      this.#updateEditor(() => this.#quill.updateContents(new this.#Delta(removal), 'api'))
+      this.#failed(embedError(embeds))
+    } else if (hasCarriageReturn(spans)) this.#updateEditor() // the edit may have joined a CR and an LF
   }
+
+  /** This event precedes `text-change`, and also reports silent changes. Listeners of `text-change` may replace an embed. */
+  #onEditorChange = (type, change, previous, source) => {
+    if (type === 'text-change' && (source === 'silent' || !change.ops.some(isEmbed))) this.#onChange(change, previous, source)
+  }
+
+  #onCompositionEnd = () => this.#binding.edit([])
 }
 
 /** Binds a collaborative text to an editor. See quill.d.ts. */

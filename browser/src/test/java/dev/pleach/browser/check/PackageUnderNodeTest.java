@@ -59,6 +59,12 @@ class PackageUnderNodeTest {
 
   @Test
   @Timeout(300)
+  void quillTests_underNode_pass() throws Exception {
+    assertScriptPasses("rich-text/quill.mjs");
+  }
+
+  @Test
+  @Timeout(300)
   void richTextHistories_ofThreeEditors_keepAllContent() throws Exception {
     assertScriptPasses("rich-text/random.mjs", "1", "4");
   }
