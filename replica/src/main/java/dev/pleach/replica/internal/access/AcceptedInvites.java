@@ -10,6 +10,7 @@ import dev.pleach.dag.member.MemberState;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.BlockDigests;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -80,10 +81,7 @@ final class AcceptedInvites {
       String name =
           new String(value, SECRET_BYTES, value.length - SECRET_BYTES, StandardCharsets.UTF_8);
       byte[] stored = store.states().get(headsPrefix + idOf(secret)).orElse(new byte[0]);
-      List<Cid> heads = new ArrayList<>();
-      for (int at = 0; at + HEAD_BYTES <= stored.length; at += HEAD_BYTES) {
-        heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(stored, at, at + HEAD_BYTES))));
-      }
+      List<Cid> heads = BlockDigests.decode(stored, 0);
       remember(new Invite(secret, name, heads));
     }
   }

@@ -20,9 +20,9 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
+import dev.pleach.replica.internal.store.RowKeys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -193,11 +193,7 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
               }
               return seen.add(document) && seen.size() < ENTRIES_PER_PAGE;
             });
-    from =
-        Optional.of(seen)
-            .filter(full -> full.size() == ENTRIES_PER_PAGE)
-            .map(full -> full.get(full.size() - 1).bytes())
-            .map(last -> Arrays.copyOf(last, last.length + 1));
+    from = RowKeys.afterPage(seen, ENTRIES_PER_PAGE);
   }
 
   private void beginDocument(DocumentId id, Slice slice) {

@@ -191,9 +191,7 @@ final class ChunkReferrers {
     List<DocumentId> page =
         hasRows ? local.rows().pageOfScope(scope, from, ENTRIES_PER_STEP) : List.of();
     page.forEach(this::onChanged);
-    return page.size() < ENTRIES_PER_STEP
-        ? Optional.empty()
-        : Optional.of(Arrays.copyOf(page.get(page.size() - 1).bytes(), ID_BYTES + 1));
+    return RowKeys.afterPage(page, ENTRIES_PER_STEP);
   }
 
   /**
@@ -309,11 +307,7 @@ final class ChunkReferrers {
               }
               return page.add(document) && page.size() < ENTRIES_PER_STEP;
             });
-    scanCursor =
-        Optional.of(page)
-            .filter(full -> full.size() == ENTRIES_PER_STEP)
-            .map(full -> full.get(full.size() - 1).bytes())
-            .map(last -> Arrays.copyOf(last, last.length + 1));
+    scanCursor = RowKeys.afterPage(page, ENTRIES_PER_STEP);
   }
 
   /**

@@ -132,9 +132,7 @@ public final class LocalAttachments {
 
   private boolean isHosted(ScopeId scope) {
     return scopes
-        .find(scope)
-        .flatMap(ScopeMembership::closedDatabase)
-        .map(scopes.logs()::log)
+        .logOf(scope)
         .filter(log -> log.role().filter(Role::mayWrite).isPresent())
         .filter(log -> !new Hosts(log.state()).current().isEmpty())
         .isPresent();

@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -18,11 +17,11 @@ import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.BlockDigests;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class WaitingDocuments {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingDocuments.class);
   private static final String RECORD = StoreSchema.Records.WAITING_DOCUMENTS;
-  private static final int DIGEST_BYTES = 32;
 
   private final LocalStore local;
   private final Scopes scopes;
@@ -201,10 +199,7 @@ public final class WaitingDocuments {
   }
 
   private void readRecord(String record, byte[] value) {
-    List<Cid> heads = new ArrayList<>();
-    for (int at = Long.BYTES; at + DIGEST_BYTES <= value.length; at += DIGEST_BYTES) {
-      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(value, at, at + DIGEST_BYTES))));
-    }
+    List<Cid> heads = BlockDigests.decode(value, Long.BYTES);
     DocumentId document = DocumentId.parse(record.substring(RECORD.length()));
     waiting.put(
         document,

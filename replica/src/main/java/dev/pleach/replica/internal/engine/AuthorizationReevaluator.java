@@ -26,9 +26,9 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,7 +57,6 @@ import org.slf4j.LoggerFactory;
 final class AuthorizationReevaluator {
   private static final Logger LOG = LoggerFactory.getLogger(AuthorizationReevaluator.class);
   private static final String RECORD = StoreSchema.Records.EVALUATED_MEMBER_LOGS;
-  private static final int ID_BYTES = 32;
 
   /** The number of documents that one task checks and, if necessary, merges again. */
   private static final int PAGE_SIZE = 64;
@@ -369,9 +368,7 @@ final class AuthorizationReevaluator {
                   .names(block.cid()));
       reportRevokedLocalWrites(id, found);
     }
-    return page.size() < PAGE_SIZE
-        ? Optional.empty()
-        : Optional.of(Arrays.copyOf(page.get(PAGE_SIZE - 1).bytes(), ID_BYTES + 1));
+    return RowKeys.afterPage(page, PAGE_SIZE);
   }
 
   /**

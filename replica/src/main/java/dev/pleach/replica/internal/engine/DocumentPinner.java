@@ -46,10 +46,7 @@ public final class DocumentPinner {
     return wasPinned;
   }
 
-  /**
-   * Loads a merged document into the cache. A read is not sufficient, because a read may use a
-   * stored snapshot.
-   */
+  /** Loads a merged document into the cache. */
   private void load(DocumentName name) {
     try {
       local.name(name.documentId()).ifPresent(documents::open);

@@ -1,13 +1,12 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.store.BlockDigests;
 import dev.pleach.replica.internal.store.StoreFormat;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -25,10 +24,7 @@ record EvaluatedHeads(List<Cid> heads, boolean hasOtherSemantics) {
   /** Reads a state record. A missing record has no heads. */
   static EvaluatedHeads read(Store store, String record) {
     byte[] bytes = store.states().get(record).orElse(new byte[0]);
-    List<Cid> heads = new ArrayList<>();
-    for (int at = 0; at + ID_BYTES <= bytes.length; at += ID_BYTES) {
-      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(bytes, at, at + ID_BYTES))));
-    }
+    List<Cid> heads = BlockDigests.decode(bytes, 0);
     return new EvaluatedHeads(heads, bytes.length > 0 && !Arrays.equals(bytes, encode(heads)));
   }
 

@@ -206,8 +206,8 @@ public final class RootHashCalculator implements CommitListener {
   }
 
   /**
-   * Returns a document's state. A long document may have a stored snapshot. A short document is
-   * merged without caching.
+   * Returns a document's state. A long document is cached, and gets a checkpoint. A short document
+   * is merged without caching.
    */
   private DocumentSnapshot readState(DocumentId id) {
     DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();

@@ -2,7 +2,6 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Extension;
@@ -22,6 +21,7 @@ import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.BlockDigests;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
@@ -162,11 +162,7 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
         .forEach(
             prefix,
             (name, bytes) -> {
-              Set<Cid> extensions = new HashSet<>();
-              for (int at = 0; at + ID_BYTES <= bytes.length; at += ID_BYTES) {
-                extensions.add(
-                    Cid.ofBlock(Digest.of(Arrays.copyOfRange(bytes, at, at + ID_BYTES))));
-              }
+              Set<Cid> extensions = new HashSet<>(BlockDigests.decode(bytes, 0));
               found.put(ScopeId.parse(name.substring(prefix.length())), extensions);
             });
     return found;

@@ -132,7 +132,7 @@ public final class RestoredDocumentChecker
 
   /** Reads an erasure list after its next sync, if one of its authors has lost a right. */
   private void request(ScopeId list) {
-    LocalMemberLog log = logOf(list).orElse(null);
+    LocalMemberLog log = scopes.logOf(list).orElse(null);
     if (log != null
         && log.role().filter(Role::mayWrite).isPresent()
         && local.rows().tips(listId(list)).stream()
@@ -153,10 +153,6 @@ public final class RestoredDocumentChecker
                     }
                   });
     }
-  }
-
-  private Optional<LocalMemberLog> logOf(ScopeId scope) {
-    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
   }
 
   private static DocumentId listId(ScopeId list) {
@@ -299,7 +295,7 @@ public final class RestoredDocumentChecker
 
   private void check(RestoredDocument document) {
     ScopeId scope = document.name().scope();
-    LocalMemberLog log = logOf(scope).orElse(null);
+    LocalMemberLog log = scopes.logOf(scope).orElse(null);
     if (log == null
         || isErased(document.name())
         || local.tombstones().find(document.target()).isPresent()) {
@@ -353,7 +349,7 @@ public final class RestoredDocumentChecker
    * it.
    */
   private void reportScope(ScopeId scope, ScopeMembership list) {
-    if (logOf(list.scopeId()).filter(RestoredDocumentChecker::isAdmin).isPresent()
+    if (scopes.logOf(list.scopeId()).filter(RestoredDocumentChecker::isAdmin).isPresent()
         && !local.tombstones().isScopeErased(scope)
         && reportedScopes.add(scope)) {
       events.report(

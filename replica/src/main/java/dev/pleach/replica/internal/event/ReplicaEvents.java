@@ -48,137 +48,77 @@ public final class ReplicaEvents {
   }
 
   public void publish(CommitEvent change) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof CommitListener target) {
-        target.changed(change);
-      }
-    }
+    dispatch(CommitListener.class, listener -> listener.changed(change));
   }
 
   public void report(Problem problem) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof ProblemListener target) {
-        target.problem(problem);
-      }
-    }
+    dispatch(ProblemListener.class, listener -> listener.problem(problem));
   }
 
   public void notifyDocumentRemovalListeners(Consumer<DocumentRemovalListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof DocumentRemovalListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(DocumentRemovalListener.class, event);
   }
 
   public void notifyBlockReplacementListeners(Consumer<BlockReplacementListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof BlockReplacementListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(BlockReplacementListener.class, event);
   }
 
   public void notifyCorruptionListeners(Consumer<CorruptionListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof CorruptionListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(CorruptionListener.class, event);
   }
 
   public void notifyAttachmentListeners(Consumer<AttachmentListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof AttachmentListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(AttachmentListener.class, event);
   }
 
   public void notifySyncProgressListeners(Consumer<SyncProgressListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof SyncProgressListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(SyncProgressListener.class, event);
   }
 
   public void notifyPeerListeners(Consumer<PeerListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof PeerListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(PeerListener.class, event);
   }
 
   public void notifyReplicatorListeners(Consumer<ReplicatorListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof ReplicatorListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(ReplicatorListener.class, event);
   }
 
   public void notifyDeliveryFailureListeners(Consumer<DeliveryFailureListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof DeliveryFailureListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(DeliveryFailureListener.class, event);
   }
 
   public void notifySyncStateListeners(Consumer<SyncStateListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof SyncStateListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(SyncStateListener.class, event);
   }
 
   public void notifySyncRequestListeners(Consumer<SyncRequestListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof SyncRequestListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(SyncRequestListener.class, event);
   }
 
   public void notifyAcknowledgementListeners(Consumer<AcknowledgementListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof AcknowledgementListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(AcknowledgementListener.class, event);
   }
 
   public void notifyScopeListeners(Consumer<ScopeListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof ScopeListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(ScopeListener.class, event);
   }
 
   public void notifyMemberLogListeners(Consumer<MemberLogListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof MemberLogListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(MemberLogListener.class, event);
   }
 
   public void notifyMissingAttachmentListeners(Consumer<MissingAttachmentListener> event) {
-    for (ReplicaListener listener : listeners) {
-      if (listener instanceof MissingAttachmentListener target) {
-        event.accept(target);
-      }
-    }
+    dispatch(MissingAttachmentListener.class, event);
   }
 
   public void notifyNoticeListeners(Consumer<NoticeListener> event) {
+    dispatch(NoticeListener.class, event);
+  }
+
+  private <L extends ReplicaListener> void dispatch(Class<L> type, Consumer<L> event) {
     for (ReplicaListener listener : listeners) {
-      if (listener instanceof NoticeListener target) {
-        event.accept(target);
+      if (type.isInstance(listener)) {
+        event.accept(type.cast(listener));
       }
     }
   }

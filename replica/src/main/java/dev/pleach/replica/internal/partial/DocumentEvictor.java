@@ -10,9 +10,9 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.RowKeys;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -277,11 +277,7 @@ final class DocumentEvictor {
   private void scanPage(byte[] from) {
     List<DocumentId> page = local.rows().pageOfScope(id, from, DOCUMENTS_PER_STEP);
     unchecked.addAll(page);
-    scanFrom =
-        Optional.of(page)
-            .filter(full -> full.size() == DOCUMENTS_PER_STEP)
-            .map(full -> full.get(DOCUMENTS_PER_STEP - 1).bytes())
-            .map(last -> Arrays.copyOf(last, last.length + 1));
+    scanFrom = RowKeys.afterPage(page, DOCUMENTS_PER_STEP);
   }
 
   private boolean isKept(DocumentId document) {

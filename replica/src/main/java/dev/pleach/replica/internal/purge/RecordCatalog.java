@@ -15,10 +15,10 @@ import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -109,10 +109,7 @@ final class RecordCatalog implements CommitListener {
       targets.forEach(applier::enqueue);
     }
     isComplete = page.size() < PAGE_SIZE;
-    return isComplete
-        ? Optional.empty()
-        : Optional.of(page.get(PAGE_SIZE - 1).bytes())
-            .map(last -> Arrays.copyOf(last, last.length + 1));
+    return RowKeys.afterPage(page, PAGE_SIZE);
   }
 
   /** Returns the record that lets the next start skip the check. */

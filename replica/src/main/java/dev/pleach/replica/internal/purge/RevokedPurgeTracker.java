@@ -6,7 +6,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.StubTrust;
 import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.BlockOpener;
@@ -79,10 +78,7 @@ final class RevokedPurgeTracker {
   }
 
   private Optional<Cid> memberOf(ScopeId scope, AuthorId author) {
-    return scopes
-        .find(scope)
-        .flatMap(ScopeMembership::closedDatabase)
-        .flatMap(database -> scopes.logs().log(database).state().memberId(author));
+    return scopes.logOf(scope).flatMap(log -> log.state().memberId(author));
   }
 
   private void report(Target target, Cid member) {

@@ -11,6 +11,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.UnknownScopeException;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.StoreFormat;
@@ -132,6 +133,13 @@ public final class Scopes {
   public void unload(DatabaseId database) {
     scopesOf(database)
         .forEach(id -> access.computeIfPresent(id, (any, one) -> one.hasWriteRule() ? one : null));
+  }
+
+  /**
+   * Returns the member log of a scope's database, or empty if the scope is public or not joined.
+   */
+  public Optional<LocalMemberLog> logOf(ScopeId scope) {
+    return find(scope).flatMap(ScopeMembership::closedDatabase).map(id -> logs().log(id));
   }
 
   /** Returns the member logs of private databases. */

@@ -352,9 +352,7 @@ public final class StoredReplica implements ReplicaView {
   /** Returns false for a scope of a private database in which this device or a peer has no role. */
   public boolean areBothMembers(ScopeId scope, PublicKey peer) {
     return memberships
-        .find(scope)
-        .flatMap(ScopeMembership::closedDatabase)
-        .map(memberships.logs()::log)
+        .logOf(scope)
         .map(log -> log.role().isPresent() && log.state().role(peer).isPresent())
         .orElse(true);
   }

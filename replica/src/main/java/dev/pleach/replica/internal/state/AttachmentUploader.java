@@ -189,9 +189,7 @@ public final class AttachmentUploader
   /** Returns the hosts of a scope's private database, or no hosts if this device is one of them. */
   Set<PublicKey> hostsOf(ScopeId scope) {
     return scopes
-        .find(scope)
-        .flatMap(ScopeMembership::closedDatabase)
-        .map(scopes.logs()::log)
+        .logOf(scope)
         .flatMap(
             log ->
                 Optional.of(new Hosts(log.state()).current().keySet())

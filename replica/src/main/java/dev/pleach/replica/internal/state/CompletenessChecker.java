@@ -71,9 +71,8 @@ final class CompletenessChecker implements ScopeListener, SyncProgressListener {
         && links.offers(peer, scope)
         && links.stateOf(peer, scope).map(one -> one.flow().sends() && one.listsAll()).orElse(true)
         && scopes
-            .find(scope)
-            .flatMap(ScopeMembership::closedDatabase)
-            .flatMap(database -> scopes.logs().log(database).state().role(peer.key()))
+            .logOf(scope)
+            .flatMap(log -> log.state().role(peer.key()))
             .equals(Optional.of(Role.RELAY));
   }
 

@@ -10,7 +10,6 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -87,7 +86,7 @@ public final class DeletionPolicy {
    * can be removing the peer without knowing of the data.
    */
   boolean countsForOnlyCopy(PeerId peer, ScopeId scope) {
-    Optional<LocalMemberLog> log = logOf(scope);
+    Optional<LocalMemberLog> log = scopes.logOf(scope);
     if (log.isEmpty() || !storagePeers().isEmpty()) {
       return counts(peer);
     }
@@ -180,14 +179,11 @@ public final class DeletionPolicy {
   }
 
   private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {
-    return logOf(scope)
+    return scopes
+        .logOf(scope)
         .filter(log -> log.role().filter(Role::mayRead).isPresent())
         .filter(log -> adminsOf(log.state()).equals(List.of(peer.key())))
         .isPresent();
-  }
-
-  private Optional<LocalMemberLog> logOf(ScopeId scope) {
-    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
   }
 
   boolean hasLocalEdits(DocumentId document) {

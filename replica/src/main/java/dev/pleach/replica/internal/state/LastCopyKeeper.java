@@ -4,8 +4,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.AttachmentInventory.Reference;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
@@ -75,7 +73,7 @@ final class LastCopyKeeper {
       // Only a newer host counts, so that two simultaneous calls cannot rely on each other's host.
       if (uploader.isRelay(peer, commonScope)
           && (peer.equals(host)
-              || new Hosts(logOf(commonScope).orElseThrow().state())
+              || new Hosts(scopes.logOf(commonScope).orElseThrow().state())
                   .isNewer(peer.key(), host.key()))) {
         work = work.thenCompose(previous -> compare(peer, commonScope, peer.equals(host)));
       }
@@ -89,12 +87,9 @@ final class LastCopyKeeper {
                     : questions.askWhetherDeclined(host, commonScope, commonScope));
   }
 
-  private Optional<LocalMemberLog> logOf(ScopeId scope) {
-    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
-  }
-
   private boolean hasAllKeys(ScopeId commonScope, Set<ScopeId> all) {
-    return logOf(commonScope)
+    return scopes
+        .logOf(commonScope)
         .map(
             log -> all.stream().allMatch(scope -> log.keys().missing(log.state(), scope).isEmpty()))
         .orElse(true);

@@ -13,7 +13,6 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.event.CommitEvent;
@@ -25,9 +24,9 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -78,12 +77,8 @@ final class MemberLogStatus
     this.keyCheck = jobs.register(JobRunner.Policy.CONTINUOUS, this::checkKeyWaits);
   }
 
-  private Optional<LocalMemberLog> logOf(ScopeId scope) {
-    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
-  }
-
   private Optional<LocalMemberLog> asLog(ScopeId scope) {
-    return logOf(scope).filter(log -> log.name().scope().equals(scope));
+    return scopes.logOf(scope).filter(log -> log.name().scope().equals(scope));
   }
 
   /** Returns the keys that this device should have for a scope, but lacks. */
@@ -113,7 +108,10 @@ final class MemberLogStatus
 
   /** Returns the active relays of the database of a scope if this device is an admin there. */
   Stream<PeerId> relaysOfAdmin(ScopeId scope) {
-    return logOf(scope).filter(log -> log.role().filter(Role::mayInvite).isPresent()).stream()
+    return scopes
+        .logOf(scope)
+        .filter(log -> log.role().filter(Role::mayInvite).isPresent())
+        .stream()
         .map(LocalMemberLog::state)
         .flatMap(
             state ->
@@ -160,7 +158,7 @@ final class MemberLogStatus
   @Override
   public void completenessChanged(ScopeId scope) {
     if (lacksKeyFor(scope)) {
-      List<Integer> missing = missingKeys(logOf(scope).orElseThrow(), scope);
+      List<Integer> missing = missingKeys(scopes.logOf(scope).orElseThrow(), scope);
       ByteBuffer ids =
           ByteBuffer.allocate(Math.min(missing.size(), INITIAL_KEYS_MAX) * Integer.BYTES);
       missing.stream().limit(INITIAL_KEYS_MAX).forEach(ids::putInt);
@@ -176,7 +174,7 @@ final class MemberLogStatus
     if (!lacksKeyFor(scope)) {
       return false;
     }
-    List<Integer> missing = missingKeys(logOf(scope).orElseThrow(), scope);
+    List<Integer> missing = missingKeys(scopes.logOf(scope).orElseThrow(), scope);
     ByteBuffer ids =
         ByteBuffer.wrap(local.store().states().get(INITIAL_KEYS + scope.hex()).orElse(new byte[0]));
     while (ids.remaining() >= Integer.BYTES) {
@@ -189,7 +187,7 @@ final class MemberLogStatus
 
   private boolean lacksKeyFor(ScopeId scope) {
     return asLog(scope).isEmpty()
-        && logOf(scope).filter(log -> !missingKeys(log, scope).isEmpty()).isPresent();
+        && scopes.logOf(scope).filter(log -> !missingKeys(log, scope).isEmpty()).isPresent();
   }
 
   private void checkKeyWait(CompletableFuture<Boolean> result, ScopeId scope) {
@@ -232,10 +230,7 @@ final class MemberLogStatus
         local.corruption().reportSuspect(document, e);
       }
     }
-    return Optional.of(page)
-        .filter(full -> full.size() == PAGE_SIZE)
-        .map(full -> full.get(PAGE_SIZE - 1).bytes())
-        .map(last -> Arrays.copyOf(last, last.length + 1));
+    return RowKeys.afterPage(page, PAGE_SIZE);
   }
 
   /**
@@ -243,7 +238,7 @@ final class MemberLogStatus
    * if this device cannot even find a collection that was shared with the device.
    */
   boolean isUnreadable(ScopeId scope) {
-    LocalMemberLog log = logOf(scope).orElse(null);
+    LocalMemberLog log = scopes.logOf(scope).orElse(null);
     if (log == null) {
       return false;
     }
@@ -273,7 +268,8 @@ final class MemberLogStatus
 
   /** Returns true if a peer has belonged to the database of a scope, and no longer does. */
   boolean isRemoved(PeerId peer, ScopeId scope) {
-    return logOf(scope)
+    return scopes
+        .logOf(scope)
         .map(LocalMemberLog::state)
         .filter(state -> state.member(peer.key()).isPresent() && state.role(peer.key()).isEmpty())
         .isPresent();
@@ -284,7 +280,8 @@ final class MemberLogStatus
    * not tried to join again.
    */
   boolean hasSignedOut(ScopeId scope) {
-    return logOf(scope)
+    return scopes
+        .logOf(scope)
         .filter(log -> log.role().isEmpty() && !log.hasUnusedInvite())
         .filter(this::isOutAfterOwnEntries)
         .isPresent();

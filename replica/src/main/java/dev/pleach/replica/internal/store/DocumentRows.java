@@ -434,11 +434,6 @@ public final class DocumentRows {
     return found;
   }
 
-  /** Returns all tips with their ordinals. */
-  public List<BlockPosition> tipPositions(DocumentId document) {
-    return scanPositions(TIP, document.bytes());
-  }
-
   public boolean isTip(DocumentId document, Tip tip) {
     return index.get(TIP, blockKey(tip, document)).isPresent();
   }

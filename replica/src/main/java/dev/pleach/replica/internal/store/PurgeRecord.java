@@ -16,7 +16,6 @@ import dev.pleach.dag.codec.MalformedException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,9 +112,7 @@ public final class PurgeRecord {
     target = DocumentId.of(in.bytesOf("target", ID_BYTES));
     generation = in.int64("generation", 1, Block.COUNT_MAX);
     byte[] digests = in.bytes("heads", Block.PAYLOAD_BYTES_MAX);
-    for (int at = 0; at + ID_BYTES <= digests.length; at += ID_BYTES) {
-      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(digests, at, at + ID_BYTES))));
-    }
+    heads.addAll(BlockDigests.decode(digests, 0));
     heights =
         new Heights(
             in.int64("lowest", 1, Block.COUNT_MAX), in.int64("highest", 1, Block.COUNT_MAX));
