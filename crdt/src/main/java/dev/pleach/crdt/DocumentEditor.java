@@ -505,8 +505,7 @@ public final class DocumentEditor {
    */
   public DocumentEditor pushOnce(Path path, List<Value> values) {
     SetEdit members = new SetEdit(block(), path);
-    Draft.OfSet set = members.findSet();
-    if (set != null) {
+    if (members.findSet() != null) {
       values.forEach(members::add);
       return this;
     }

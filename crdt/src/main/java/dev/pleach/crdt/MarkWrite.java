@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.sequence.Span;
 import dev.pleach.dag.Value;
 import java.util.List;
 
@@ -23,6 +24,12 @@ record MarkWrite(int index, int count, String name, Value value, boolean isInher
     return isInherited || value.equals(Value.NULL)
         ? List.of(Op.plain(OpKind.KEEP, text), mark)
         : List.of(mark);
+  }
+
+  /** Updates a draft in the same way as the merge of the ops updates the text. */
+  void applyTo(Draft.OfText draft, boolean followsCurrentRules) {
+    boolean expands = Span.expands(name) || (value.equals(Value.NULL) && followsCurrentRules);
+    draft.mark(index, count, name, value, expands);
   }
 
   void writeTo(OpWriter.Target text) {

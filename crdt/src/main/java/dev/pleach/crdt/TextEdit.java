@@ -137,10 +137,7 @@ final class TextEdit {
 
   private void mark(Draft.OfText text, MarkWrite mark) {
     mark.toOps(text.ref).forEach(op -> editor.block().emit(path, op));
-    boolean expands =
-        Span.expands(mark.name())
-            || (mark.value().equals(Value.NULL) && editor.block().followsCurrentRules);
-    text.mark(mark.index(), mark.count(), mark.name(), mark.value(), expands);
+    mark.applyTo(text, editor.block().followsCurrentRules);
   }
 
   /** Marks a range, or removes the marks with this name from the range if the value is null. */

@@ -301,19 +301,14 @@ final class TextInverse {
                     // A concurrent removal of the mark must also apply to the restored part of a
                     // word.
                     boolean isInherited = areCharactersRestored && !Span.appliesToLine(name);
-                    mark(index, count, name, mark, isInherited);
+                    mark(new MarkWrite(index, count, name, mark, isInherited));
                   }
                 }));
     marks.clear();
   }
 
-  private void mark(int index, int count, String name, Value mark, boolean isInherited) {
-    new MarkWrite(index, count, name, mark, isInherited).writeTo(text);
-    draft.mark(
-        index,
-        count,
-        name,
-        mark,
-        Span.expands(name) || (mark.equals(Value.NULL) && inverse.canCancel()));
+  private void mark(MarkWrite mark) {
+    mark.writeTo(text);
+    mark.applyTo(draft, inverse.canCancel());
   }
 }

@@ -16,9 +16,7 @@ import dev.pleach.replica.StoreImport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,8 +27,6 @@ import java.util.Optional;
  * must not be called on the engine thread.
  */
 public final class DocumentArchiver {
-  /** The first bytes of a result of {@code LocalDocument.saveCheckpoint}. */
-  private static final byte[] CHECKPOINT_MAGIC = "plc1".getBytes(StandardCharsets.US_ASCII);
 
   private final CollectionScope scope;
   private final Replica replica;
@@ -75,10 +71,6 @@ public final class DocumentArchiver {
 
   public boolean importDocument(byte[] archive) {
     byte[] bytes = archive.clone();
-    if (Arrays.equals(Arrays.copyOf(bytes, CHECKPOINT_MAGIC.length), CHECKPOINT_MAGIC)) {
-      throw ApiBridge.newInvalidArchiveException(
-          "a database cannot import the result of LocalDocument.saveCheckpoint(): pass the result of LocalDocument.save()");
-    }
     if (DocumentUpdates.isEncoded(bytes)) {
       DocumentUpdates updates = requireValid(DocumentUpdates.decode(bytes));
       if (!updates.proofs().isEmpty()) {
@@ -137,7 +129,8 @@ public final class DocumentArchiver {
           "the bytes are corrupt, or are not an exported document ("
               + decoded.refusal().get()
               + "): export the document again, and transfer the bytes unchanged, as Base64"
-              + " where a string is required");
+              + " where a string is required; for a LocalDocument,"
+              + " pass the result of LocalDocument.save(), not of saveCheckpoint()");
     }
     return decoded.orThrow();
   }

@@ -1,8 +1,5 @@
 package dev.pleach.docdb.internal.limit;
 
-import dev.pleach.docdb.QueryTimeoutException;
-import dev.pleach.port.Ticker;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,23 +44,6 @@ public final class QueryCancellation {
     } finally {
       CHECK.set(outer);
     }
-  }
-
-  /**
-   * Runs work with a time limit.
-   *
-   * @throws QueryTimeoutException at the first check after the time limit
-   */
-  public static <T> T within(Ticker ticker, Duration limit, Supplier<T> work) {
-    long start = ticker.nanos();
-    long nanos = limit.toNanos();
-    return run(
-        () -> {
-          if (ticker.nanos() - start > nanos) {
-            throw new QueryTimeoutException(limit);
-          }
-        },
-        work);
   }
 
   /** Returns an order for one sort, which checks for cancellation. The order is not thread-safe. */

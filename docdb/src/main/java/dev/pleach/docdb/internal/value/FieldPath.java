@@ -106,10 +106,6 @@ public record FieldPath(List<String> parts) {
     return parts.get(0);
   }
 
-  String last() {
-    return parts.get(parts.size() - 1);
-  }
-
   /** Parses a path part as a list index. Returns empty if the part is not an index. */
   public static Optional<Integer> index(String part) {
     boolean isIndex =

@@ -265,8 +265,8 @@ class QueryLimitsTest {
     Document document = Document.of("s", "a".repeat(100_000));
     assertThatThrownBy(
             () ->
-                QueryCancellation.within(
-                    () -> nanos.addAndGet(1_000_000), SHORT, () -> filter.matches(document)))
+                new QueryRun(() -> nanos.addAndGet(1_000_000), SHORT, () -> true)
+                    .collect(Supplier::get, () -> filter.matches(document)))
         .isInstanceOf(QueryTimeoutException.class);
   }
 }
