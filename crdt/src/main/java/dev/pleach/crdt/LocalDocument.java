@@ -385,7 +385,7 @@ public final class LocalDocument {
         writer.write(editor.block().ops(), true);
       }
       return true;
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) { // A Kotlin function may throw a checked exception.
       writer = backup == null ? writer : backup;
       throw e;
     } finally {

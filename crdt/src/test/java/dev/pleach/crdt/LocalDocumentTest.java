@@ -11,6 +11,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.history.DocumentUpdates;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -153,6 +154,25 @@ class LocalDocumentTest {
         .isInstanceOf(IllegalStateException.class);
     assertThat(ann.save()).isEqualTo(saved);
     assertThat(ann.read().get(TEXT)).isEmpty();
+  }
+
+  @Example
+  void edit_throwsCheckedExceptionAfterSeveralBlocks_changesNothing() {
+    assertThatThrownBy(
+            () ->
+                ann.edit(
+                    editor -> {
+                      editor.insertText(TEXT, 0, "x".repeat(70_000));
+                      throwUndeclared(new IOException());
+                    }))
+        .isInstanceOf(IOException.class);
+    assertThat(ann.read().type(TEXT)).isEmpty();
+  }
+
+  /** Throws as a Kotlin function can. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> void throwUndeclared(Exception exception) throws E {
+    throw (E) exception;
   }
 
   @Example
