@@ -7,6 +7,10 @@ import java.util.TreeMap;
 /**
  * Thrown when one or more writes of a {@linkplain Collection#bulkWrite bulk write} fail. The writes
  * that succeeded remain in effect.
+ *
+ * <p>Consecutive writes can share a commit. After a {@link dev.pleach.port.StoreException}, that
+ * commit may or may not be stored, so check the failed write and the following writes before you
+ * repeat them.
  */
 public final class BulkWriteException extends RuntimeException {
   private static final long serialVersionUID = 1;

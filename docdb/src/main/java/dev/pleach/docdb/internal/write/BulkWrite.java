@@ -15,6 +15,8 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StoreException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,8 +31,8 @@ import java.util.stream.IntStream;
 /**
  * Executes the list of writes of one bulk call. Each commit waits for the disk, so consecutive
  * writes share a commit if their order is irrelevant. This applies to inserts, and to writes that
- * select different documents by {@code _id}. If a shared commit fails, its writes are repeated one
- * at a time to identify the write that fails.
+ * select different documents by {@code _id}. If a shared commit is rejected, its writes are
+ * repeated one at a time to identify the write that fails.
  */
 public final class BulkWrite {
   /** The maximum number of writes that share a commit. */
@@ -198,13 +200,28 @@ public final class BulkWrite {
             : change(batch.from(), subset);
     return sharedCommit
         .toCompletableFuture()
-        .handle((done, failure) -> failure == null)
-        .thenCompose(isCommitted -> isCommitted ? sharedCommit : executeIndividually(batch));
+        .handle((done, failure) -> failure == null ? sharedCommit : onSharedFailure(batch, failure))
+        .thenCompose(next -> next);
+  }
+
+  /**
+   * A store that reports a failure may have written the commit, so a repetition could double it.
+   */
+  private CompletionStage<Void> onSharedFailure(Batch batch, Throwable failure) {
+    RuntimeException cause = Tasks.unwrapped(failure);
+    if (!(cause instanceof StoreException) || cause instanceof CorruptDataException) {
+      return executeIndividually(batch);
+    }
+    int end = options.isOrdered() ? batch.from() + 1 : batch.to();
+    IntStream.range(batch.from(), end).forEach(index -> outcome.fail(index, cause));
+    return CompletableFuture.completedFuture(null);
   }
 
   private CompletionStage<Void> insert(int from, List<WriteOperation> subset) {
-    return collection
-        .insertManyAsync(subset.stream().flatMap(write -> write.inserted().stream()).toList())
+    return Tasks.start(
+            () ->
+                writer.insertAtomically(
+                    subset.stream().flatMap(write -> write.inserted().stream()).toList()))
         .thenAccept(done -> outcome.add(from, done));
   }
 

@@ -252,6 +252,11 @@ public final class CollectionWriter {
    */
   CompletionStage<InsertManyResult> insert(
       List<Document> documents, Set<Value> generatedIds, Change writeDocument) {
+    return insert(documents, generatedIds, writeDocument, false);
+  }
+
+  private CompletionStage<InsertManyResult> insert(
+      List<Document> documents, Set<Value> generatedIds, Change writeDocument, boolean isAtomic) {
     List<Value> ids = new ArrayList<>(documents.size());
     InsertBatches<TwoPhaseEdit> batches = new InsertBatches<>();
     Set<Value> seenIds = new HashSet<>();
@@ -266,6 +271,9 @@ public final class CollectionWriter {
       retain(full.toValue());
       batches.add(insertion(id, full, writeDocument), bytes);
     }
+    if (isAtomic && batches.all().size() > 1 && !access.isTransactional()) {
+      throw new IllegalArgumentException("the documents are too large for one commit");
+    }
     return submit(
         () ->
             documents.stream()
@@ -273,6 +281,11 @@ public final class CollectionWriter {
                 .filter(id -> !generatedIds.contains(id)),
         batches.all().size() == 1 ? ids : List.of(),
         writer -> writer.insertLocally(ids, documents, batches));
+  }
+
+  /** Inserts all documents or none. Throws if the documents are too large for one commit. */
+  CompletionStage<InsertManyResult> insertAtomically(List<Document> documents) {
+    return insert(documents, Set.of(), (editor, state, document) -> write(editor, document), true);
   }
 
   private CompletionStage<InsertManyResult> insertLocally(
@@ -284,7 +297,12 @@ public final class CollectionWriter {
       lease.ifPresent(one -> one.requireDelivered(id));
     }
     scope.requireOpen(); // Throws if the collection was evicted or dropped.
-    if (batches.all().size() > 1 && !access.isTransactional()) {
+    if (access.isTransactional()) {
+      // The function may catch a failure and commit, so a failure must not leave earlier batches.
+      return commitMany(batches.all().stream().flatMap(List::stream).toList())
+          .thenApply(none -> new InsertManyResult(ids, none));
+    }
+    if (batches.all().size() > 1) {
       requireInsertable(ids, documents);
     }
     List<Cid> commits = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -12,6 +13,7 @@ import dev.pleach.docdb.WriteModel;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.OtherThread;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +98,30 @@ final class LargeCallActions {
     if (!ids.isEmpty()) {
       updateWithoutWaiting(run, peer, collection, ids.get(ids.size() - 1), field);
     }
+    if (run.has(Feature.IN_DOUBT_COMMITS)) {
+      updateInDoubt(run, peer, collection, ids, field + "b");
+    }
+  }
+
+  /** Increments three fillers in a bulk write whose commit is stored, but reports a failure. */
+  private static void updateInDoubt(
+      Run run, Peer peer, Collection collection, List<Object> ids, String field) {
+    peer.hasInDoubtCommit = true;
+    NetworkInspector.failAfterNextWrite(peer.device);
+    try {
+      collection.bulkWrite(
+          ids.stream()
+              .limit(3)
+              .map(id -> WriteModel.updateOne(Filter.eq("_id", id), Update.inc(field, 1)))
+              .toList());
+    } catch (BulkWriteException e) {
+      // The scenario decides whether the cause is justified, as for any other write.
+      throw e.failures().values().iterator().next();
+    }
+    run.check(
+        collection.countDocuments(Filter.gt(field, 1)) == 0,
+        Invariant.EXACTLY_ONCE,
+        () -> "a bulk write has incremented " + field + " twice");
   }
 
   /** Starts three updates of a filler. Each update matches only after the previous update. */
