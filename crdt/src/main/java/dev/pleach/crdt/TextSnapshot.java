@@ -45,6 +45,11 @@ public final class TextSnapshot {
     return editor.state().causality().events().id(editor.state().eventCount() - 1);
   }
 
+  /** Returns true if an editor's document has merged a block. */
+  public static boolean hasBlock(DocumentEditor editor, Cid block) {
+    return editor.events().find(block).isPresent();
+  }
+
   /** Returns true if an edited text outside any list has more than a number of code units. */
   public static boolean hasLongerText(DocumentSnapshot document, int length) {
     return hasLongerText(document.root(), length);

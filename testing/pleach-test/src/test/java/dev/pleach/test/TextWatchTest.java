@@ -215,4 +215,18 @@ class TextWatchTest {
     ann.watch.close();
     assertThatThrownBy(() -> ann.edit(0, insertion("a"))).hasMessageContaining("is closed");
   }
+
+  @Example
+  void edit_atTheVersionOfAnEditThatKeepsTheContent_isRefused() {
+    Mirror ann = new Mirror(team.ann, 1);
+    ann.edit(0, insertion("a"));
+    ann.notes.insertOneAsync(Document.of("_id", 2));
+    var first = ann.watch.editAsync(1, List.of(insertion("a"), Document.of("delete", 1)));
+    var second = ann.watch.editAsync(1, List.of(insertion("b")));
+    team.network.pass(Duration.ofSeconds(1));
+    assertThat(first).isCompletedWithValue(OptionalLong.of(2));
+    assertThat(second).isCompletedWithValue(OptionalLong.empty());
+    assertThat(ann.edit(0, insertion("b"))).hasValue(3);
+    assertThat(ann.last().text()).isEqualTo("ba");
+  }
 }

@@ -143,7 +143,10 @@ public final class TextObserver {
       }
       // An earlier edit of the same commit has no version yet, and a later edit may reverse the
       // change.
-      if (state.exists() != exists || !before.hasSameContent(text)) {
+      if (state.exists() != exists
+          || !before.hasSameContent(text)
+          || unpublished.keySet().stream()
+              .anyMatch(block -> TextSnapshot.hasBlock(editor, block))) {
         isEventDue = true;
         return;
       }
