@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Finds the documents that the arguments of a write name by {@code _id}. */
+/** Finds the documents that the arguments of a call name by {@code _id}. */
 final class CallTargets {
   private final Function<Arguments, Collection> collections;
 
@@ -34,7 +34,8 @@ final class CallTargets {
           "mergeText",
           "editText",
           "editTextAt",
-          "observeText" ->
+          "observeText",
+          "watchText" ->
           names(in);
       case "commitTransaction" ->
           in.documents("writes").stream()

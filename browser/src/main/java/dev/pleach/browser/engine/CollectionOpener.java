@@ -22,7 +22,7 @@ final class CollectionOpener {
   private static final Runnable NONE = () -> {};
   private static final String NO_COLLECTION = "";
   private static final Set<String> QUERIES =
-      Set.of("find", "count", "distinct", "spans", "observe", "observeText", "watch");
+      Set.of("find", "count", "distinct", "spans", "observe", "observeText", "watch", "watchText");
 
   private final Function<Arguments, CompletionStage<Collection>> opener;
   private final Consumer<Runnable> executor;

@@ -35,6 +35,12 @@ class CollectionOpenerTest {
   }
 
   @Test
+  void run_whileTextWatchWaitsForItsCollection_startsOtherWrites() {
+    call("watchText a", "insert open");
+    assertThat(started).containsExactly("insert open");
+  }
+
+  @Test
   void run_whileWriteWaitsForItsCollection_onlyOtherQueriesOvertake() {
     String[] later = {
       "update open", "count open", "insert b", "commitTransaction", "dropCollection a"

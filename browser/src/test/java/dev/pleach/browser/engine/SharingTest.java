@@ -114,6 +114,22 @@ class SharingTest {
   }
 
   @Test
+  void watchText_documentOutsideSubscriptions_startsWithFetchedText() throws Exception {
+    String database = alice.create("");
+    alice.call("insert", "'documents': [{'_id': 1, 'text': 'milk'}]");
+    bob.call("join", "'collections': [], 'invite': '" + alice.callForString("share", "") + "'");
+    bob.select(database, "other");
+    bob.call("addSubscription", "'partial': 'notes', 'name': 's', 'filter': {'_id': 2}");
+    bob.call("awaitComplete", "'partial': 'notes', 'timeoutMillis': 60000");
+    bob.select(database, "notes");
+    assertThat(bob.call("count", "")).isEqualTo("0");
+
+    bob.call("watchText", "'id': 1, 'path': 'text', 'key': 'k', 'observation': 'o'");
+
+    assertThat(bob.nextEvent()).isEqualTo("o: [\"k\",0,true,false,[{\"insert\":\"milk\"}]]");
+  }
+
+  @Test
   void awaitCollection_noPeerHasIt_failsAfterTimeout() {
     bob.create("");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 10"))
