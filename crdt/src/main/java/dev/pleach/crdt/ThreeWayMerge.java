@@ -199,7 +199,9 @@ final class ThreeWayMerge {
   }
 
   private void mergeDecimal(Location place, @Nullable Node base, Node local) {
-    if (base == null ? local.write() != 0 : !isIncremented(place, base, local)) {
+    if (base == null
+        ? local.write() != 0
+        : !isIncremented(place, base, local) || needsAssignment(place, base, local)) {
       if (base == null || !isSame(base, local)) {
         replace(place, local);
       }
@@ -208,6 +210,17 @@ final class ThreeWayMerge {
     } else if (!isSame(base, local) || decimal(base).compareTo(decimal(local)) != 0) {
       place.addDecimal(decimal(local).subtract(decimal(base)));
     }
+  }
+
+  /**
+   * Returns true if only the local edits have changed a decimal, and have given the decimal another
+   * type or a smaller scale. No increment has such a result.
+   */
+  private static boolean needsAssignment(Location place, Node base, Node local) {
+    return base.isDecimal()
+        && !place.nodes().isEmpty()
+        && isSame(base, place.nodes().get(0))
+        && (!local.isDecimal() || decimal(local).scale() < decimal(base).scale());
   }
 
   /** Returns true if both nodes are numbers that differ only in their increments. */

@@ -6,6 +6,7 @@ import static dev.pleach.crdt.TranscriptTest.copyKeepingTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -287,5 +288,18 @@ class RedoTest {
     assertThat(merged(base, e -> e.unset(A), remote).get("a")).isEqualTo(one("more", Value.of(1)));
     assertThat(merged(base, DocumentEditor::clear, remote).get("a.name")).isEqualTo(Value.of("a"));
     assertThat(merged(base, DocumentEditor::clear, e -> {}).snapshot().exists()).isFalse();
+  }
+
+  @Example
+  void redo_ofDecimalThatWasRemovedAndIncremented_keepsTheTypeAndTheScale() {
+    for (Value amount : List.of(Value.of(2), Decimals.toValue(new BigDecimal("2.5")))) {
+      Replica copy =
+          merged(
+              e -> e.increment(N, Decimals.toValue(new BigDecimal("1.25"))),
+              e -> e.unset(N).increment(N, amount),
+              e -> {});
+      assertThat(copy.snapshot().get(N)).contains(amount);
+    }
+    redo_intoCopyWrittenTwice_givesTheLocalState(-6950260);
   }
 }
