@@ -206,11 +206,15 @@ final class LiveResult implements Watch {
     }
     List<ResultWindow.Row> current = window.result();
     List<ResultChange> changes = ResultDifference.between(lastDelivered.orElse(List.of()), current);
-    if (lastDelivered.isEmpty() || !changes.isEmpty()) {
-      notifyListener(current.stream().map(ResultWindow.Row::projected).toList(), changes);
+    try {
+      if (lastDelivered.isEmpty() || !changes.isEmpty()) {
+        notifyListener(current.stream().map(ResultWindow.Row::projected).toList(), changes);
+      }
+    } finally {
+      // The query must continue even if the listener throws an Error.
+      lastDelivered = Optional.of(current);
+      engine.run(this::deliverPending);
     }
-    lastDelivered = Optional.of(current);
-    engine.run(this::deliverPending);
   }
 
   /**

@@ -120,8 +120,13 @@ final class Watcher {
   }
 
   private void drain() {
-    for (ChangeEvent event = next(); event != null; event = next()) {
-      notifyListener(event);
+    try {
+      for (ChangeEvent event = next(); event != null; event = next()) {
+        notifyListener(event);
+      }
+    } catch (Error e) {
+      events.execute(this::drain); // Otherwise the watch would never deliver another event.
+      throw e;
     }
   }
 

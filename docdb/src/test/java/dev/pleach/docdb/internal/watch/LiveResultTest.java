@@ -172,4 +172,26 @@ class LiveResultTest {
       throw new AssertionError(e);
     }
   }
+
+  @Test
+  void watch_listenerThrowsError_deliversLaterResults() throws InterruptedException {
+    try (Node own = Node.isolated()) {
+      Collection items = own.pleach().createDatabase().createCollection("items");
+      BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+      items
+          .find()
+          .watch(
+              (documents, changes) -> {
+                sizes.add(documents.size());
+                if (documents.isEmpty()) {
+                  throw new AssertionError("the listener fails on purpose");
+                }
+              });
+      assertThat(sizes.take()).isZero();
+
+      items.insertOne(Document.EMPTY);
+
+      assertThat(sizes.poll(20, TimeUnit.SECONDS)).isOne();
+    }
+  }
 }

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.watch;
 
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ChangeEvent;
@@ -98,6 +99,25 @@ class WatcherTest {
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
     watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
     runTasks();
+    assertThat(received).hasSize(2);
+  }
+
+  @Test
+  void changed_listenerThrowsError_deliversLaterEvents() {
+    ChangeListener failsOnce =
+        event -> {
+          received.add(event);
+          if (received.size() == 1) {
+            throw new AssertionError("first");
+          }
+        };
+    Watcher watcher = new Watcher(Filter.all(), failsOnce, tasks::add, budget);
+    watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
+    watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
+
+    assertThatThrownBy(this::runTasks).hasMessage("first");
+    runTasks();
+
     assertThat(received).hasSize(2);
   }
 }
