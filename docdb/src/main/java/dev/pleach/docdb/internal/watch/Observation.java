@@ -1,8 +1,9 @@
 package dev.pleach.docdb.internal.watch;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.OrderedKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,12 +48,14 @@ public final class Observation {
   }
 
   void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    if (isScanComplete
-        || lastReportedId
-            .filter(last -> DocumentOrder.INSTANCE.compare(id, last) <= 0)
-            .isPresent()) {
+    if (isScanComplete || lastReportedId.filter(last -> isScanned(id, last)).isPresent()) {
       observer.changed(id, before, after, isLocal);
     }
+  }
+
+  /** Compares keys, because long ids can share a key, and the scan continues after that key. */
+  private static boolean isScanned(Value id, Value last) {
+    return Backports.compareUnsigned(OrderedKey.of(id), OrderedKey.of(last)) <= 0;
   }
 
   void onCollectionRemoved() {

@@ -9,10 +9,12 @@ import dev.pleach.docdb.Node;
 import dev.pleach.docdb.PackageAccess;
 import dev.pleach.port.Scheduler;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,5 +59,19 @@ class ObservationTest {
 
       assertThat(reportedIds).containsExactly(Value.of("a"), Value.of("b"));
     }
+  }
+
+  @Test
+  void changed_longIdWithKeyOfScannedRow_isReported() {
+    Value scanned = Value.of("x".repeat(300) + "a");
+    Value inserted = Value.of("x".repeat(300) + "b");
+    List<Value> reportedIds = new CopyOnWriteArrayList<>();
+    Observation observation = new Observation((id, before, after, isLocal) -> reportedIds.add(id));
+
+    observation.reportPage(List.of(Document.of("_id", scanned)));
+    observation.changed(
+        inserted, Optional.empty(), Optional.of(Document.of("_id", inserted)), true);
+
+    assertThat(reportedIds).containsExactly(scanned, inserted);
   }
 }
