@@ -159,8 +159,13 @@ public final class Collection {
 
   /** Inserts a document without blocking. See {@link #insertOne}. */
   public CompletionStage<InsertOneResult> insertOneAsync(Document document) {
-    return insertManyAsync(List.of(document))
-        .thenApply(result -> new InsertOneResult(result.insertedIds().get(0), result.commits()));
+    List<Document> one = List.of(document);
+    return startWrite(
+        () ->
+            writer
+                .insert(one)
+                .thenApply(
+                    result -> new InsertOneResult(result.insertedIds().get(0), result.commits())));
   }
 
   /**
@@ -222,8 +227,11 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> updateOneAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return startWrite(() -> updates.updateOne(filter, Sort.BY_ID, update, options))
-        .thenApply(CollectionWriter.SingleResult::toUpdateResult);
+    return startWrite(
+        () ->
+            updates
+                .updateOne(filter, Sort.BY_ID, update, options)
+                .thenApply(CollectionWriter.SingleResult::toUpdateResult));
   }
 
   /** Updates all matching documents in one atomic commit. */
@@ -299,8 +307,11 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> replaceOneAsync(
       Filter filter, Document document, UpdateOptions options) {
-    return startWrite(() -> updates.replace(filter, Sort.BY_ID, document, options))
-        .thenApply(CollectionWriter.SingleResult::toUpdateResult);
+    return startWrite(
+        () ->
+            updates
+                .replace(filter, Sort.BY_ID, document, options)
+                .thenApply(CollectionWriter.SingleResult::toUpdateResult));
   }
 
   /**
@@ -402,8 +413,11 @@ public final class Collection {
 
   /** Deletes the first matching document without blocking. See {@link #deleteOne(Filter)}. */
   public CompletionStage<DeleteResult> deleteOneAsync(Filter filter) {
-    return startWrite(() -> writer.changeOne(filter, Sort.BY_ID, CollectionWriter.DELETION))
-        .thenApply(CollectionWriter.SingleResult::toDeleteResult);
+    return startWrite(
+        () ->
+            writer
+                .changeOne(filter, Sort.BY_ID, CollectionWriter.DELETION)
+                .thenApply(CollectionWriter.SingleResult::toDeleteResult));
   }
 
   /** Deletes all matching documents in one atomic commit. */
@@ -421,8 +435,11 @@ public final class Collection {
 
   /** Deletes all matching documents without blocking. See {@link #deleteMany(Filter)}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return startWrite(() -> writer.changeAll(filter, CollectionWriter.DELETION))
-        .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits()));
+    return startWrite(
+        () ->
+            writer
+                .changeAll(filter, CollectionWriter.DELETION)
+                .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits())));
   }
 
   /**

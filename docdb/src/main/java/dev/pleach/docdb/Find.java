@@ -283,7 +283,10 @@ public final class Find {
 
   private long countOnce() {
     boolean isUnrestricted = skip == 0 && limit == Long.MAX_VALUE && !isById();
-    return isUnrestricted ? access.count(bind().filter()) : matching(bind(), skip, limit).count();
+    Bound query = bind();
+    return isUnrestricted
+        ? access.count(query.filter())
+        : access.countMatches(matching(query, skip, limit), query.filter());
   }
 
   /**

@@ -96,8 +96,13 @@ public final class TypedCollection<T> {
 
   /** Inserts an object without blocking. See {@link #insertOne}. */
   public CompletionStage<InsertOneResult> insertOneAsync(T object) {
-    return insertManyAsync(List.of(object))
-        .thenApply(result -> new InsertOneResult(result.insertedIds().get(0), result.commits()));
+    List<T> one = List.of(object);
+    return documents.startWrite(
+        () ->
+            writes
+                .insert(one)
+                .thenApply(
+                    result -> new InsertOneResult(result.insertedIds().get(0), result.commits())));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -300,5 +301,105 @@ class TransactionTest {
     List<WriteModel> writes = Collections.singletonList(null);
 
     assertThat(stock.bulkWriteAsync(writes, BulkWriteOptions.atomic())).isCompletedExceptionally();
+  }
+
+  @Test
+  void transaction_unmodifiedDocumentNoLongerMatches_isRetried() {
+    Consumer<Collection> guard = local -> local.updateOne(Filter.eq("n", 0), Update.set("n", 0));
+
+    assertThat(countRuns(guard, Update.inc("n", 1))).isEqualTo(2);
+    assertThat(countRuns(guard, Update.inc("other", 1))).isOne();
+  }
+
+  @Test
+  void transaction_countedDocumentNoLongerMatches_isRetried() {
+    Filter isZero = Filter.eq("n", 0);
+    Update one = Update.inc("n", 1);
+
+    assertThat(countRuns(local -> local.countDocuments(isZero), one)).isEqualTo(2);
+    assertThat(countRuns(local -> local.find(isZero).limit(1).count(), one)).isEqualTo(2);
+    assertThat(countRuns(Collection::countDocuments, one)).isOne();
+  }
+
+  private void insertOutsideTransaction() {
+    stock.insertOneAsync(Document.of("_id", 1)).toCompletableFuture().join();
+  }
+
+  @Test
+  void transaction_upsertedIdIsInsertedConcurrently_isRetried() {
+    List<Boolean> hasInserted = new ArrayList<>();
+    database.runInTransaction(
+        tx -> {
+          UpdateResult result =
+              tx.collection("stock").updateOne(id(1), Update.inc("n", 1), UpdateOptions.upsert());
+          hasInserted.add(result.upsertedId().isPresent());
+          if (hasInserted.size() == 1) {
+            insertOutsideTransaction();
+          }
+        });
+
+    assertThat(hasInserted).containsExactly(true, false);
+  }
+
+  @Test
+  void transaction_absentIdIsTakenBeforeInsert_isRetried() {
+    database.runInTransaction(
+        tx -> {
+          if (tx.collection("stock").findById(1).isEmpty()) {
+            insertOutsideTransaction();
+            tx.collection("stock").insertOne(Document.of("_id", 1, "n", 1));
+          }
+        });
+
+    assertThat(stock.findById(1)).contains(Document.of("_id", 1));
+  }
+
+  @Test
+  void findById_decimalId_seesWritesOfTransaction() {
+    database.runInTransaction(
+        tx -> {
+          tx.collection("stock").insertOne(Document.of("_id", 1));
+          assertThat(tx.collection("stock").findById(BigDecimal.ONE)).isPresent();
+        });
+  }
+
+  @Test
+  void transaction_ignoredAsyncWriteFails_commitsNothing() {
+    stock.insertOne(Document.of("_id", 1));
+
+    assertThatThrownBy(
+            () ->
+                database.runInTransaction(
+                    tx -> {
+                      var unused = tx.collection("stock").insertOneAsync(Document.of("_id", 1));
+                      tx.collection("orders").insertOne(Document.EMPTY);
+                    }))
+        .hasMessageContaining("nothing was committed")
+        .hasCauseInstanceOf(DuplicateIdException.class);
+
+    assertThat(orders.countDocuments()).isZero();
+  }
+
+  @Test
+  void transaction_handledWriteFails_commitsOtherWrites() {
+    Document taken = Document.of("_id", 1);
+    stock.insertOne(taken);
+
+    database.runInTransaction(
+        tx -> {
+          Collection local = tx.collection("stock");
+          WriteModel insert = WriteModel.insertOne(taken);
+          assertThatThrownBy(() -> local.insertOne(taken)).isInstanceOf(DuplicateIdException.class);
+          assertThatThrownBy(() -> local.bulkWrite(List.of(insert, insert)))
+              .isInstanceOf(BulkWriteException.class);
+          local
+              .insertOneAsync(taken)
+              .handle((result, failure) -> true)
+              .toCompletableFuture()
+              .join();
+          tx.collection("orders").insertOne(Document.EMPTY);
+        });
+
+    assertThat(orders.countDocuments()).isOne();
   }
 }

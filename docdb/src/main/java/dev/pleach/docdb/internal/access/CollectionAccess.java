@@ -51,6 +51,14 @@ public interface CollectionAccess {
   /** Returns a stream that calls {@link #recordRead} for each document that is consumed. */
   Stream<Document> recordReads(Stream<Document> documents);
 
+  /** Counts the results of a filter. A transaction then depends on their continued match. */
+  default long countMatches(Stream<Document> documents, Filter filter) {
+    return documents.count();
+  }
+
+  /** Makes a transaction run again, because a repeated edit contradicts the result of its write. */
+  default void onOutdatedResult() {}
+
   /**
    * Throws an {@link IllegalStateException} if the calling thread must not write through this
    * object.

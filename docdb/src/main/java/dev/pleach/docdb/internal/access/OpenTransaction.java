@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.replica.DocumentEdit;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +31,7 @@ public final class OpenTransaction {
   private final TransactionMemory memory = new TransactionMemory();
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
+  private final Map<WriteFuture<?>, Throwable> failedWrites = new ConcurrentHashMap<>();
   private volatile boolean hasEnded;
 
   OpenTransaction(Replica replica, UndoManagers undoManagers) {
@@ -90,7 +93,25 @@ public final class OpenTransaction {
 
   <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     pendingWrites.incrementAndGet();
-    return write.whenComplete((result, failure) -> pendingWrites.decrementAndGet());
+    WriteFuture<T> tracked = new WriteFuture<>();
+    var unused =
+        write.whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                pendingWrites.decrementAndGet();
+                tracked.complete(result);
+              } else {
+                if (tracked.isIgnored()) {
+                  failedWrites.put(tracked, failure);
+                }
+                pendingWrites.decrementAndGet();
+                tracked.completeExceptionally(
+                    failure instanceof CompletionException
+                        ? failure
+                        : new CompletionException(failure));
+              }
+            });
+    return tracked;
   }
 
   long documentCount() {
@@ -113,7 +134,7 @@ public final class OpenTransaction {
     isCommitted.complete(false);
   }
 
-  /** Rejects further calls, and throws if a write is unfinished. */
+  /** Rejects further calls, and throws if a write is unfinished or its failure was ignored. */
   void end() {
     // A queued write fails when the transaction ends, so the count must be read first.
     boolean hasUnfinishedWrite = pendingWrites.get() > 0;
@@ -123,6 +144,20 @@ public final class OpenTransaction {
           "nothing was committed, because a write of the transaction is still running:"
               + " wait for each Async call before the transaction function returns");
     }
+    failedWrites.forEach(
+        (write, failure) -> {
+          if (write.isIgnored()) {
+            throw new IllegalStateException(
+                "nothing was committed, because a write of the transaction has failed,"
+                    + " and the function has ignored the result: wait for each Async call",
+                Tasks.unwrapped(failure));
+          }
+        });
+  }
+
+  /** Returns false if a document that the transaction has read has changed. */
+  boolean isValid() {
+    return collections.values().stream().allMatch(TransactionalAccess::isValid);
   }
 
   /**
@@ -134,7 +169,7 @@ public final class OpenTransaction {
 
     recording.clear();
     return replicaTransaction
-        .commit(() -> collections.values().stream().allMatch(TransactionalAccess::isValid))
+        .commit(this::isValid)
         .thenApply(
             commits -> {
               commits.ifPresent(any -> undoManagers.onCommit(recording.parts(), true));

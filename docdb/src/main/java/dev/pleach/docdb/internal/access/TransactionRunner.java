@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.undo.UndoManagers;
@@ -60,6 +61,11 @@ public final class TransactionRunner {
           Optional<List<Cid>> commits = executor.awaitWrite(transaction::commit);
           if (commits.isPresent()) {
             return commits.orElseThrow();
+          }
+        } catch (DuplicateIdException e) {
+          // The function may have checked the id before another writer took the id.
+          if (transaction.isValid() || attempt == ATTEMPTS_MAX - 1) {
+            throw e;
           }
         } finally {
           transaction.close();

@@ -9,6 +9,7 @@ import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.access.TransactionMemory.Written;
 import dev.pleach.docdb.internal.expression.BufferedRow;
@@ -18,6 +19,7 @@ import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.Counts;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import java.util.ArrayList;
@@ -29,12 +31,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Overlays a collection with the writes of a transaction, and tracks the reads. Thread-safe. */
 final class TransactionalAccess implements CollectionAccess {
+  /** Limits the time of the validation, which blocks the engine thread. */
+  private static final int MATCHES_MAX = 1_000;
+
+  /** A committed document that was counted, and that must still match at the commit. */
+  private record Match(Value id, Optional<Digest> hash, Filter filter) {}
+
   private final OpenTransaction transaction;
   private final CollectionAccess committed;
   private final CollectionScope scope;
@@ -55,6 +64,7 @@ final class TransactionalAccess implements CollectionAccess {
    */
   private final Map<Value, Optional<Digest>> readSet = new ConcurrentHashMap<>();
 
+  private final List<Match> matches = new CopyOnWriteArrayList<>();
   private volatile boolean hasInconsistentReads;
 
   TransactionalAccess(
@@ -78,7 +88,7 @@ final class TransactionalAccess implements CollectionAccess {
   @Override
   public Optional<Document> get(Value id) {
     transaction.requireOpen();
-    Written uncommitted = written.get(id);
+    Written uncommitted = written.get(DocumentIds.normalize(id));
     return uncommitted != null ? uncommitted.document() : committed.get(id);
   }
 
@@ -119,7 +129,51 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public long count(Filter filter) {
-    return find(filter, Sort.BY_ID, Long.MAX_VALUE).count();
+    return countMatches(find(filter, Sort.BY_ID, Long.MAX_VALUE), filter);
+  }
+
+  @Override
+  public long countMatches(Stream<Document> documents, Filter filter) {
+    long count = 0;
+    for (Iterator<Document> rest = documents.iterator(); rest.hasNext(); count++) {
+      Document document = rest.next();
+      if (matches.size() < MATCHES_MAX) {
+        recordMatch(document, filter);
+      }
+    }
+    return count;
+  }
+
+  private void recordMatch(Document document, Filter filter) {
+    Value id = document.id().orElseThrow();
+    Optional<Document> stored =
+        written.containsKey(id)
+            ? scope.get(id).filter(one -> isMatch(filter, one))
+            : Optional.of(document);
+    if (stored.isPresent()) {
+      matches.add(new Match(id, hash(stored), filter));
+    }
+  }
+
+  private boolean stillMatches(Match match) {
+    Optional<Document> current = scope.get(match.id());
+    return hash(current).equals(match.hash())
+        || current.filter(one -> isMatch(match.filter(), one)).isPresent();
+  }
+
+  private static boolean isMatch(Filter filter, Document document) {
+    try {
+      return filter.matches(document);
+    } catch (InvalidQueryException e) {
+      return false; // Only a query of the function may report a failing expression.
+    }
+  }
+
+  @Override
+  public void onOutdatedResult() {
+    hasInconsistentReads = true;
+    // The commit has already validated the reads, but treats an exception of an edit as a conflict.
+    transaction.requireOpen();
   }
 
   @Override
@@ -138,7 +192,8 @@ final class TransactionalAccess implements CollectionAccess {
   }
 
   @Override
-  public void recordRead(Value id, Optional<Document> document) {
+  public void recordRead(Value requested, Optional<Document> document) {
+    Value id = DocumentIds.normalize(requested);
     Optional<Digest> stored =
         written.containsKey(id) ? Objects.requireNonNull(originals.get(id)) : hash(document);
     Optional<Digest> first = readSet.putIfAbsent(id, stored);
@@ -227,13 +282,14 @@ final class TransactionalAccess implements CollectionAccess {
   }
 
   /**
-   * Returns true if all documents that the transaction has read are unchanged. Must be called on
-   * the engine thread, so that no other commit can happen between this check and the commit of the
-   * transaction.
+   * Returns true if all documents that the transaction has read are unchanged. The commit calls
+   * this method on the engine thread, so that no other commit can happen between this check and the
+   * commit of the transaction.
    */
   boolean isValid() {
     scope.requireOpen();
     return !hasInconsistentReads
+        && matches.stream().allMatch(this::stillMatches)
         && readSet.entrySet().stream()
             .allMatch(item -> hash(scope.get(item.getKey())).equals(item.getValue()));
   }

@@ -171,6 +171,8 @@ final class DeferrableWrite<R> {
   private final class Edit implements DocumentEdit.Edit {
     private final TwoPhaseEdit phases;
     private volatile @Nullable CachedResult cached;
+    private boolean hasMatched;
+    private boolean hasExisted;
 
     Edit(TwoPhaseEdit phases) {
       this.phases = phases;
@@ -195,6 +197,12 @@ final class DeferrableWrite<R> {
       Optional<Document> current = isUnconditional ? Optional.empty() : phases.materialize(state);
       Optional<CollectionWriter.Change> change =
           isUnconditional ? Optional.empty() : evaluate(state, current);
+      if (!isReplay()) {
+        hasMatched = change.isPresent();
+        hasExisted = current.isPresent();
+      } else if (hasMatched != change.isPresent() || hasExisted != current.isPresent()) {
+        access.onOutdatedResult();
+      }
       // Typed values, such as dates, are stored as maps, but concurrent values must never be mixed.
       phases.applier().apply(editor.treatAsScalar(TypedValue::isTyped), state, current, change);
       // A write without a match keeps its turn, because the write may search again or upsert.
