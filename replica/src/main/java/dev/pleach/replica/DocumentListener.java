@@ -15,7 +15,8 @@ public interface DocumentListener {
 
   /**
    * Called before an erasure or its revert is written, for each document that the change removes,
-   * hides or reveals. Views still have their earlier rows. The write may fail.
+   * hides or reveals. May also be called before new blocks of a private document are written. Views
+   * still have their earlier rows. The write may fail.
    *
    * @hidden
    */

@@ -182,7 +182,8 @@ class ProblemsTest {
               if (received.add(problem) && received.size() == 1) {
                 throw new IllegalStateException("injected failure");
               }
-            });
+            },
+            receiver -> () -> {});
     Problem problem = Problem.of(Problem.Kind.DIAL_FAILED, "injected failure");
     for (int i = 0; i < ProblemDispatcher.QUEUE_SIZE_MAX + 7; i++) {
       problems.problem(problem);

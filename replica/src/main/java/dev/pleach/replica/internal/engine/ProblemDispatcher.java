@@ -40,15 +40,10 @@ public final class ProblemDispatcher implements CorruptionListener, ProblemListe
    */
   private volatile @Nullable Throwable lastStoreFailure;
 
-  /** Registers a listener, which the executor calls for one problem at a time. */
-  public Subscription watch(Executor executor, Consumer<Problem> listener) {
-    return watch(executor, listener, receiver -> () -> {});
-  }
-
   /**
-   * Registers a listener that has a further source of problems.
+   * Registers a listener, which the executor calls for one problem at a time.
    *
-   * @param source starts to send problems to this listener alone
+   * @param source starts to send further problems to this listener alone
    */
   public Subscription watch(
       Executor executor,

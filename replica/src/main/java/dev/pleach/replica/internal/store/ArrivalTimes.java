@@ -45,7 +45,7 @@ public final class ArrivalTimes {
   /** Returns the newest heads that had arrived by a time, or an empty list if none are known. */
   public List<Cid> headsAt(Target target, long millis) {
     Map.Entry<Long, byte[]> checkpoint = read(target).floorEntry(millis);
-    return checkpoint == null ? List.of() : OwnPurges.decodeHeads(checkpoint.getValue());
+    return checkpoint == null ? List.of() : BlockDigests.decode(checkpoint.getValue(), 0);
   }
 
   /**

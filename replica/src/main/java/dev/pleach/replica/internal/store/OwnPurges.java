@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -30,7 +29,6 @@ public final class OwnPurges {
   private static final byte HEADS = 0;
   private static final byte DUE = 1;
   static final byte VERIFIED = 2;
-  private static final int DIGEST_BYTES = 32;
 
   private final IndexStore index;
 
@@ -76,15 +74,7 @@ public final class OwnPurges {
    * document.
    */
   public List<Cid> heads(Target target) {
-    return decodeHeads(index.get(TABLE, key(HEADS, target)).orElse(new byte[0]));
-  }
-
-  static List<Cid> decodeHeads(byte[] digests) {
-    List<Cid> heads = new ArrayList<>();
-    for (int at = 0; at < digests.length; at += DIGEST_BYTES) {
-      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(digests, at, at + DIGEST_BYTES))));
-    }
-    return heads;
+    return BlockDigests.decode(index.get(TABLE, key(HEADS, target)).orElse(new byte[0]), 0);
   }
 
   public boolean isDue(Target target) {
