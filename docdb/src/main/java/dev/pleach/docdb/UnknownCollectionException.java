@@ -8,11 +8,14 @@ public final class UnknownCollectionException extends RuntimeException {
 
   private final String collection;
 
+  /** Creates the exception for a collection, or for the closed catalogue if the name is empty. */
   UnknownCollectionException(String collection) {
     super(
-        "no collection '"
-            + collection
-            + "' is known here; check its name, create it, or wait until the catalogue has been synced");
+        collection.isEmpty()
+            ? "the database was deleted, left or closed on this device; open or join it again"
+            : "no collection '"
+                + collection
+                + "' is known here; check its name, create it, or wait until the catalogue has been synced");
     this.collection = collection;
   }
 

@@ -132,4 +132,16 @@ class DatabaseTest {
         .isEqualTo(database.id());
     assertThat(node.pleach().databases()).hasSize(1);
   }
+
+  @Test
+  void collection_databaseIsDeleted_namesTheCause() {
+    try (Node own = Node.isolated()) {
+      Database deleted = own.pleach().createDatabase();
+      own.pleach().deleteDatabase(deleted.id(), UnsentChanges.DISCARD);
+
+      assertThatThrownBy(() -> deleted.collection("notes"))
+          .isInstanceOf(UnknownCollectionException.class)
+          .hasMessageContaining("the database was deleted");
+    }
+  }
 }
