@@ -144,6 +144,16 @@ public final class View {
   }
 
   /**
+   * Returns the value of the first row of a document. The view must not read a snapshot.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Optional<byte[]> firstValueOf(DocumentId document) {
+    return read(table -> table.firstValueOf(document));
+  }
+
+  /**
    * Returns true if an open snapshot can read this view.
    *
    * @hidden

@@ -190,6 +190,16 @@ public final class CollectionScope {
   }
 
   /**
+   * Returns a document without reading its blocks. A document that is too large for a row has only
+   * its {@code _id}.
+   */
+  public Optional<Document> fromRow(DocumentId document) {
+    return requireOpen()
+        .read(rows -> rows.firstValueOf(document))
+        .flatMap(value -> RowValue.read(value, id -> Optional.of(Document.of(Document.ID, id))));
+  }
+
+  /**
    * Returns the view of the documents.
    *
    * @throws UnknownCollectionException if the collection was evicted or dropped

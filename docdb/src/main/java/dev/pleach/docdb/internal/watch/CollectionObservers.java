@@ -123,19 +123,26 @@ public final class CollectionObservers implements DocumentListener {
 
   @Override
   public void beforeVisibilityChange(DocumentId document, DocumentSnapshot state) {
-    if (!observations.isEmpty()) {
-      DocumentIdMapper.idOfErased(state)
-          .or(
-              () ->
-                  state.exists()
-                      ? DocumentIdMapper.idOfErased(replica.historyOnLane(document))
-                      : Optional.empty())
-          .ifPresent(id -> rememberLastReported(id, document, state));
+    if (observations.isEmpty()) {
+      return;
+    }
+    Optional<Value> id =
+        DocumentIdMapper.idOfErased(state)
+            .or(
+                () ->
+                    state.exists()
+                        ? DocumentIdMapper.idOfErased(replica.historyOnLane(document))
+                        : Optional.empty());
+    if (id.isPresent()) {
+      rememberLastReported(id.get(), scope.inView(id.get(), document, state));
+    } else {
+      // A corrupt document has the empty state, but observers know the document from its row.
+      Optional<Document> row = scope.fromRow(document);
+      row.flatMap(Document::id).ifPresent(rowId -> rememberLastReported(rowId, row));
     }
   }
 
-  private void rememberLastReported(Value id, DocumentId document, DocumentSnapshot state) {
-    Optional<Document> inView = scope.inView(id, document, state);
+  private void rememberLastReported(Value id, Optional<Document> inView) {
     lastReported.merge(id, inView, (known, next) -> known.or(() -> next));
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -27,7 +29,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +71,20 @@ class CorruptViewRowsTest {
               EMPTY_KEY,
               EMPTY_KEY,
               (key, value) -> count[0]++ % interval != 0 || corruptRows.add(rowId(table, key)));
+    }
+
+    /** Corrupts the row that contains the blocks of a small document. */
+    void corruptBody(DocumentId document) {
+      String suffix = HexFormat.of().formatHex(document.bytes(), 0, 8);
+      store
+          .indexes()
+          .scan(
+              "b",
+              EMPTY_KEY,
+              EMPTY_KEY,
+              (key, value) ->
+                  !rowId("b", key).endsWith(suffix) || corruptRows.add(rowId("b", key)));
+      assertThat(corruptRows).hasSize(1);
     }
 
     private static String rowId(String table, byte[] key) {
@@ -241,5 +259,23 @@ class CorruptViewRowsTest {
     Database database = pleach.databases().get(0);
     database.eraseCollection("people");
     assertThat(database.collectionNames()).isEmpty();
+  }
+
+  @Test
+  void watch_documentWithCorruptBlocksIsErased_reportsTheRemovalFromItsRow()
+      throws InterruptedException {
+    pleach.close();
+    pleach = open();
+    Collection reopened = pleach.databases().get(0).collection("people");
+    BlockingQueue<ChangeEvent> events = new LinkedBlockingQueue<>();
+    reopened.watch(events::add);
+    store.corruptBody(reopened.documentId(7));
+
+    reopened.eraseById(7);
+    reopened.insertOne(Document.EMPTY);
+
+    ChangeEvent event = events.take();
+    assertThat(event.kind()).isEqualTo(ChangeEvent.Kind.REMOVED);
+    assertThat(event.before()).contains(person(7));
   }
 }

@@ -248,6 +248,16 @@ public final class ChangePublisher implements CommitListener {
     return readIfWatched(name, this::publishedState);
   }
 
+  /**
+   * Like {@link #stateIfWatched}, but returns the empty state for a corrupt document, because no
+   * repair will report its removal.
+   */
+  Optional<DocumentSnapshot> stateBeforeRemoval(DocumentName name) {
+    return isWatched(name)
+        ? Optional.of(stateIfWatched(name).orElseGet(() -> documents.emptyState(name)))
+        : Optional.empty();
+  }
+
   private Optional<DocumentSnapshot> readIfWatched(
       DocumentName name, Function<DocumentName, DocumentSnapshot> read) {
     try {

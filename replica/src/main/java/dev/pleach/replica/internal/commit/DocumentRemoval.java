@@ -232,7 +232,7 @@ public final class DocumentRemoval {
             rows.add(ChangeLog.recordErasure(name, commitNumber));
           }
           if (cause == ChangeCause.ERASED || PartialScopeRecord.exists(store, name.scope())) {
-            publisher.stateIfWatched(name).ifPresent(state -> statesBefore.put(id, state));
+            publisher.stateBeforeRemoval(name).ifPresent(state -> statesBefore.put(id, state));
           }
           if (local.hidden().contains(id)) {
             states.add(HiddenDocuments.deletion(id));

@@ -35,7 +35,8 @@ final class HidingCommit implements PendingCommit {
   @Override
   public Batch toBatch() {
     names.forEach(
-        name -> publisher.stateIfWatched(name).ifPresent(state -> statesBefore.put(name, state)));
+        name ->
+            publisher.stateBeforeRemoval(name).ifPresent(state -> statesBefore.put(name, state)));
     statesBefore.forEach(publisher::beforeVisibilityChange);
     List<StateRecord> records =
         names.stream().map(name -> hidden.record(name.documentId())).toList();

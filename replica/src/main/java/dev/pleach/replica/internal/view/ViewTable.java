@@ -148,6 +148,21 @@ public final class ViewTable {
     return index.get(ROWS_TABLE, rowKey(terminated(key), document));
   }
 
+  /** Returns the value of the first row of a document. The table must not read a snapshot. */
+  public Optional<byte[]> firstValueOf(DocumentId document) {
+    byte[] prefix = RowKeys.concat(name, document.bytes());
+    List<byte[]> keys = new ArrayList<>();
+    index.scan(
+        BY_DOCUMENT_TABLE,
+        prefix,
+        prefix,
+        (key, value) -> {
+          keys.add(Arrays.copyOfRange(key, prefix.length, key.length));
+          return false;
+        });
+    return keys.stream().findFirst().flatMap(key -> index.get(ROWS_TABLE, rowKey(key, document)));
+  }
+
   /** Returns the last row whose key is less than the given key. */
   public Optional<ViewRow> last(byte[] before) {
     List<ViewRow> found = new ArrayList<>();
