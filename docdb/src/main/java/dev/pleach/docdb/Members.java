@@ -11,11 +11,13 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.history.MemberNames;
 import dev.pleach.docdb.internal.network.InviteFactory;
+import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.MetadataRecords;
@@ -87,6 +89,10 @@ import org.slf4j.LoggerFactory;
 public final class Members {
   private static final Logger LOG = LoggerFactory.getLogger(Members.class);
   private static final int ID_CHARS_MIN = 4;
+  private static final int ID_CHARS = 16;
+
+  /** The time for which {@link #acceptWrites} waits for the documents of restored collections. */
+  private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Replica replica;
   private final EngineInvoker executor;
@@ -182,7 +188,7 @@ public final class Members {
   }
 
   static String id(Cid member) {
-    return member.digest().hex().substring(0, 16);
+    return member.digest().hex().substring(0, ID_CHARS);
   }
 
   /** Returns the names of the collections that are known on this device, keyed by scope. */
@@ -250,24 +256,61 @@ public final class Members {
   /**
    * Returns the {@code _id} of each document on this device that contains revoked writes of a
    * member, grouped by collection name. The result includes the documents with content that exists
-   * only in a revoked purge of the member.
+   * only in a revoked purge of the member. A collection whose creation or drop is revoked is
+   * included even without a document.
    *
    * @param member the member, identified as for {@link #grant}
    */
   public Map<String, List<Value>> revokedWrites(String member) {
     Cid id = findMemberId(member);
-    return idsByCollection(await(() -> members.revokedWrites(id)));
+    Map<ScopeId, List<DocumentId>> found = await(() -> members.revokedWrites(id));
+    Map<String, List<Value>> ids = idsByCollection(found);
+    catalogueEntries(found).forEach(name -> ids.putIfAbsent(name, List.of()));
+    return ids;
+  }
+
+  /** Returns the names of the collections whose entries in the catalogue are among documents. */
+  private List<String> catalogueEntries(Map<ScopeId, List<DocumentId>> documents) {
+    return database
+        .collectionsIfReadable()
+        .map(DatabaseCollections::catalogue)
+        .filter(catalogue -> catalogue.secrets().known().hasAll())
+        .map(catalogue -> documents.get(catalogue.scope()))
+        .stream()
+        .flatMap(entries -> ids(Catalogue.LISTING, entries).stream())
+        .flatMap(entry -> CollectionName.fromId(entry).stream())
+        .toList();
   }
 
   /**
    * Gives all {@link #revokedWrites} of a member effect on all devices. The role of the member does
    * not change, and its revoked erasures and purges stay void.
    *
+   * <p>If the writes restore a collection, the call syncs for up to ten seconds, and also accepts
+   * the member's writes in that collection. Writes that arrive later are reported, and need another
+   * call.
+   *
    * @throws NotAllowedException if this device is no admin
    */
   public void acceptWrites(String member) {
     Cid id = findMemberId(member);
-    executor.awaitWrite(() -> members.acceptWrites(id));
+    Set<ScopeId> restored =
+        catalogueEntries(await(() -> members.revokedWrites(id))).stream()
+            .filter(name -> !database.requireCollections().states().exists(name))
+            .map(
+                name ->
+                    database.requireCollections().catalogue().secrets().membership(name).scopeId())
+            .collect(Collectors.toSet());
+    executor.runWrite(
+        () -> {
+          await(() -> members.acceptWrites(id));
+          if (!restored.isEmpty()) {
+            // Devices neither sync nor search a collection until its creation is accepted.
+            await(() -> replica.syncOnce(RESTORE_TIMEOUT));
+            await(() -> members.acceptWrites(id, restored::contains));
+          }
+          return id;
+        });
   }
 
   private Map<String, List<Value>> idsByCollection(Map<ScopeId, List<DocumentId>> found) {

@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.replica.Problem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,7 @@ class AcceptWritesTest extends MemberFixture {
   }
 
   @Test
-  void acceptWrites_restoresACollection_reportsAndRestoresItsDocumentsAfterTheirArrival() {
+  void acceptWrites_restoresACollectionOffline_reportsItsDocumentsAfterTheirArrival() {
     fill(owner.pleach().createPrivateDatabase("owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
@@ -59,8 +60,9 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
     problems.clear();
 
+    network.partition(owner);
     members(owner).acceptWrites("bob");
-    network.settle();
+    heal();
     assertThat(problems).extracting(Problem::kind).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
     members(owner).acceptWrites("bob");
     network.settle();
@@ -83,5 +85,43 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
 
     assertNotes(owner, "first", "late");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void acceptWrites_restoresACollection_restoresItsDocuments(boolean isStoredLocally) {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    TestDevice carol = add("carol", Role.ADMIN);
+    TestDevice bob = add("bob", Role.WRITE);
+    network.partition(owner);
+    database(bob).createCollection("trips").insertOne(Document.of("_id", "lake"));
+    network.settle();
+    members(owner).revoke("bob");
+    heal();
+    if (isStoredLocally) {
+      network.disconnectAll();
+    }
+
+    members(isStoredLocally ? carol : owner).acceptWrites("bob");
+    heal();
+
+    assertThat(database(owner).collection("trips").findById("lake")).isPresent();
+    assertThat(members(owner).revokedWrites("bob")).isEmpty();
+  }
+
+  @Test
+  void revokedWrites_createdAndDroppedCollections_namesTheCollections() {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    network.partition(owner);
+    database(bob).createCollection("trips");
+    database(bob).dropCollectionEverywhere("notes");
+    network.settle();
+    members(owner).revoke("bob");
+    heal();
+
+    assertThat(members(owner).revokedWrites("bob"))
+        .isEqualTo(Map.of("notes", List.of(), "trips", List.of()));
   }
 }

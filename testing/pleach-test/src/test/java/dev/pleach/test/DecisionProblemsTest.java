@@ -280,12 +280,11 @@ class DecisionProblemsTest {
     team.connect();
     assertThat(team.database(bob).syncState().unsentDocuments()).isEqualTo(1);
 
-    // The first call restores the collection, whose documents only then reach the admin.
-    for (int call = 0; call < 2; call++) {
-      assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
-      members(ann).acceptWrites("bob");
-      team.connect();
-    }
+    assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
+    members(ann).acceptWrites("bob");
+    team.connect();
+
+    assertThat(unresolved(ann)).isEmpty();
     assertThat(team.collection(ann, "trips").countDocuments()).isEqualTo(1);
     assertThat(team.database(bob).syncState().isSaved()).isTrue();
   }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 public final class Catalogue {
   /** The name of the scope that contains the list. */
-  static final String LISTING = "";
+  public static final String LISTING = "";
 
   private final Replica replica;
   private final OpenResources resources;
