@@ -33,7 +33,10 @@ enum CutoffMarker {
   SEARCHED,
 
   /** Names earlier listings of the same decision, and the blocks that they no longer contain. */
-  WITHDRAWN;
+  WITHDRAWN,
+
+  /** The removal of a device refuses the open request of the device to join again. */
+  REFUSES_JOIN;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

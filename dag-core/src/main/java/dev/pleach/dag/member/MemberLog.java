@@ -282,9 +282,10 @@ public final class MemberLog {
     return node.entry() instanceof Entry.RemoveDevice removal
         && removal.device().equals(device)
         && !CutoffMarker.isVoluntary(removal)
-        && !new Accounts(at(node.links().stream().map(EntryNode::cid).toList()))
-            .removalRequests()
-            .contains(device);
+        && (removal.cutoff().has(CutoffMarker.REFUSES_JOIN)
+            || !new Accounts(at(node.links().stream().map(EntryNode::cid).toList()))
+                .removalRequests()
+                .contains(device));
   }
 
   /**

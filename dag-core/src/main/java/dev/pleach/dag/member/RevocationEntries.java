@@ -129,7 +129,13 @@ public final class RevocationEntries {
 
   /** Creates the entries that remove a device. */
   public List<byte[]> removeDevice(PublicKey device, ReceivedBlocks received) {
-    return removeDevice(device, CutoffEncoder.encode(received, scope -> false));
+    // Earlier releases answer a request with the same entry, so a refusal needs a marker.
+    boolean refusesJoin = new Accounts(state).removalRequests().contains(device);
+    return removeDevice(
+        device,
+        CutoffEncoder.encode(received, scope -> false).stream()
+            .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
+            .toList());
   }
 
   /** Creates the entry with which a member gives up a device. All its writes stay in effect. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
+import dev.pleach.replica.SyncReason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -216,5 +217,38 @@ class UnusedInviteTest extends MemberFixture {
     heal();
 
     assertNotes(phone, "first", "second");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void join_expiryNotRecordedByAnAdmin_reportsTheExpiry(boolean wasMember) {
+    TestDevice bob = add("bob", Role.WRITE);
+    if (wasMember) {
+      members(join(phone, inviteBob())).signOut();
+    }
+    Invite invite = members(owner).inviteDevice("bob", Optional.of(Duration.ofHours(1)));
+    network.settle();
+    owner.stop();
+    bob.setClockOffset(Duration.ofDays(1));
+    phone.setClockOffset(Duration.ofDays(1));
+
+    join(phone, invite);
+
+    assertThat(database(phone).syncState().reason()).contains(SyncReason.INVITE_EXPIRED);
+  }
+
+  @Test
+  void removeDevice_requestToJoinAgainWasReceived_endsTheJoin() {
+    join(phone, invite("bob", Role.WRITE));
+    members(owner).revoke("bob");
+    Invite invite = invite("carol", Role.WRITE);
+    network.settle();
+    phone.pleach().join(invite);
+    network.pass(Duration.ofMillis(150)); // The admin device answers after 200 ms.
+
+    members(owner).removeDevice(phone.peerId());
+
+    assertPhoneStaysRemoved();
+    assertNotes(join(phone, invite), "first", "secret");
   }
 }
