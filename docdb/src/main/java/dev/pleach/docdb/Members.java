@@ -41,8 +41,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -420,7 +422,7 @@ public final class Members {
    *     member with that role
    */
   public Invite inviteDevice(String member, Optional<Duration> expires) {
-    Cid id = findMemberId(member);
+    Cid id = findMemberId(member, Accounts::hasSignedOutDevice);
     InviteSecret secret = newSecret();
     Invite created = createInvite(secret, false);
     executor.awaitWrite(
@@ -653,24 +655,55 @@ public final class Members {
         || member.devices().stream().anyMatch(device -> !device.isOut());
   }
 
-  private Cid findMemberId(String text) {
-    MemberState state = await(members::state);
-    String nameOrId = text.strip();
-    Accounts accounts = new Accounts(state);
+  /**
+   * Returns the members with an id, a name or a prefix of an id. A device chooses its own name, so
+   * such a name must not take precedence over the id of another member.
+   */
+  private List<dev.pleach.dag.member.Member> findMatches(Accounts accounts, String nameOrId) {
     List<dev.pleach.dag.member.Member> all = accounts.list();
-    List<dev.pleach.dag.member.Member> found = new ArrayList<>();
-    for (dev.pleach.dag.member.Member member : all) {
-      if (nameOrId.equalsIgnoreCase(name(member))) {
-        found.add(member);
-      }
+    String idPrefix = nameOrId.toLowerCase(Locale.ROOT);
+    List<dev.pleach.dag.member.Member> byId =
+        all.stream()
+            .filter(
+                one ->
+                    idPrefix.length() >= ID_CHARS_MIN
+                        && one.id().digest().hex().startsWith(idPrefix))
+            .toList();
+    if (!byId.isEmpty() && idPrefix.length() >= ID_CHARS) {
+      return byId;
     }
-    if (found.isEmpty() && nameOrId.length() >= ID_CHARS_MIN) {
-      String idPrefix = nameOrId.toLowerCase(Locale.ROOT);
-      all.stream().filter(one -> one.id().digest().hex().startsWith(idPrefix)).forEach(found::add);
-    }
+    List<dev.pleach.dag.member.Member> byName =
+        all.stream().filter(one -> nameOrId.equalsIgnoreCase(name(one))).toList();
+    return byName.stream().anyMatch(this::isNamedByInviter)
+        ? byName
+        : Stream.concat(byName.stream(), byId.stream()).distinct().toList();
+  }
+
+  private boolean isNamedByInviter(dev.pleach.dag.member.Member member) {
+    return !await(() -> members.nameOf(member)).orElse("").isEmpty();
+  }
+
+  private Cid findMemberId(String text) {
+    return findMemberId(text, (accounts, member) -> false);
+  }
+
+  /**
+   * Finds a member. A member who has lost all devices is often invited again under the same name,
+   * so the name then denotes the new member.
+   *
+   * @param keepsName returns true for a member without a device that the name may still denote
+   */
+  private Cid findMemberId(
+      String text, BiPredicate<Accounts, dev.pleach.dag.member.Member> keepsName) {
+    String nameOrId = text.strip();
+    Accounts accounts = new Accounts(await(members::state));
+    List<dev.pleach.dag.member.Member> found = new ArrayList<>(findMatches(accounts, nameOrId));
     if (found.stream().filter(Members::hasDeviceOrInvite).count() == 1) {
       found.removeIf(
-          member -> !hasDeviceOrInvite(member)); // A member who lost all devices was re-invited.
+          one ->
+              !hasDeviceOrInvite(one)
+                  && nameOrId.equalsIgnoreCase(name(one))
+                  && !keepsName.test(accounts, one));
     }
     if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
       return accounts.idOf(found.get(0).id());

@@ -316,6 +316,15 @@ public final class Accounts {
     return row != null && row.isActive() && state.role(device).isEmpty();
   }
 
+  /** Returns true if a member has a role, and one of its devices has ever signed out. */
+  public boolean hasSignedOutDevice(Member member) {
+    return member.role().isPresent()
+        && member.devices().stream()
+            .map(device -> state.adminRecords().about(Revocations.subjectOf(device.key())))
+            .flatMap(all -> all.decisions().stream())
+            .anyMatch(Decision::isPlainSignOut);
+  }
+
   /** Returns the entry with which a device has joined, unless the device was removed since. */
   public Optional<Cid> joinOf(PublicKey device) {
     return Optional.ofNullable(state.devices().get(device))

@@ -125,6 +125,11 @@ record DeviceRecord(
         .isPresent();
   }
 
+  DeviceRecord withName(SealedName newName) {
+    return new DeviceRecord(
+        key, point, newName, changes, authors, isInvite, expiresMillis, usedBy, wasActive, cutoffs);
+  }
+
   DeviceRecord withUser(PublicKey device) {
     List<PublicKey> more = new ArrayList<>(usedBy);
     more.add(device);

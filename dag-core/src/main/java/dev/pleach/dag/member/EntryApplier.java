@@ -229,6 +229,11 @@ final class EntryApplier {
               inviteChange.invite()),
           RevocationCutoff.NONE);
       DeviceRecord joined = requirePresent(devices.get(device.key()));
+      Accounts accounts = new Accounts(before);
+      if (known != null && !accounts.idOf(known.member()).equals(accounts.idOf(joined.member()))) {
+        // An unnamed member is shown under the name of its device, which another user has chosen.
+        devices = devices.put(joined.key(), joined.withName(join.name()));
+      }
       adminRecords = adminRecords.with(adminRecords.requests().withJoin(joined, before, context));
     }
     bindAuthor(join.certificate());

@@ -26,9 +26,11 @@ record Rejoins(
   /**
    * An author key that stays with the member to which its device belonged before the removal.
    *
+   * @param name the name that the device had as a device of that member
    * @param removals the number of decisions about the device when the key was retired
    */
-  record RetiredAuthor(AuthorId author, PublicKey device, Cid member, int removals) {
+  record RetiredAuthor(
+      AuthorId author, PublicKey device, Cid member, SealedName name, int removals) {
     /** Returns true if a decision about the device only revokes the invite of a later sign-in. */
     boolean isExemptFrom(Decision decision) {
       return decision.subject().equals(Revocations.subjectOf(device))
@@ -61,7 +63,9 @@ record Rejoins(
       if (!all.containsKey(author)) {
         all =
             all.put(
-                author, new RetiredAuthor(author, device.key(), device.member(), removals.size()));
+                author,
+                new RetiredAuthor(
+                    author, device.key(), device.member(), device.name(), removals.size()));
       }
     }
     return new Rejoins(all, requests, unadmittedAuthors);
@@ -126,7 +130,8 @@ record Rejoins(
           DeviceRecord row = Objects.requireNonNull(state.devices().get(key));
           if (!row.member().equals(member)) {
             authors.sort(Comparator.comparingInt(row.authors()::indexOf));
-            devices.add(new Device(key, authors, row.name(), true));
+            SealedName name = Objects.requireNonNull(retiredAuthors.get(authors.get(0))).name();
+            devices.add(new Device(key, authors, name, true));
           }
         });
     devices.sort(Comparator.comparing(one -> one.key().hex()));

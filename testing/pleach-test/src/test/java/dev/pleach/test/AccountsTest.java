@@ -228,4 +228,52 @@ class AccountsTest extends MemberFixture {
     network.settle();
     assertNotes(tablet, "first", "kept", "restored", "revoked");
   }
+
+  @Test
+  void grant_deviceHasTakenAnIdAsItsName_neverPromotesThatDevice() {
+    TestDevice bob = add("bob", Role.WRITE);
+    String id = self(bob).id();
+    TestDevice namedAsId = join(network.device(id), invite("", Role.READ));
+    TestDevice namedAsPrefix = join(network.device(id.substring(0, 8)), invite("", Role.READ));
+
+    members(owner).grant(id, Role.ADMIN, List.of());
+    network.settle();
+
+    assertThat(self(bob).role()).contains(Role.ADMIN);
+    assertThat(self(namedAsId).role()).contains(Role.READ);
+    assertThatThrownBy(() -> members(owner).grant(namedAsPrefix.name(), Role.ADMIN, List.of()))
+        .hasMessageContaining("2 members match");
+  }
+
+  @Test
+  void inviteDevice_signedOutMemberHasTheSameName_isRefused() {
+    members(add("bob", Role.READ)).signOut();
+    join(network.device("other"), invite("bob", Role.ADMIN));
+
+    assertThatThrownBy(() -> inviteBob(database(owner))).hasMessageContaining("2 members match");
+  }
+
+  @Test
+  void inviteDevice_memberInvitedAgainAfterLosingItsDevice_addsToTheNewMember() {
+    members(owner).removeDevice(add("bob", Role.READ).peerId());
+    TestDevice replacement = join(network.device("replacement"), invite("bob", Role.WRITE));
+
+    assertThat(self(addPhone()).id()).isEqualTo(self(replacement).id());
+  }
+
+  @Test
+  void join_unnamedInvitesOnOneDevice_givesEachUserItsOwnName() {
+    TestDevice tablet = network.device("tablet");
+    for (String user : List.of("eve", "fred", "gina")) {
+      tablet.pleach().join(invite("", Role.WRITE), user).setName("db");
+      network.settle();
+      assertThat(self(tablet).name()).isEqualTo(user);
+      members(tablet).signOut();
+      network.settle();
+    }
+
+    assertThat(members(owner).list())
+        .extracting(Member::name)
+        .containsExactly("owner", "eve", "fred", "gina");
+  }
 }
