@@ -251,4 +251,14 @@ class UnusedInviteTest extends MemberFixture {
     assertPhoneStaysRemoved();
     assertNotes(join(phone, invite), "first", "secret");
   }
+
+  @Test
+  void join_nameIsTooLong_reportsTheNameAndKeepsTheInvite() {
+    Invite invite = invite("bob", Role.WRITE);
+    phone.pleach().join(invite, "x".repeat(2_000)).setName("db");
+    network.settle();
+
+    assertThat(members(phone).joinFailure().orElseThrow()).contains("name");
+    assertNotes(join(phone, invite), "first");
+  }
 }
