@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that writes count as saved exactly while the only peer has its copy. */
 @Tag("long")
@@ -88,6 +89,25 @@ class DeletedCopyTest extends HostFixture {
     network.pass(TIMEOUT.multipliedBy(2));
     assertThat(notes(peer).findById("note")).isPresent();
     assertThat(database(writer).syncState().isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void syncState_peerOfAnOwnReplicatorDeletesItsOnlyDatabase_isUnsaved(boolean isByOwner) {
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice peer = isByOwner ? owner : bob;
+    TestDevice writer = isByOwner ? bob : owner;
+    var unused = bob.pleach().replica().addReplicator(database(owner).invite().peers().get(0));
+    insert(writer, "note");
+    network.settle();
+    assertThat(database(writer).syncState().isSaved()).isTrue();
+
+    network.disconnectAll();
+    peer.pleach().deleteDatabase(id, UnsentChanges.DISCARD);
+    network.heal();
+    network.pass(TIMEOUT.multipliedBy(2));
+
+    assertThat(database(writer).syncState().isSaved()).isFalse();
   }
 
   @Test

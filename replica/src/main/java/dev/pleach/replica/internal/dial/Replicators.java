@@ -477,6 +477,12 @@ public final class Replicators {
               () ->
                   events.notifyReplicatorListeners(listener -> listener.replicatorAnswered(peer)));
     }
+    if (sharesNothing) {
+      ports
+          .scheduler()
+          .run(
+              () -> events.notifyReplicatorListeners(listener -> listener.peerSharesNothing(peer)));
+    }
   }
 
   public void close() {

@@ -12,4 +12,7 @@ public interface ReplicatorListener extends ReplicaListener {
    * shared.
    */
   default void replicatorAnswered(PeerId peer) {}
+
+  /** Called when any peer has reported its scopes, and none is shared. */
+  default void peerSharesNothing(PeerId peer) {}
 }

@@ -71,6 +71,20 @@ final class DepartureDetector implements PeerListener, ReplicatorListener {
             });
   }
 
+  /** The {@link ConfirmationChecker} asks only the peers that share a scope. */
+  @Override
+  public void peerSharesNothing(PeerId peer) {
+    links.unsharedScopes(peer).stream()
+        .filter(scope -> stored.lastAgreement(peer, scope).isPresent())
+        .filter(scope -> stored.areBothMembers(scope, peer.key()))
+        .map(commonScopes)
+        .distinct()
+        .forEach(
+            scope -> {
+              var unused = check(peer, scope);
+            });
+  }
+
   @Override
   public void peerDeclined(PeerId peer, ScopeId scope) {
     var unused = onDeclined(peer, scope);
