@@ -18,6 +18,7 @@ import dev.pleach.docdb.TextEvent;
 import dev.pleach.docdb.TextWatch;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.internal.watch.TextLease;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Subscription;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Handles the calls that read, edit and observe a collaborative text. */
@@ -223,26 +223,15 @@ final class TextCalls {
     String name = ObservationRegistry.name(in);
     String key = in.string("key");
     Collection collection = databases.collection(in);
-    TextLease lease = new TextLease(sync, ApiBridge.originalName(collection, in.value("id")));
-    AtomicBoolean existed = new AtomicBoolean(true);
     TextWatch watch =
         collection.watchText(
             in.value("id"),
             in.string("path"),
-            event -> {
-              if (existed.getAndSet(event.documentExists()) != event.documentExists()) {
-                lease.renew(); // An erasure gives the document a new id.
-              }
-              observations.send(name, toValue(key, event));
-            });
-    lease.renew();
-    leases.add(lease);
+            event -> observations.send(name, toValue(key, event)));
     observations.begin(
         name,
         () -> {
           watches.remove(key);
-          leases.remove(lease);
-          lease.close();
           watch.close();
         });
     watches.put(key, watch);

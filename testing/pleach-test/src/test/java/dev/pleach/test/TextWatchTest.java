@@ -229,4 +229,30 @@ class TextWatchTest {
     assertThat(ann.edit(0, insertion("b"))).hasValue(3);
     assertThat(ann.last().text()).isEqualTo("ba");
   }
+
+  @Example
+  void watch_documentOutsideTheSubscriptions_keepsTheDocumentUntilClosed() {
+    Mirror ann = new Mirror(team.ann, 1);
+    ann.edit(0, insertion("a"));
+    team.connect();
+    Mirror early = new Mirror(bob, 1);
+    team.database(bob).subscriptions("till").subscribe("none", Filter.eq("sum", -1));
+    passEvictionDelay();
+    assertThat(early.events).allMatch(TextEvent::documentExists);
+
+    Mirror late = new Mirror(bob, 1);
+    early.watch.close();
+    passEvictionDelay();
+    ann.edit(1, insertion("b"));
+    passEvictionDelay();
+    assertThat(late.last().text()).isEqualTo("ab");
+
+    late.watch.close();
+    passEvictionDelay();
+    assertThat(late.notes.findById(1)).isEmpty();
+  }
+
+  private void passEvictionDelay() {
+    team.network.pass(Duration.ofSeconds(10));
+  }
 }

@@ -208,6 +208,9 @@ final class JoinedCollections {
                         () -> {
                           CollectionScope scope = factory.create(resources, secrets, name).scope();
                           setLimits(scope);
+                          openCollections()
+                              .filter(open -> open.scope().name().equals(name))
+                              .forEach(open -> open.observers().renewLeases());
                           if (selection.isAwaitingInitialSync(name)
                               && initialSyncs.getOrDefault(name, done()).isDone()) {
                             initialSyncs.put(name, awaitInSync(name, scope.id()));

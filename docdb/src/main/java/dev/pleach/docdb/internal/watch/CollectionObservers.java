@@ -65,11 +65,13 @@ public final class CollectionObservers implements DocumentListener {
   private final class WatchedText {
     final TextObserver observer;
     final DocumentName originalName;
+    final TextLease lease;
     Optional<DocumentId> document = Optional.empty();
 
     WatchedText(TextObserver observer) {
       this.observer = observer;
       this.originalName = scope.idMapper().originalName(observer.id());
+      this.lease = new TextLease(replica.partialSync(), originalName);
     }
 
     void update(Optional<DocumentChange> change) {
@@ -78,6 +80,9 @@ public final class CollectionObservers implements DocumentListener {
         observer.onChange(change.get());
       } else if (!document.equals(Optional.of(current))) {
         observer.onState(replica.readOnLane(current));
+      }
+      if (!document.equals(Optional.of(current))) {
+        lease.renew();
       }
       document = Optional.of(current);
     }
@@ -104,10 +109,16 @@ public final class CollectionObservers implements DocumentListener {
     }
   }
 
+  /** Prevents the eviction of the watched texts, after the collection may have become partial. */
+  public void renewLeases() {
+    texts.forEach(text -> text.lease.renew());
+  }
+
   /** Removes all observers without reporting a removal of the collection. */
   public void clear() {
     endWatches();
     observations.clear();
+    texts.forEach(text -> text.lease.close());
     texts.clear();
     conflictWatchers.clear();
   }
@@ -415,6 +426,7 @@ public final class CollectionObservers implements DocumentListener {
           Watch watch =
               () -> {
                 text.observer.close();
+                text.lease.close();
                 texts.remove(text);
               };
           return result.apply(

@@ -14,6 +14,7 @@ import dev.pleach.docdb.Find;
 import dev.pleach.docdb.ResultChange;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
@@ -73,7 +74,9 @@ final class LiveQueries {
         queries.subscribe(peer.database().scope(name).scopeId());
       }
     }
-    if (run.has(Feature.TEXTS)) {
+    // A text watch keeps its document, but a sequential scenario predicts each eviction.
+    if (run.has(Feature.TEXTS)
+        && !(run.has(Feature.SEQUENTIAL) && run.has(Feature.SUBSCRIPTIONS))) {
       List.copyOf(peer.liveQueries.values()).forEach(LiveQueries::watchNewTexts);
     }
   }
@@ -83,10 +86,18 @@ final class LiveQueries {
       Value id = document.id().orElseThrow();
       StringBuilder text = new StringBuilder();
       if (texts.putIfAbsent(id, text) == null) {
-        collection.watchText(
-            id, "text", event -> event.patches().forEach(patch -> apply(patch, text)));
+        peer.textWatches.add(
+            collection.watchText(
+                id, "text", event -> event.patches().forEach(patch -> apply(patch, text))));
       }
     }
+  }
+
+  /** Lets a subscriber evict the documents of the watched texts. */
+  static void closeTextWatches(Peer peer) {
+    peer.textWatches.forEach(Watch::close);
+    peer.textWatches.clear();
+    peer.liveQueries.values().forEach(queries -> queries.texts.clear());
   }
 
   private static void apply(Patch patch, StringBuilder text) {

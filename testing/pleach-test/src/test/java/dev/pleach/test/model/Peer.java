@@ -29,6 +29,8 @@ final class Peer {
   /** The live queries of the current process, by collection. */
   final Map<String, LiveQueries> liveQueries = new TreeMap<>();
 
+  final List<Watch> textWatches = new ArrayList<>();
+
   final Map<String, FeedCopy> feedCopies = new TreeMap<>();
   final List<Watch> conflictHandlers = new ArrayList<>();
   Optional<UndoManager> undo = Optional.empty();
@@ -71,6 +73,7 @@ final class Peer {
         pleach -> {
           replica = Optional.of(pleach.replica());
           liveQueries.clear();
+          textWatches.clear();
           conflictHandlers.clear();
           undo = Optional.empty();
           clearUndoSteps();

@@ -124,6 +124,7 @@ final class SubscriptionActions {
   /** Compares each partial device with the owner, and then lets all devices sync everything. */
   static void checkAndSyncAll(Run run, List<Peer> writers) {
     run.log(Run.OWNER + " syncs all documents, and the peer filters and caches end");
+    run.peers.forEach(LiveQueries::closeTextWatches);
     for (String collection : DocumentLocation.COLLECTIONS) {
       run.owner().database().createCollection(collection);
       run.owner().database().subscriptions(collection).syncAll();

@@ -1,4 +1,4 @@
-package dev.pleach.browser.engine;
+package dev.pleach.docdb.internal.watch;
 
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.PartialSync;
@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Prevents the eviction of the document of an observed text. Thread-safe. */
-final class TextLease {
+public final class TextLease {
   private final PartialSync sync;
   private final DocumentName originalName;
   private Optional<CompletionStage<PartialSync.Lease>> current = Optional.empty();
   private boolean isClosed;
 
-  TextLease(PartialSync sync, DocumentName originalName) {
+  public TextLease(PartialSync sync, DocumentName originalName) {
     this.sync = sync;
     this.originalName = originalName;
   }
 
   /** Leases the document. Must be repeated if its id changes or its collection becomes partial. */
-  synchronized void renew() {
+  public synchronized void renew() {
     if (!isClosed && sync.needsLeases(originalName.scope())) {
       var next = sync.lease(originalName.scope(), List.of(originalName), false);
       release();
@@ -27,7 +27,7 @@ final class TextLease {
     }
   }
 
-  synchronized void close() {
+  public synchronized void close() {
     isClosed = true;
     release();
   }
