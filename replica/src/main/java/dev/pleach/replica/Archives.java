@@ -16,6 +16,7 @@ import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.archive.BlockRun;
+import dev.pleach.replica.internal.archive.ChunkExporter;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.event.AttachmentListener;
@@ -28,7 +29,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -146,11 +146,13 @@ public final class Archives {
       TransferProgress progress)
       throws IOException {
     try (ArchiveSnapshot snapshot = newSnapshot.get()) {
-      snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean includesAllChunks = content.includesAllChunks();
-      List<DocumentName> incomplete =
-          snapshot.referrersOf(set -> chunks.find(set.top().name()).isEmpty());
+      snapshot.copyScopes(
+          content.scopes(),
+          includesAllChunks ? List.of() : content.databases(),
+          content.chunks().orElse(bytes -> List.of()));
       List<ChunkSet> sets = snapshot.sets();
+      ChunkExporter exporter = new ChunkExporter(chunks, sets);
       boolean hasChunks = includesAllChunks || content.chunks().isPresent();
       ArchiveWriter writer =
           new ArchiveWriter(snapshot, progress)
@@ -162,14 +164,13 @@ public final class Archives {
           writer.write(
               content.databases(),
               content.invites(),
-              includesAllChunks
-                  ? this::visitAllChunks
-                  : to -> sets.forEach(set -> visitChunkTree(set.top(), to)),
+              includesAllChunks ? exporter::visitAll : exporter::visitReferenced,
               snapshot.blocks(),
               includesAllChunks
                   ? chunks.lastNumber()
                   : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
               out);
+      List<DocumentName> incomplete = snapshot.referrersOf(exporter::isIncomplete);
       boolean lacksNotes =
           written.names().size() < names.size()
               || written.incompleteScopes().size() < incompleteScopes.size();
@@ -178,30 +179,6 @@ public final class Archives {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-  }
-
-  private void visitAllChunks(Consumer<byte[]> visitor) {
-    byte[] from = new byte[0];
-    for (var page = chunks.page(from); !page.isEmpty(); page = chunks.page(from)) {
-      for (Map.Entry<Digest, byte[]> chunk : page.entrySet()) {
-        visitor.accept(chunk.getValue());
-        byte[] name = chunk.getKey().bytes();
-        from = Arrays.copyOf(name, name.length + 1);
-      }
-    }
-  }
-
-  /**
-   * Visits a chunk after its children, so that a store that has imported a chunk also has the
-   * children.
-   */
-  private void visitChunkTree(ChunkSet.Part part, Consumer<byte[]> visitor) {
-    Optional<byte[]> chunk = chunks.find(part.name());
-    chunk
-        .filter(any -> !part.isLeaf())
-        .flatMap(part::open)
-        .ifPresent(children -> children.forEach(one -> visitChunkTree(one, visitor)));
-    chunk.ifPresent(visitor);
   }
 
   /**

@@ -3,9 +3,12 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.car.CarReader;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
@@ -113,5 +116,88 @@ class HostBackupTest extends HostFixture {
         .singleElement()
         .asString()
         .contains("hosted attachment");
+  }
+
+  private static List<Integer> sectionStarts(byte[] archive) throws IOException {
+    ByteArrayInputStream in = new ByteArrayInputStream(archive);
+    CarReader reader = CarReader.open(in).orThrow();
+    List<Integer> starts = new ArrayList<>();
+    while (in.available() > 0) {
+      starts.add(archive.length - in.available());
+      assertThat(reader.next().orThrow()).isPresent();
+    }
+    return starts;
+  }
+
+  @Test
+  void restore_cutBeforeAnySection_isRejected() throws IOException {
+    attach(owner, "receipt");
+    hostAt(database(owner), host);
+    byte[] archive = backUp();
+    for (int length : sectionStarts(archive)) {
+      assertThatThrownBy(() -> host.pleach().restore(new ByteArrayInputStream(archive, 0, length)))
+          .hasMessageContaining("ends early");
+    }
+  }
+
+  @Test
+  void restore_lastChunkIsMissing_attachmentIsNotLocal() throws IOException {
+    Attachment video =
+        owner
+            .pleach()
+            .attachments()
+            .put(new ByteArrayInputStream(new byte[5 * PHOTO_BYTES]), "video/mp4");
+    notes(owner).insertOne(Document.of("video", video));
+
+    restoreWithoutLastChunk(host);
+
+    assertThat(host.pleach().attachments().isLocal(video)).isFalse();
+  }
+
+  private void restoreWithoutLastChunk(TestDevice device) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    owner.pleach().backup(out, BackupOptions.defaults());
+    List<Integer> starts = sectionStarts(out.toByteArray());
+    var cut = new ByteArrayInputStream(out.toByteArray(), 0, starts.get(starts.size() - 2));
+    assertThatThrownBy(() -> device.pleach().restore(cut)).hasMessageContaining("ends early");
+  }
+
+  @Test
+  void sync_downloadCompletesAnInterruptedRestore_uploadsAllChunks() throws IOException {
+    Attachment photo = attach(owner, "receipt");
+    TestDevice admin = add("admin", Role.ADMIN);
+    restoreWithoutLastChunk(admin);
+    network.settle();
+    admin.pleach().attachments().fetch(photo);
+    owner.stop();
+
+    hostAt(database(admin), host);
+    admin.pleach().sync(TIMEOUT);
+
+    assertThat(usedBytes(host)).isGreaterThan(PHOTO_BYTES);
+  }
+
+  @Test
+  void restore_archiveOfHostOnMember_readsTheAttachments() throws IOException {
+    Attachment photo = photoOfLostPhone();
+    byte[] archive = backUp();
+    host.stop();
+
+    owner.pleach().restore(new ByteArrayInputStream(archive));
+
+    assertReads(owner, photo);
+  }
+
+  @Test
+  void backup_droppedCollection_containsItsAttachments() throws IOException {
+    Attachment photo = attach(owner, "receipt");
+    database(owner).dropCollectionEverywhere("notes");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    database(owner).backup(out);
+    owner.stop();
+
+    host.pleach().restore(new ByteArrayInputStream(out.toByteArray()));
+
+    assertReads(host, photo);
   }
 }

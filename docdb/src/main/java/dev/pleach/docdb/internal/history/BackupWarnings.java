@@ -83,7 +83,7 @@ final class BackupWarnings {
         .filter(
             state ->
                 new AttachmentFinder()
-                    .in(state.canonicalBytes()).stream().anyMatch(this::isMissing))
+                    .in(state.canonicalBytes()).stream().anyMatch(set -> !isIntact(set.top())))
         .map(DocumentSnapshot::toValue)
         .map(
             value ->
@@ -92,8 +92,13 @@ final class BackupWarnings {
                     : name.documentId().hex());
   }
 
-  private boolean isMissing(ChunkSet set) {
-    return replica.chunks().find(set.top().name()).isEmpty();
+  private boolean isIntact(ChunkSet.Part part) {
+    return replica
+        .chunks()
+        .find(part.name())
+        .flatMap(part::open)
+        .filter(children -> children.stream().allMatch(this::isIntact))
+        .isPresent();
   }
 
   /** Describes the databases that wait to be left, which a restore does not join. */

@@ -3,6 +3,8 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
@@ -16,14 +18,18 @@ import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Node;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
 import dev.pleach.replica.Archives;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -295,5 +301,31 @@ class BackupsTest {
     assertThat(otherCollection.importDocument(bytes)).isTrue();
     assertThatThrownBy(() -> otherCollection.exportDocument("none"))
         .hasMessageContaining("no document");
+  }
+
+  @Test
+  void backup_leafChunkIsCorrupt_warns() throws IOException {
+    InMemStore damaged = InMemStore.create();
+    try (Pleach node =
+        Pleach.open(PleachOptions.builder(damaged, InMemKeyStore.create()).build())) {
+      Database album = node.database("album");
+      var photo = node.attachments().put(new ByteArrayInputStream(new byte[100_000]), "image/png");
+      album.createCollection("photos").insertOne(Document.of("photo", photo));
+      List<IndexRow> rows = new ArrayList<>();
+      damaged
+          .indexes()
+          .scan(
+              "chunk",
+              new byte[0],
+              new byte[0],
+              (key, chunk) ->
+                  chunk.length < 1_000
+                      || !rows.add(IndexRow.put("chunk", key, new byte[chunk.length])));
+      damaged.commit(new Batch(List.of(), List.of(), rows, List.of()));
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+      assertThat(List.of(album.backup(out), node.backup(out, BackupOptions.defaults())))
+          .allMatch(result -> result.warnings().toString().contains("lacks attachments"));
+    }
   }
 }

@@ -48,6 +48,9 @@ public final class ArchiveReader {
   private long blocksRead;
   private long omittedChunks;
 
+  /** True if the last list was empty, which announces the markers. */
+  private boolean expectsMarkers;
+
   /** Reads the manifest. */
   public ArchiveReader(CarReader car) throws IOException {
     this.car = car;
@@ -93,6 +96,7 @@ public final class ArchiveReader {
     }
     previousList = Optional.of(section.cid());
     lists++;
+    expectsMarkers = list.parts().isEmpty() && list.skipped().isEmpty();
     for (Cid unused : list.skipped()) {
       readBlock(unused);
     }
@@ -140,7 +144,7 @@ public final class ArchiveReader {
     long done = blocksRead;
     long total = blocksRead;
     long sections = 0;
-    boolean isComplete = true;
+    boolean isComplete = !expectsMarkers;
     for (Optional<byte[]> next = nextBytes(); next.isPresent(); next = nextBytes(), sections++) {
       boolean isMarker = ArchiveMarker.isMarker(car.roots().get(0), next.get());
       if (isMarker || group.size() == ChunkTable.CHUNKS_PER_BATCH) {

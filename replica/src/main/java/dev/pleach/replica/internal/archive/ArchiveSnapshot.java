@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.archive;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -64,9 +65,15 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
 
   /**
    * Copies all documents of the selected scopes, and records the chunk sets that they reference.
+   *
+   * @param databases the databases whose references are needed even in the scopes that are not
+   *     joined
    */
-  public void copyScopes(Predicate<ScopeId> isWanted, ChunkSet.Finder finder) {
-    copy(SnapshotReader.ofScopes(local, scopes, isWanted, finder));
+  public void copyScopes(
+      Predicate<ScopeId> isWanted, List<DatabaseId> databases, ChunkSet.Finder finder) {
+    copy(
+        engineCalls.call(
+            () -> SnapshotReader.ofScopes(local, scopes, isWanted, databases, finder)));
   }
 
   /** Copies the given documents, skipping those that are not stored here. */

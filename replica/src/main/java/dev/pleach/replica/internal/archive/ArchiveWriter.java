@@ -48,6 +48,9 @@ public final class ArchiveWriter {
   private long corruptChunks;
   private long skippedChunks;
 
+  /** True if an empty last list announces the markers, so that a reader notices their absence. */
+  private boolean announcesMarkers;
+
   public ArchiveWriter(BlockSource source, TransferProgress progress) {
     this.source = source;
     this.progress = progress;
@@ -71,6 +74,7 @@ public final class ArchiveWriter {
     AtomicLong allChunks = new AtomicLong(chunksExpected);
     hosted.ifPresent(
         one -> one.forEachUpload(hostedLogs, (upload, count) -> allChunks.addAndGet(count)));
+    announcesMarkers = allChunks.get() + skippedChunks + records.size() > 0;
     try {
       Pass dryRun = new Pass(Optional.empty(), 0, blocksExpected + allChunks.get());
       dryRun.run();
@@ -140,7 +144,7 @@ public final class ArchiveWriter {
     return corruptChunks;
   }
 
-  /** Writes the sections after the blocks. An archive without such sections gets no markers. */
+  /** Writes the sections after the blocks. */
   private final class ChunkWriter {
     private final CarWriter car;
     private final Cid manifest;
@@ -173,7 +177,8 @@ public final class ArchiveWriter {
             new ArchiveMarker(ArchiveMarker.Kind.OMITTED, skippedChunks + corruptChunks)
                 .encode(manifest));
       }
-      if (sections > 0) {
+      if (announcesMarkers || sections > 0) {
+        beginOnce();
         add(new ArchiveMarker(ArchiveMarker.Kind.END, sections).encode(manifest));
       }
     }
@@ -186,10 +191,19 @@ public final class ArchiveWriter {
       }
     }
 
-    private void add(byte[] bytes) {
-      if (sections++ == 0) {
-        add(new ArchiveMarker(ArchiveMarker.Kind.BEGIN, total - done).encode(manifest));
+    private void beginOnce() {
+      if (sections == 0) {
+        writeSection(new ArchiveMarker(ArchiveMarker.Kind.BEGIN, total - done).encode(manifest));
       }
+    }
+
+    private void add(byte[] bytes) {
+      beginOnce();
+      writeSection(bytes);
+    }
+
+    private void writeSection(byte[] bytes) {
+      sections++;
       byte[] section = DagCbor.encode(Value.of(bytes));
       write(car, Cid.ofDagCbor(section), section);
     }
@@ -231,7 +245,12 @@ public final class ArchiveWriter {
     void run() {
       source.forEach(this::add);
       current.ifPresent(this::closePart);
-      closeList();
+      if (!parts.isEmpty()) {
+        closeList();
+      }
+      if (announcesMarkers) {
+        closeList();
+      }
     }
 
     private void add(DocumentName name, SignedBlock block) {
@@ -260,9 +279,6 @@ public final class ArchiveWriter {
     }
 
     private void closeList() {
-      if (parts.isEmpty()) {
-        return;
-      }
       byte[] list = new ArchiveFormat.BlockList(parts, previous).encode();
       Cid cid = Cid.ofDagCbor(list);
       car.ifPresent(

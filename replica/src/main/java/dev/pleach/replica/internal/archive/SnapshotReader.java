@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.archive;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -9,11 +10,12 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.sync.DocumentBlocks;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.event.DocumentRemovalListener;
 import dev.pleach.replica.internal.scope.BlockOpener;
-import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -76,6 +78,9 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
   /** The selected documents that a removal is about to delete. */
   private final Map<DocumentId, DocumentName> removing = new HashMap<>();
 
+  /** The private scopes that can be decrypted without being joined, such as dropped collections. */
+  private final Map<ScopeId, ScopeMembership> listedScopes = new HashMap<>();
+
   private Optional<byte[]> from;
   private Optional<DocumentCursor> cursor = Optional.empty();
   private int round;
@@ -97,9 +102,22 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
   }
 
   static SnapshotReader ofScopes(
-      LocalStore local, Scopes scopes, Predicate<ScopeId> isInScope, ChunkSet.Finder finder) {
-    return new SnapshotReader(
-        local, scopes, isInScope, name -> true, finder, Optional.of(new byte[0]));
+      LocalStore local,
+      Scopes scopes,
+      Predicate<ScopeId> isInScope,
+      List<DatabaseId> databases,
+      ChunkSet.Finder finder) {
+    SnapshotReader reader =
+        new SnapshotReader(
+            local, scopes, isInScope, name -> true, finder, Optional.of(new byte[0]));
+    for (DatabaseId database : databases) {
+      if (!scopes.scopesOf(database).isEmpty()) {
+        scopes.logs().log(database).state().scopes().stream()
+            .map(secret -> ScopeMembership.closed(secret, database))
+            .forEach(scope -> reader.listedScopes.put(scope.scopeId(), scope));
+      }
+    }
+    return reader;
   }
 
   static SnapshotReader ofDocuments(LocalStore local, Scopes scopes, List<DocumentName> names) {
@@ -222,13 +240,19 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
    */
   private long read(DocumentCursor document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
-    BlockOpener opener = new HistoryReader(local, scopes).opener(document.name().scope());
+    ScopeId scope = document.name().scope();
+    ScopeAccess access =
+        Optional.ofNullable(listedScopes.get(scope))
+            .filter(listed -> scopes.find(scope).isEmpty())
+            .map(listed -> scopes.logs().accessFor(listed))
+            .orElseGet(() -> scopes.access(scope));
+    var opener = BlockOpener.views(local.purges()).opener(scope, access);
     long work = 0;
     while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
       SignedBlock next = document.blocks().next();
       blocks.add(next);
       finder
-          .in(opener.open(next.block()).payload())
+          .in(opener.apply(next.block()).payload())
           .forEach(set -> slice.sets().add(new Reference(document.name(), set)));
       work += 1 + next.block().length() / (ArchiveFormat.LIST_BYTES_THRESHOLD / BLOCKS_PER_SLICE);
     }

@@ -184,13 +184,23 @@ public final class AttachmentInventory {
         || local.tombstones().isErased(reference.scope, reference.document)) {
       return false;
     }
-    return refCounts
-            .find(reference.id)
-            .filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY))
-            .isPresent()
-        || setOf(reference)
-            .filter(set -> chunkSets.contains(set.id(), set.top().name()))
-            .isPresent();
+    ChunkSetRow row = refCounts.find(reference.id).orElseThrow();
+    boolean isOwn = row.hasAnyFlag(ChunkSetRow.LOCAL_ONLY);
+
+    return (isOwn && !row.hasAnyFlag(ChunkSetRow.ADOPTED))
+        || setOf(reference).map(set -> isIndexed(set, row)).orElse(isOwn);
+  }
+
+  /**
+   * Returns true if the index lists all chunks of a set. A download does not index the chunks that
+   * an interrupted import has left, so this method schedules their indexing.
+   */
+  private boolean isIndexed(ChunkSet set, ChunkSetRow row) {
+    boolean hasRoot = chunkSets.contains(set.id(), set.top().name());
+    if (hasRoot && !row.hasAnyFlag(ChunkSetRow.ADOPTED)) {
+      chunkSets.adoptIfStored(set);
+    }
+    return hasRoot && row.bytes >= set.length();
   }
 
   /** Returns a page of the chunks of an attachment, in the order of their hashes. */

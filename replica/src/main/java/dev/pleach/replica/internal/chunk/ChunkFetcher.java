@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,7 @@ public final class ChunkFetcher {
   private final Scheduler scheduler;
   private final ChunkTable table;
   private final BiFunction<PeerId, Digest, Optional<byte[]>> restricted;
+  private final Function<Digest, Optional<byte[]>> restrictedForSelf;
   private final Map<Digest, Fetch> fetches = new LinkedHashMap<>();
 
   /**
@@ -122,14 +124,21 @@ public final class ChunkFetcher {
   private boolean isRoundScheduled;
 
   public ChunkFetcher(Scheduler scheduler, ChunkTable table) {
-    this(scheduler, table, (peer, name) -> Optional.empty());
+    this(scheduler, table, (peer, name) -> Optional.empty(), name -> Optional.empty());
   }
 
-  /** Creates a fetcher whose exchanges also serve the chunks that only some peers may download. */
+  /**
+   * Creates a fetcher whose exchanges also serve the chunks that only some peers may download.
+   *
+   * @param restrictedForSelf finds a restricted chunk that this device may read, for example from
+   *     the archive of a host
+   */
   public ChunkFetcher(
       Scheduler scheduler,
       ChunkTable table,
-      BiFunction<PeerId, Digest, Optional<byte[]>> restricted) {
+      BiFunction<PeerId, Digest, Optional<byte[]>> restricted,
+      Function<Digest, Optional<byte[]>> restrictedForSelf) {
+    this.restrictedForSelf = restrictedForSelf;
     this.restricted = restricted;
     this.scheduler = scheduler;
     this.table = table;
@@ -193,6 +202,11 @@ public final class ChunkFetcher {
 
   /** Fetches a chunk; fails with {@link ChunkUnavailableException} if no peer has it. */
   public CompletableFuture<byte[]> fetch(Digest name) {
+    Optional<byte[]> stored =
+        restrictedForSelf.apply(name).filter(chunk -> Digest.sha256(chunk).equals(name));
+    if (stored.isPresent()) {
+      return CompletableFuture.completedFuture(stored.get());
+    }
     Fetch fetch = fetches.get(name);
     if (fetch == null) {
       fetch = new Fetch(name, nextNumber++);

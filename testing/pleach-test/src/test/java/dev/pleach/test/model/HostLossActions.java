@@ -1,10 +1,12 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.car.CarReader;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.Archives;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.TestDevice;
 import java.io.ByteArrayInputStream;
@@ -12,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +49,7 @@ final class HostLossActions {
       }
       run.host().restore(run.model.emptyHost.orElseThrow());
       run.host().pleach().restore(new ByteArrayInputStream(run.model.hostArchive.orElseThrow()));
+      checkCutArchiveIsRejected(run, run.model.hostArchive.orElseThrow());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -57,6 +61,20 @@ final class HostLossActions {
         Invariant.DURABILITY,
         () -> "the restored host lacks its user, an edit or an attachment");
     run.resetLinks();
+  }
+
+  /** Cuts an archive after its last document. Only the later sections are CBOR byte strings. */
+  private static void checkCutArchiveIsRejected(Run run, byte[] archive) throws IOException {
+    ByteArrayInputStream in = new ByteArrayInputStream(archive);
+    CarReader reader = CarReader.open(in).orThrow();
+    int length = 0;
+    while ((reader.next().orThrow().orElseThrow().bytes()[0] & 0xe0) != 0x40) {
+      length = archive.length - in.available();
+    }
+    run.check(
+        Archives.documents(Arrays.copyOf(archive, length)).refusal().isPresent(),
+        Invariant.DURABILITY,
+        () -> "the archive of the host is valid without its users and attachments");
   }
 
   /** Reinstalls the host with its keys. The owner must notice the loss, and hosts again. */
