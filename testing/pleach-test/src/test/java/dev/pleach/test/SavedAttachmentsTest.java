@@ -204,4 +204,51 @@ class SavedAttachmentsTest extends HostFixture {
 
     assertThat(other.syncState().unsentAttachments()).isOne();
   }
+
+  @Test
+  void syncState_hostRefusesAnAcceptedPhoto_isUnsaved() throws IOException {
+    TestDevice bob = add("bob", Role.WRITE);
+    Attachment photo = attach(bob, "receipt");
+    network.settle();
+    assertReads(owner, photo);
+    bob.pleach().deleteDatabase(database(bob).id(), UnsentChanges.KEEP);
+
+    hostAt(database(owner), newHost("small", PHOTO_BYTES / 2));
+
+    assertThat(unsent(owner)).isOne();
+  }
+
+  @Test
+  void stopHostingAt_photoHasMovedToAnotherDatabase_keepsThePhoto() throws IOException {
+    Attachment photo = photoOfLostPhone();
+    owner
+        .pleach()
+        .privateDatabase("other")
+        .createCollection("copies")
+        .insertOne(Document.of("photo", photo));
+    notes(owner).deleteOne(Filter.eq("_id", "receipt"));
+
+    database(owner).stopHostingAt(host.address().text(), "user", UnsentChanges.KEEP);
+    host.stop();
+
+    assertReads(owner, photo);
+  }
+
+  @Test
+  void createCollection_wasDroppedWithAnUnsentPhoto_uploadsThePhoto() throws IOException {
+    hostAt(database(owner), host);
+    TestDevice bob = add("bob", Role.WRITE);
+    host.stop();
+    attach(bob, "receipt");
+    network.pass(TIMEOUT);
+    database(owner).dropCollectionEverywhere("notes");
+    network.pass(TIMEOUT);
+    host.start();
+    network.settle();
+
+    database(owner).createCollection("notes");
+    network.settle();
+
+    assertThat(usedBytes(host)).isGreaterThan(PHOTO_BYTES);
+  }
 }

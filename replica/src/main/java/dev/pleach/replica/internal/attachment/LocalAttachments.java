@@ -335,6 +335,18 @@ public final class LocalAttachments {
     return hasChanged;
   }
 
+  /** Records that a host lacks attachments. A delivery to an unknown peer then no longer counts. */
+  public void markMissing(PeerId host, ScopeId scope, List<Digest> ids) {
+    withdraw(host, scope, ids);
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    ids.stream()
+        .filter(
+            id ->
+                refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.DELIVERED)).isPresent())
+        .forEach(id -> edit.rowFor(id).clearFlags(ChunkSetRow.DELIVERED));
+    edit.write();
+  }
+
   /** Withdraws all confirmations of a peer in a scope. */
   public void withdrawAll(PeerId peer, ScopeId scope) {
     load();

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.port.PeerId;
@@ -16,6 +17,7 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,15 +62,7 @@ final class LastCopyKeeper {
    */
   CompletableFuture<Boolean> run(PeerId host, ScopeId commonScope, Set<ScopeId> all) {
     inventory.requireAllReferences();
-    CompletableFuture<Void> work =
-        jobs.run(
-            JobRunner.Policy.CONTINUOUS,
-            inventory.visitJob(
-                reference -> {
-                  if (reference.isCurrent() && all.contains(reference.scope())) {
-                    remaining.add(reference);
-                  }
-                }));
+    CompletableFuture<Void> work = findReferences(all);
     for (PeerId peer : links.peersSharing(commonScope)) {
       // Only a newer host counts, so that two simultaneous calls cannot rely on each other's host.
       if (uploader.isRelay(peer, commonScope)
@@ -85,6 +79,30 @@ final class LastCopyKeeper {
                 isKept
                     ? CompletableFuture.completedFuture(true)
                     : questions.askWhetherDeclined(host, commonScope, commonScope));
+  }
+
+  /** Includes the references that have moved from the given scopes into another local database. */
+  private CompletableFuture<Void> findReferences(Set<ScopeId> all) {
+    Set<Digest> former = new HashSet<>();
+    List<Reference> elsewhere = new ArrayList<>();
+    return jobs.run(
+            JobRunner.Policy.CONTINUOUS,
+            inventory.visitJob(
+                reference -> {
+                  boolean isInside = all.contains(reference.scope());
+                  if (reference.isCurrent()) {
+                    (isInside ? remaining : elsewhere).add(reference);
+                  } else if (isInside) {
+                    former.add(reference.id());
+                  }
+                }))
+        .thenRun(
+            () -> {
+              remaining.forEach(reference -> former.remove(reference.id()));
+              elsewhere.stream()
+                  .filter(one -> former.contains(one.id()) && scopes.find(one.scope()).isPresent())
+                  .forEach(remaining::add);
+            });
   }
 
   private boolean hasAllKeys(ScopeId commonScope, Set<ScopeId> all) {

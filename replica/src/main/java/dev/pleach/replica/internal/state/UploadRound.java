@@ -102,6 +102,8 @@ final class UploadRound {
                 reference -> {
                   if (scopes.contains(reference.scope())) {
                     add(reference, sent.contains(reference.scope()));
+                  } else {
+                    unsyncedScopes.add(reference.scope());
                   }
                 }))
         .thenCompose(
@@ -169,7 +171,7 @@ final class UploadRound {
     List<Reference> missing = new ArrayList<>();
     due.forEach(
         (scope, references) -> {
-          attachments.withdraw(
+          attachments.markMissing(
               host, scope, references.keySet().stream().filter(comparison::isMissing).toList());
           List<Digest> stored = new ArrayList<>();
           references.forEach(
@@ -312,7 +314,10 @@ final class UploadRound {
     isCancelled = true;
   }
 
-  /** Returns true once for a scope whose documents the host lacked in this round. */
+  /**
+   * Returns true once for a scope that was not joined in this round, or whose documents the host
+   * lacked.
+   */
   boolean removeUnsynced(ScopeId scope) {
     return unsyncedScopes.remove(scope);
   }
