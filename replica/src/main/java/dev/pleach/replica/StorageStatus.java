@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param blocksIn the number of blocks received since the start
  * @param blocksOut the number of blocks written since the start
  * @param unwritten the number of local commits that are not in the storage yet; when the number is
- *     0, a removable drive can be unplugged
+ *     0, a removable drive can be unplugged. Until the first sync, the number includes an estimate
+ *     of the earlier changes.
  * @param findings the known anomalies in the logs
  * @param trouble the reason why the storage cannot be used at present, if any
  */

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  */
 final class IncompleteLogs {
   private static final String SUFFIX = "-incomplete";
+  private static final int LOG_NAME_CHARS = 32;
 
   private final NameSystem names;
   private final String folder;
@@ -25,8 +26,10 @@ final class IncompleteLogs {
     this.folder = scope.secret().storageFolder() + SUFFIX;
   }
 
+  /** A copy of a record has a suffix after the name of the log, and shares the mark of the log. */
   private String markOf(String log) {
-    return folder + log.substring(log.indexOf('/'));
+    int start = log.indexOf('/') + 1;
+    return folder + "/" + log.substring(start, Math.min(log.length(), start + LOG_NAME_CHARS));
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.sync.DocumentPacks;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.IndexRow;
@@ -176,6 +177,7 @@ final class LocalLogPublisher {
     }
     if (!isUnchanged(names.get(recordName()))) {
       if (names.containsKey(recordName())) {
+        copyRecordIfUnreadable();
         LOG.warn(
             "{}: the log of this device is not as it was left; starting a new log and"
                 + " writing everything that the storage lacks",
@@ -221,6 +223,26 @@ final class LocalLogPublisher {
                     .toList()));
     isRewriting = true;
     return false;
+  }
+
+  /**
+   * Stores the last record next to an unreadable record, so that readers stop waiting for the log.
+   * The unreadable file stays, because a sync tool may be delivering a record that this device
+   * wrote before it was restored from a backup.
+   */
+  private void copyRecordIfUnreadable() {
+    try {
+      var unused =
+          storage
+              .names()
+              .read(recordName())
+              .map(found -> LogRecord.read(cipher.decrypt(found.bytes()), folder));
+    } catch (MalformedException e) {
+      if (own().record().length > 0) {
+        var unused =
+            storage.names().write(recordName() + "-copy", own().record(), Optional.empty());
+      }
+    }
   }
 
   /** Discards the local state about the storage, and starts a new log. */
@@ -306,6 +328,11 @@ final class LocalLogPublisher {
   private void persist(OwnLog log) {
     engineCalls.run(() -> syncState.write(List.of(syncState.put(log))));
     own = Optional.of(log);
+  }
+
+  /** Returns true if the log awaits its repair by {@link #checkIntact}. */
+  boolean isSuspect() {
+    return isSuspect;
   }
 
   /** Records that the log could not be read completely. */

@@ -24,6 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +41,9 @@ final class RemoteLogReader {
 
   /** The number of entries after which the read progress is persisted. */
   private static final int ENTRIES_PER_CHECKPOINT = 16;
+
+  /** Finds the name of a log in the name of its record, or of a copy of the record. */
+  private static final Pattern LOG_NAME = Pattern.compile("/([0-9a-f]{32})");
 
   private final ScopeId scope;
   private final String folder;
@@ -103,6 +108,18 @@ final class RemoteLogReader {
 
   private record WaitingEntry(LogReadState log, LogEntry entry, List<Block> blocks) {}
 
+  /** The writer of a record, and the record numbers up to which that device has read other logs. */
+  private record ReadReport(PeerId writer, Map<String, Long> seen) {}
+
+  /** The reports in the records that were read since the start, by record name. */
+  private final Map<String, ReadReport> reports = new HashMap<>();
+
+  /** The record name of this device's log in the last read. */
+  private String ownRecord = "";
+
+  /** The records that were unreadable in the last read, or whose objects were missing. */
+  private final Set<String> withMissingFiles = new HashSet<>();
+
   /** An entry that remains to be read, and its log. */
   private record PendingEntry(LogReadState log, LogEntry entry) {}
 
@@ -138,6 +155,58 @@ final class RemoteLogReader {
   /** Returns the problems that the last read has found. */
   List<StorageFinding> findings() {
     return Stream.concat(rollbacks.values().stream(), findings.stream()).toList();
+  }
+
+  /** Returns true if the last read has found no sign of data that this device lacks. */
+  boolean hasReadAll() {
+    return rollbacks.isEmpty() && findings.stream().allMatch(this::isObsolete);
+  }
+
+  /**
+   * Returns the findings about logs whose files have not arrived. A log with rejected blocks is not
+   * late, because further files would not change the result.
+   */
+  List<StorageFinding> lateLogs() {
+    return findings.stream()
+        .filter(one -> one instanceof StorageFinding.Stale || withMissingFiles.contains(one.name()))
+        .filter(one -> !isObsolete(one))
+        .toList();
+  }
+
+  /** Returns true for a finding about a foreign file, or a record that another one supersedes. */
+  private boolean isObsolete(StorageFinding finding) {
+    if (finding.name().startsWith(ownRecord)) {
+      return true;
+    }
+    ReadProgress read = logs().get(finding.name());
+    if (read != null && finding instanceof StorageFinding.Stale) {
+      return isAbandoned(finding.name(), read.log())
+          || reports.values().stream()
+              .allMatch(one -> one.seen().getOrDefault(read.log(), 0L) <= read.number());
+    }
+    if (read != null && finding.writer().isPresent()) {
+      return hasCompleteCopy(finding.name(), read.log(), read.number() + 1);
+    }
+    Matcher log = LOG_NAME.matcher(finding.name());
+    return !log.find()
+        || hasCompleteCopy(finding.name(), log.group(1), read == null ? 0 : read.number());
+  }
+
+  /** Returns true if the writer of a record has started a new log, to which it writes all data. */
+  private boolean isAbandoned(String name, String log) {
+    ReadReport report = reports.get(name);
+    return report != null
+        && (report.writer().equals(self)
+            || reports.values().stream()
+                .anyMatch(
+                    one -> one.writer().equals(report.writer()) && one.seen().containsKey(log)));
+  }
+
+  private boolean hasCompleteCopy(String name, String log, long minNumber) {
+    return logs().entrySet().stream()
+        .filter(one -> !one.getKey().equals(name))
+        .map(Map.Entry::getValue)
+        .anyMatch(one -> one.log().equals(log) && one.isComplete() && one.number() >= minNumber);
   }
 
   /** Returns the newest record number of a log that another device is known to have read. */
@@ -212,7 +281,10 @@ final class RemoteLogReader {
     if (logs.isEmpty()) {
       logs = Optional.of(engineCalls.call(syncState::readProgress));
     }
+    ownRecord = own;
     findings.clear();
+    withMissingFiles.clear();
+    reports.keySet().retainAll(names.keySet());
     waiting.clear();
     Set<Digest> before = absent;
     absent = new HashSet<>();
@@ -222,6 +294,7 @@ final class RemoteLogReader {
     readings.removeIf(LogReadState::isOwn);
     discardProgress(Set.of(own));
     for (LogReadState log : readings) {
+      reports.put(log.name(), new ReadReport(log.writer(), log.record().seen()));
       if (!log.isComplete()) {
         reportIncomplete(log);
       }
@@ -264,6 +337,7 @@ final class RemoteLogReader {
     try {
       record = LogRecord.read(cipher.decrypt(bytes), folder);
     } catch (MalformedException e) {
+      withMissingFiles.add(name);
       findings.add(
           new StorageFinding.Incomplete(
               name,
@@ -325,6 +399,7 @@ final class RemoteLogReader {
       Optional<LogPage> next = visited.add(older) ? page(older) : Optional.empty();
       if (next.isEmpty()) {
         absent.add(older);
+        withMissingFiles.add(log.name());
         return;
       }
       page = next.get();
@@ -394,6 +469,7 @@ final class RemoteLogReader {
           blocks += ingest(one, message.get());
         } else {
           one.entry().address().ifPresent(absent::add);
+          withMissingFiles.add(one.log().name());
         }
         if (++since % ENTRIES_PER_CHECKPOINT == 0) {
           persistProgress(readings);

@@ -13,6 +13,7 @@ import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.Position;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
@@ -34,9 +35,11 @@ import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +54,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -86,6 +90,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
    */
   private static final Duration FAILURE_POLL_INTERVAL = Duration.ofSeconds(30);
 
+  private static final int BACKLOG_MAX = 1_000;
+
   private final RemoteStorage storage;
   private final boolean isPublic;
   private final ReplicaPorts ports;
@@ -117,6 +123,12 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       log.startNewLog();
     }
 
+    /** Makes the next read determine again which blocks the storage has. */
+    void resetStoredBlocks() {
+      log.rewind();
+      reader.resetStoredBlocks(log.recordName());
+    }
+
     long read(SortedMap<String, String> names) {
       long blocks = reader.read(names, log.recordName());
       if (reader.isOwnBroken()) {
@@ -127,6 +139,11 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   }
 
   private final Map<ScopeId, ScopeSync> scopeSyncs = new HashMap<>();
+
+  /** The leaving scopes whose logs have been read again since the request to leave. */
+  private final Set<ScopeId> verified = ConcurrentHashMap.newKeySet();
+
+  private final AtomicLong leaveRequests = new AtomicLong();
 
   /** The erased scopes whose logs have been deleted since the start. */
   private final Set<ScopeId> wiped = new HashSet<>();
@@ -139,6 +156,12 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
    * the storage.
    */
   private final AtomicLong commits = new AtomicLong();
+
+  /**
+   * The number of documents that awaited an upload at the start, until a sync succeeds. The number
+   * is 1 while it is unknown, because 0 tells the user to unplug the drive.
+   */
+  private volatile long backlog = 1;
 
   private volatile long commitsUploaded;
   private long commitsInUpload;
@@ -153,6 +176,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   private volatile boolean isFinishing;
   private volatile boolean isClosed;
   private volatile StorageStatus status;
+  private volatile Optional<String> unreadLog = Optional.empty();
 
   /**
    * Creates a worker, which does nothing until {@link #start} is called.
@@ -200,7 +224,34 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   /** Starts the worker. Must be called on the engine thread. */
   public void start() {
     events.addObserver(this);
+    try {
+      backlog = countBacklog();
+    } catch (RuntimeException e) {
+      LOG.debug("{}: cannot count the unwritten changes", storage.address(), e);
+    }
     thread.run(this::syncAll);
+  }
+
+  private int countBacklog() {
+    ChangeLog changeLog = new ChangeLog(local.store().indexes());
+    Set<ScopeId> partial = PartialScopeRecord.all(local.store());
+    int count = 0;
+    for (ScopeId scope : scopes.all().keySet()) {
+      if (count < BACKLOG_MAX && !partial.contains(scope)) {
+        Position uploaded =
+            new StorageSyncState(ports.store(), storage.address(), scope)
+                .own()
+                .map(StorageSyncState.OwnLog::position)
+                .orElse(Position.START);
+        count += changeLog.changes(scope, uploaded, BACKLOG_MAX - count).documents().size();
+      }
+    }
+    return count;
+  }
+
+  /** Describes a log of which the last sync could not read all files, if there is such a log. */
+  public Optional<String> unreadLog() {
+    return unreadLog;
   }
 
   public StorageStatus status() {
@@ -211,7 +262,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
         now.isBusy(),
         now.blocksIn(),
         now.blocksOut(),
-        commits.get() - commitsUploaded,
+        backlog + commits.get() - commitsUploaded,
         now.findings(),
         now.trouble());
   }
@@ -301,11 +352,14 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
 
   @Override
   public void completenessChanged(ScopeId scope) {
+    verified.remove(scope); // The deletion of a tentative scope may have waited for long.
     thread.run(() -> scheduleFullSync(PEER_WRITE_DELAY));
   }
 
   @Override
   public void scopeLeaving(ScopeId scope) {
+    verified.remove(scope);
+    leaveRequests.incrementAndGet();
     thread.run(() -> scheduleFullSync(JOIN_DELAY));
   }
 
@@ -388,6 +442,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       if (isFull) {
         repairLogs();
         cleanUpRemovedScopes();
+        backlog = 0;
       }
       commitsUploaded = commitsInUpload;
       Optional<Instant> now = Optional.of(Instant.ofEpochMilli(ports.wallClock().millis()));
@@ -492,21 +547,27 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       if (scopeSync.log().verifyOrRestart(names) == LocalLogPublisher.LogStatus.CHANGED) {
         scopeSync.reader().discardProgress();
         scopeSync.sweep().reset();
+        // The publisher may have added a copy of its former record.
+        names = storage.names().list(membership.secret().storageFolder());
         chunks.resetProgress();
       }
       scopeSync.sweep().begin(names, scopeSync::startNewLog);
       Set<String> sources =
           completeness.isComplete(scope) ? names.keySet() : incomplete.unmarked(names.keySet());
+      long leavesBefore = leaveRequests.get();
+      if (needsVerification(scope)) {
+        scopeSync.resetStoredBlocks();
+        verified.add(scope);
+      }
       in = read(scopeSync, names);
       engineThread.await(erasures::whenIdle); // so that erased data is not written again
       engineThread.await(purges::whenIdle);
-      boolean hasOtherLogs =
-          sources.stream().anyMatch(one -> !one.equals(scopeSync.log().recordName()));
+      boolean hasOtherLogs = sources.stream().anyMatch(scopeSync.reader().logs()::containsKey);
       if ((hasOtherLogs || completeness.acceptsAnySource(scope))
-          && scopeSync.reader().findings().isEmpty()) {
+          && scopeSync.reader().hasReadAll()) {
         engineThread.run(() -> onDownloaded(scope, discards));
       }
-      out = uploadAll(scope, scopeSync, incomplete, names.keySet());
+      out = uploadAll(scope, scopeSync, incomplete, names.keySet(), leavesBefore);
       scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
         acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);
@@ -520,9 +581,22 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     hadActivity |= in > 0 || out > 0;
   }
 
+  /**
+   * Returns true if an upload would let this device delete its copy of a scope, although the
+   * storage may have lost files since they were read or written.
+   */
+  private boolean needsVerification(ScopeId scope) {
+    return !verified.contains(scope)
+        && local.store().states().get(StoreSchema.Records.LEAVING_SCOPES + scope.hex()).isPresent();
+  }
+
   /** Writes all that the storage lacks of a scope, and returns the number of blocks. */
   private long uploadAll(
-      ScopeId scope, ScopeSync scopeSync, IncompleteLogs incomplete, Set<String> logs) {
+      ScopeId scope,
+      ScopeSync scopeSync,
+      IncompleteLogs incomplete,
+      Set<String> logs,
+      long leavesBefore) {
     ScopeCompleteness completeness = stored.completeness();
     boolean isComplete = completeness.isComplete(scope);
     // The first complete log is marked until its last part is written, and exists even for an
@@ -541,12 +615,18 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     if (isComplete) {
       incomplete.unmark(scopeSync.log().recordName());
     }
+    if (scopeSync.log().isSuspect()) {
+      return out; // The repair of the log records the upload.
+    }
+
     ports
         .scheduler()
         .run(
             () -> {
               // A scope that has just become complete must first lose its mark in the next sync.
-              if (isComplete == completeness.isComplete(scope)) {
+              // A scope that has just begun to leave must first be verified.
+              if (isComplete == completeness.isComplete(scope)
+                  && leavesBefore == leaveRequests.get()) {
                 stored.recordUpload(scope, sequence);
               } else {
                 thread.run(() -> scheduleFullSync(JOIN_DELAY));
@@ -578,8 +658,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     chunks.reupload(requested);
     if (reader.hasLostData(names.keySet(), requested)) {
       LOG.warn("{}: some stored data is missing; reading everything again", storage.address());
-      scopeSync.log().rewind();
-      reader.resetStoredBlocks(scopeSync.log().recordName());
+      scopeSync.resetStoredBlocks();
       chunks.resetProgress();
       in += scopeSync.read(names);
     }
@@ -610,6 +689,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     Set<ScopeId> left = new HashSet<>(scopeSyncs.keySet());
     engineThread.call(this::memberships).forEach(joined -> left.remove(joined.scopeId()));
     for (ScopeId scope : left) {
+      verified.remove(scope);
       Objects.requireNonNull(scopeSyncs.remove(scope)).sweep().deleteStateIfDiscarded();
     }
   }
@@ -677,6 +757,11 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
 
   private void updateStatus(
       boolean isBusy, Optional<Instant> lastSync, Optional<String> failureMessage) {
+    unreadLog =
+        scopeSyncs.values().stream()
+            .flatMap(scopeSync -> scopeSync.reader().lateLogs().stream())
+            .map(log -> "the log " + log.name() + " is " + log.text())
+            .min(Comparator.naturalOrder());
     List<StorageFinding> findings =
         scopeSyncs.values().stream()
             .flatMap(scopeSync -> scopeSync.reader().findings().stream())

@@ -310,6 +310,8 @@ final class OneTimeSync implements CommitListener, ScopeListener, SyncStateListe
           if (!run.isDone() || run.isCompletedExceptionally()) {
             StorageStatus status = storage.status();
             unreachable.put(status.address(), status.trouble().orElse("the sync has not finished"));
+          } else {
+            storage.unreadLog().ifPresent(log -> unreachable.put(storage.status().address(), log));
           }
         });
     List<PeerId> synced = new ArrayList<>();
