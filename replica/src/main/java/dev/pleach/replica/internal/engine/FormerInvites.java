@@ -1,6 +1,9 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
@@ -47,14 +50,28 @@ final class FormerInvites {
     return shared;
   }
 
-  /** An invite names the inviter, and the relays that other members have added. */
+  /**
+   * An invite names the inviter, which may be an older device of the same member, and the relays
+   * that other members have added. A former host counts too, whoever has added the host.
+   */
   private Stream<PeerId> namedPeers(LocalMemberLog log) {
     ScopeId scope = log.name().scope();
     if (scopes.find(scope).isEmpty() || stored.completeness().hasRecord(scope)) {
       return Stream.empty();
     }
     Member self = log.state().member(log.self()).orElse(null);
-    if (self == null || self.invitedBy().isEmpty()) {
+    if (self == null) {
+      return Stream.empty();
+    }
+    List<PublicKey> devices = self.devices().stream().map(Device::key).toList();
+    List<PublicKey> keys =
+        new ArrayList<>(devices.subList(0, Math.max(0, devices.indexOf(log.self()))));
+    keys.addAll(new Hosts(log.state()).former());
+    return Stream.concat(keys.stream().map(PeerId::new), inviterAndRelays(log, self));
+  }
+
+  private static Stream<PeerId> inviterAndRelays(LocalMemberLog log, Member self) {
+    if (self.invitedBy().isEmpty()) {
       return Stream.empty();
     }
     return log.state().members().stream()

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Hosts;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.Direction;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes what has not synced, and why. Must be used only on the engine thread. */
 public final class SyncDiagnosis {
@@ -263,9 +265,9 @@ public final class SyncDiagnosis {
   boolean isNeeded(Replicator replicator, Predicate<ScopeId> hasSynced) {
     Predicate<ScopeId> hasSyncedOrLeft = hasSynced.or(logs::hasSignedOut);
     Set<ScopeId> owners = replicators.ownersOf(replicator.address());
+    // The replicators of earlier releases have no owners.
     boolean isRelayOfAdmin =
-        owners.stream()
-            .flatMap(logs::relaysOfAdmin)
+        (owners.isEmpty() ? currentRelaysOfAdmin() : owners.stream().flatMap(logs::relaysOfAdmin))
             .anyMatch(
                 relay ->
                     replicator.peer().equals(Optional.of(relay))
@@ -281,6 +283,15 @@ public final class SyncDiagnosis {
                                     .peer()
                                     .filter(peer -> logs.isRemoved(peer, log))
                                     .isPresent())));
+  }
+
+  /** Omits the former hosts, which keep their role. */
+  private Stream<PeerId> currentRelaysOfAdmin() {
+    return List.copyOf(scopes.logs().all()).stream()
+        .flatMap(
+            log ->
+                logs.relaysOfAdmin(log.name().scope())
+                    .filter(relay -> !new Hosts(log.state()).former().contains(relay.key())));
   }
 
   /**
