@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -165,6 +166,19 @@ public final class SyncStates {
             completeness().set(scope, state);
           }
         });
+  }
+
+  /**
+   * Durably declares a scope as incomplete if a release without records of completeness has not
+   * finished its initial sync. Any source completes the scope, because this device may already have
+   * the only whole copy. Must be called on the engine thread.
+   *
+   * @param isRemote tells whether another device may have created the scope
+   */
+  public void resumeFormerInitialSync(ScopeId scope, ScopeId catalogue, BooleanSupplier isRemote) {
+    if (syncState.lacksFormerSync(scope, catalogue) && isRemote.getAsBoolean()) {
+      completeness().set(scope, State.AWAITING_ANY_SOURCE);
+    }
   }
 
   /** Sets the completeness of a scope durably. */

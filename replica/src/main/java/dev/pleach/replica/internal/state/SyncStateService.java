@@ -176,6 +176,14 @@ public final class SyncStateService {
     return stored.completeness();
   }
 
+  /** Returns true if an earlier release has synced a catalogue, but never a whole scope of it. */
+  public boolean lacksFormerSync(ScopeId scope, ScopeId catalogue) {
+    return !completeness().hasRecord(scope)
+        && stored.hadFormerAgreement(catalogue)
+        && stored.sentUpTo(scope).isEmpty()
+        && stored.lastSyncTime(scope).isEmpty();
+  }
+
   public PeerCopy.Inquirer documents() {
     return documents;
   }

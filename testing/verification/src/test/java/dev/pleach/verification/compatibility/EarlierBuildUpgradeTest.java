@@ -70,6 +70,69 @@ class EarlierBuildUpgradeTest {
     }
   }
 
+  @Test
+  void upgrade_beforeTheInitialSyncHasEnded_reportsTheCollectionAsArriving() throws IOException {
+    try (PeerProcess owner = start(Build.CURRENT, "owner")) {
+      String address;
+      try (PeerProcess phone = start(Build.EARLIER, "phone")) {
+        owner.createDatabase(true);
+        owner.insert(List.of(PURGED));
+        owner.request("createOther");
+        address = phone.request("address");
+        owner.request("sendOnlyOther", address);
+        phone.join(owner.invite());
+        phone.sync();
+      }
+      try (PeerProcess upgraded = start(Build.CURRENT, "phone")) {
+        assertThat(upgraded.request("collectionState", "items")).isEqualTo("ARRIVING");
+        assertThat(upgraded.request("collectionState", "other")).isEqualTo("HERE");
+
+        owner.request("removeReplicator", address);
+        upgraded.awaitDocuments(List.of(PURGED));
+        assertThat(upgraded.sync()).isEqualTo("COMPLETE HERE");
+      }
+    }
+  }
+
+  @Test
+  void sync_upgradedAdminWithoutTheHostOfItsInvite_isPartial() throws IOException {
+    try (PeerProcess owner = start(Build.CURRENT, "owner")) {
+      try (PeerProcess host = start(Build.CURRENT, "host");
+          PeerProcess admin = start(Build.EARLIER, "admin")) {
+        owner.createDatabase(true);
+        owner.request("hostAt", host.request("host"));
+        admin.join(owner.request("inviteAdmin", "admin"));
+        admin.sync();
+      }
+      try (PeerProcess upgraded = start(Build.CURRENT, "admin")) {
+        assertThat(upgraded.sync()).isEqualTo("PARTIAL HERE");
+      }
+    }
+  }
+
+  @Test
+  void sync_upgradedSecondDeviceWithoutTheFirstDeviceAndAFormerHost_isComplete()
+      throws IOException {
+    try (PeerProcess host = start(Build.CURRENT, "host")) {
+      try (PeerProcess owner = start(Build.CURRENT, "owner");
+          PeerProcess formerHost = start(Build.CURRENT, "former host")) {
+        owner.createDatabase(true);
+        String formerAddress = formerHost.request("host");
+        owner.request("hostAt", formerAddress);
+        owner.request("hostAt", host.request("host"));
+        try (PeerProcess phone = start(Build.EARLIER, "phone")) {
+          phone.join(owner.request("inviteOwnDevice"));
+          phone.sync();
+        }
+        owner.request("stopHostingAt", formerAddress);
+        owner.sync();
+      }
+      try (PeerProcess upgraded = start(Build.CURRENT, "phone")) {
+        assertThat(upgraded.sync()).isEqualTo("COMPLETE HERE");
+      }
+    }
+  }
+
   private PeerProcess start(Build build, String name) throws IOException {
     return new PeerProcess(build, folder.resolve(name));
   }

@@ -8,6 +8,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Members;
@@ -15,11 +16,14 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.port.PeerAddress;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -119,6 +123,39 @@ final class PeerProgram {
       case "syncState" -> syncState();
       case "setRules" -> setRules(Document.parse(arguments.get(0)));
       case "documents" -> documents();
+      default -> executeNetworkCommand(command, arguments);
+    };
+  }
+
+  private Object executeNetworkCommand(String command, List<String> arguments) {
+    return switch (command) {
+      case "createOther" -> database().createCollection("other").name();
+      case "sendOnlyOther" -> {
+        database().addReplicator(new PeerAddress(arguments.get(0)), List.of("other"));
+        yield "";
+      }
+      case "address" -> pleach.replica().listenAddresses().get(0).text();
+      case "collectionState" -> database().collectionState(arguments.get(0));
+      case "removeReplicator" ->
+          pleach
+              .replica()
+              .removeReplicator(new PeerAddress(arguments.get(0)))
+              .toCompletableFuture()
+              .join();
+      case "host" -> {
+        pleach.hostFor(
+            new HostTerms(
+                (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)),
+                1 << 24,
+                1));
+        yield pleach.replica().listenAddresses().get(0).text();
+      }
+      case "hostAt" -> database().hostAt(arguments.get(0), "user");
+      case "stopHostingAt" -> {
+        database().stopHostingAt(arguments.get(0), "user", UnsentChanges.KEEP);
+        yield "";
+      }
+      case "inviteOwnDevice" -> database().members().inviteOwnDevice(Optional.empty()).link();
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
   }
