@@ -174,7 +174,9 @@ public final class SyncStates {
    * the only whole copy. Must be called on the engine thread.
    *
    * @param isRemote tells whether another device may have created the scope
+   * @hidden
    */
+  @InternalApi
   public void resumeFormerInitialSync(ScopeId scope, ScopeId catalogue, BooleanSupplier isRemote) {
     if (syncState.lacksFormerSync(scope, catalogue) && isRemote.getAsBoolean()) {
       completeness().set(scope, State.AWAITING_ANY_SOURCE);
