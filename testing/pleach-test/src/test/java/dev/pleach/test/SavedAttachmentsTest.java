@@ -1,6 +1,7 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -11,6 +12,7 @@ import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Retention;
 import dev.pleach.replica.SyncReason;
+import dev.pleach.simulator.CrashPoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -250,5 +252,24 @@ class SavedAttachmentsTest extends HostFixture {
     network.settle();
 
     assertThat(usedBytes(host)).isGreaterThan(PHOTO_BYTES);
+  }
+
+  @Test
+  void copy_processEndsAfterTheCommit_isUnsent() throws IOException {
+    Attachment photo = photoOfLostPhone();
+    Database other = owner.pleach().privateDatabase("other");
+    var copies = other.createCollection("copies");
+    hostAt(other, host);
+    network.disconnectAll();
+    network.pass(TIMEOUT);
+
+    owner.crashAtWrite(1, CrashPoint.AFTER_COMMIT);
+    assertThatThrownBy(
+        () -> copies.insertMany(List.of(Document.of("photo", photo), Document.of("photo", photo))));
+    owner.start();
+
+    other = owner.pleach().privateDatabase("other");
+    assertThat(other.collection("copies").countDocuments()).isEqualTo(2);
+    assertThat(other.syncState().unsentAttachments()).isOne();
   }
 }

@@ -5,7 +5,9 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
@@ -38,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -157,6 +160,11 @@ public final class AttachmentGc
   @Override
   public void beforeDocumentRemoved(DocumentName document) {
     referrers.beforeRemoval(document);
+  }
+
+  @Override
+  public void beforePrivateWrite(DocumentName name, List<Block> blocks, Consumer<IndexRow> rows) {
+    referrers.beforePrivateWrite(name, blocks, rows);
   }
 
   @Override

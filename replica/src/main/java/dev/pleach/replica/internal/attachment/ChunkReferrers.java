@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -162,15 +163,21 @@ final class ChunkReferrers {
     return !pending.isEmpty() || needsAllReferences && scanCursor.isPresent();
   }
 
+  void beforePrivateWrite(DocumentName name, List<Block> blocks, Consumer<IndexRow> rows) {
+    BlockOpener opener = histories.opener(name.scope());
+    for (Block block : blocks) {
+      for (ChunkSet set : finder.in(opener.open(block).payload())) {
+        attachments.prepareCopy(name.scope(), name.documentId(), set.id()).ifPresent(rows);
+      }
+    }
+  }
+
   void onCommitted(CommitEvent change) {
     BlockOpener opener = histories.opener(change.scope());
     for (SignedBlock block : change.added()) {
       for (ChunkSet set : finder.in(opener.open(block.block()).payload())) {
         pendingScanOf(change.document()).mentioned.put(set.id(), set);
         hasRows = true;
-        if (change.from().isEmpty()) {
-          attachments.onWritten(change.scope(), change.document(), set.id());
-        }
       }
     }
     onChanged(change.document());

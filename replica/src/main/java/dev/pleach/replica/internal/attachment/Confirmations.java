@@ -38,6 +38,10 @@ final class Confirmations {
     return RowKeys.concat(id.bytes(), scope.bytes());
   }
 
+  static IndexRow unconfirmedRow(Digest id, ScopeId scope) {
+    return IndexRow.put(TABLE, key(id, scope), new byte[0]);
+  }
+
   boolean hasRow(Digest id, ScopeId scope) {
     return refCounts.get(TABLE, key(id, scope)).isPresent();
   }

@@ -6,10 +6,9 @@ import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.StoreException;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -27,8 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the attachments that this device must keep or deliver, by the scopes of their documents.
@@ -40,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * id. Must be used only on the engine thread.
  */
 public final class LocalAttachments {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalAttachments.class);
+
   private static final String RETAINED = StoreSchema.Records.RETAINED_ATTACHMENTS;
   private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 1_024;
@@ -139,23 +136,18 @@ public final class LocalAttachments {
   }
 
   /**
-   * Records that a local write has given a private document the attachment of another device. The
-   * row is written at once, because a scan after a crash cannot tell a copy from the original.
+   * Returns the row to store if a local write gives a private document the attachment of another
+   * device. The row must be in the batch of the write, because a scan after a crash cannot tell a
+   * copy from the original.
    */
-  void onWritten(ScopeId scope, DocumentId document, Digest id) {
-    try {
-      if (scopes.find(scope).flatMap(ScopeMembership::closedDatabase).isPresent()
-          && refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isEmpty()
-          && !confirmations.hasRow(id, scope)
-          && !isReferencedBy(scope, document, id)) {
-        mayHaveCopies = true;
-        ChunkRefCounts.Edit edit = refCounts.edit();
-        confirmations.write(id, scope, Map.of(), edit);
-        edit.write();
-      }
-    } catch (StoreException e) {
-      LOG.warn("a copied attachment reaches the host only after this device has read it", e);
+  Optional<IndexRow> prepareCopy(ScopeId scope, DocumentId document, Digest id) {
+    if (refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isPresent()
+        || confirmations.hasRow(id, scope)
+        || isReferencedBy(scope, document, id)) {
+      return Optional.empty();
     }
+    mayHaveCopies = true;
+    return Optional.of(Confirmations.unconfirmedRow(id, scope));
   }
 
   boolean mayHaveCopies() {

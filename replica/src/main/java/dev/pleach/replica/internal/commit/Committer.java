@@ -7,6 +7,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
@@ -351,7 +352,28 @@ public final class Committer {
       if (!gateChange.records().isEmpty()) {
         parts.add(releaser.toBatch(gateChange, writeBatches));
       }
+      if (from.isEmpty()) {
+        attachmentRows().ifPresent(parts::add);
+      }
       return Batch.of(parts);
+    }
+
+    private Optional<Batch> attachmentRows() {
+      List<IndexRow> rows = new ArrayList<>();
+      for (WriteBatch writeBatch : writeBatches) {
+        for (WriteBatch.DocumentWrite write : writeBatch.documentWrites().values()) {
+          if (scopes.access(write.name().scope()) != ScopeAccess.PUBLIC) {
+            replica
+                .events()
+                .notifyAttachmentListeners(
+                    listener ->
+                        listener.beforePrivateWrite(write.name(), write.blocks(), rows::add));
+          }
+        }
+      }
+      return rows.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Batch(List.of(), List.of(), rows, List.of()));
     }
 
     private boolean changesVisibleState(DocumentId id) {

@@ -1,8 +1,13 @@
 package dev.pleach.replica.internal.event;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Receives the events about attachments and their chunks. */
 public interface AttachmentListener extends ReplicaListener {
@@ -20,4 +25,10 @@ public interface AttachmentListener extends ReplicaListener {
    * documents.
    */
   default void releaseRefused(DatabaseId database) {}
+
+  /**
+   * Called before local blocks of a private document are written. The rows that the listener passes
+   * to the consumer are written atomically with the blocks.
+   */
+  default void beforePrivateWrite(DocumentName name, List<Block> blocks, Consumer<IndexRow> rows) {}
 }
