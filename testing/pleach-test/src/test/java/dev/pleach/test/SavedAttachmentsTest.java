@@ -12,6 +12,7 @@ import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Retention;
 import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.SyncResult;
 import dev.pleach.simulator.CrashPoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -271,5 +272,18 @@ class SavedAttachmentsTest extends HostFixture {
     other = owner.pleach().privateDatabase("other");
     assertThat(other.collection("copies").countDocuments()).isEqualTo(2);
     assertThat(other.syncState().unsentAttachments()).isOne();
+  }
+
+  @Test
+  void sync_hostIsOffAndPhotoIsUnsent_isPartial() throws IOException {
+    hostAt(database(owner), host);
+    TestDevice bob = add("bob", Role.WRITE);
+    host.stop();
+    Attachment photo = attach(bob, "receipt");
+
+    assertThat(bob.pleach().sync(TIMEOUT).outcome()).isEqualTo(SyncResult.Outcome.PARTIAL);
+
+    assertReads(owner, photo);
+    assertThat(bob.pleach().sync(TIMEOUT).isComplete()).isTrue();
   }
 }

@@ -22,6 +22,7 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -121,6 +122,13 @@ public final class AttachmentDelivery
     return hasAny()
         && !uploader.hostsOf(scope).isEmpty()
         && (inWholeDatabase ? uploader.hasUnsent(scope) : !unsent(scope).isEmpty());
+  }
+
+  /** Returns true if a scope has attachments to upload, and none of some peers is its host. */
+  boolean awaitsAbsentHost(ScopeId scope, List<PeerId> reached) {
+    return hasPendingUploads(scope, false)
+        && Collections.disjoint(
+            uploader.hostsOf(scope), reached.stream().map(PeerId::key).toList());
   }
 
   List<LocalAttachment> unsent(ScopeId scope) {

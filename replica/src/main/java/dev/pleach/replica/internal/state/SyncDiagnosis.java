@@ -326,6 +326,10 @@ public final class SyncDiagnosis {
                     && isSelected(selections, scope, Direction.PUSH)) {
                   gaps.put(scope, "no source with the whole collection has been reached");
                 }
+                if (attachments.awaitsAbsentHost(scope, reached)
+                    && isSelected(selections, scope, Direction.PULL)) {
+                  gaps.put(scope, "attachments are unsent, and no host has been reached");
+                }
                 if (logs.isUnreadable(scope)) {
                   gaps.put(scope, SyncReason.MISSING_KEY.remedy());
                 }
