@@ -170,6 +170,21 @@ class DamagedFolderTest {
   }
 
   @Test
+  void sync_earlierReleaseHasReplacedAnUnreadableLog_completes() {
+    upload(ann);
+    String record = onlyRecord();
+    write(record, new byte[100]);
+    sync(ann);
+    files.names().delete(record + "-copy"); // Earlier releases write no copy.
+
+    ann.restart();
+    ann.pleach().syncThrough(ADDRESS);
+
+    assertThat(sync(ann)).isEqualTo(SyncResult.Outcome.COMPLETE);
+    assertNewDeviceCompletes(1);
+  }
+
+  @Test
   void join_foreignFileIsNextToARecord_completes() {
     upload(ann);
     write(onlyRecord() + "-metadata", new byte[100]);

@@ -72,6 +72,7 @@ final class LocalLogPublisher {
   private static final int MAX_REPORTED_MISSING = 64;
 
   private static final byte[] NONE = {};
+  private static final String COPY_SUFFIX = "-copy";
 
   private final ScopeId scope;
   private final RemoteStorage storage;
@@ -156,6 +157,8 @@ final class LocalLogPublisher {
   enum LogStatus {
     /** The log is as this device left it. */
     UNCHANGED,
+    /** The log is unchanged, and this device may have added copies of its former records. */
+    RESUMED,
     /** There is no log, because this device has never written to the storage. */
     NEW,
     /** The log was changed or deleted, so the local state about the storage was discarded. */
@@ -168,7 +171,8 @@ final class LocalLogPublisher {
    * @param names the records in the folder, with their versions
    */
   LogStatus verifyOrRestart(SortedMap<String, String> names) {
-    if (own.isEmpty()) {
+    boolean isFirstCall = own.isEmpty();
+    if (isFirstCall) {
       own = engineCalls.call(syncState::own);
     }
     if (own.isEmpty()) {
@@ -177,7 +181,7 @@ final class LocalLogPublisher {
     }
     if (!isUnchanged(names.get(recordName()))) {
       if (names.containsKey(recordName())) {
-        copyRecordIfUnreadable();
+        copyIfUnreadable(recordName(), own().record());
         LOG.warn(
             "{}: the log of this device is not as it was left; starting a new log and"
                 + " writing everything that the storage lacks",
@@ -191,7 +195,25 @@ final class LocalLogPublisher {
       reset(newName(), 0);
       return LogStatus.CHANGED;
     }
-    return LogStatus.UNCHANGED;
+    return isFirstCall && copyAbandonedRecords(names.keySet())
+        ? LogStatus.RESUMED
+        : LogStatus.UNCHANGED;
+  }
+
+  /**
+   * Adds the copies that earlier releases have not written when they replaced an unreadable log.
+   * Returns false if no former log of this device can need a copy.
+   */
+  private boolean copyAbandonedRecords(Set<String> names) {
+    boolean hasCandidates = false;
+    for (StorageSyncState.AbandonedLog log : engineCalls.call(syncState::abandoned)) {
+      String name = folder + "/" + LogRecord.read(cipher.decrypt(log.record()), folder).log();
+      if (names.contains(name) && !names.contains(name + COPY_SUFFIX)) {
+        copyIfUnreadable(name, log.record());
+        hasCandidates = true;
+      }
+    }
+    return hasCandidates;
   }
 
   /**
@@ -230,17 +252,16 @@ final class LocalLogPublisher {
    * The unreadable file stays, because a sync tool may be delivering a record that this device
    * wrote before it was restored from a backup.
    */
-  private void copyRecordIfUnreadable() {
+  private void copyIfUnreadable(String name, byte[] record) {
     try {
       var unused =
           storage
               .names()
-              .read(recordName())
+              .read(name)
               .map(found -> LogRecord.read(cipher.decrypt(found.bytes()), folder));
     } catch (MalformedException e) {
-      if (own().record().length > 0) {
-        var unused =
-            storage.names().write(recordName() + "-copy", own().record(), Optional.empty());
+      if (record.length > 0) {
+        var unused = storage.names().write(name + COPY_SUFFIX, record, Optional.empty());
       }
     }
   }

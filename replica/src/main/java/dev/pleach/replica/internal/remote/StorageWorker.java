@@ -29,6 +29,7 @@ import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.purge.PurgeApplier;
+import dev.pleach.replica.internal.remote.LocalLogPublisher.LogStatus;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scheduling.Workers;
@@ -544,12 +545,15 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     long out = 0;
     if (isFull || !scopeSync.log().isFound() || scopeSync.sweep().isDue()) {
       SortedMap<String, String> names = storage.names().list(membership.secret().storageFolder());
-      if (scopeSync.log().verifyOrRestart(names) == LocalLogPublisher.LogStatus.CHANGED) {
+      LogStatus log = scopeSync.log().verifyOrRestart(names);
+      if (log == LogStatus.CHANGED) {
         scopeSync.reader().discardProgress();
         scopeSync.sweep().reset();
+        chunks.resetProgress();
+      }
+      if (log == LogStatus.CHANGED || log == LogStatus.RESUMED) {
         // The publisher may have added a copy of its former record.
         names = storage.names().list(membership.secret().storageFolder());
-        chunks.resetProgress();
       }
       scopeSync.sweep().begin(names, scopeSync::startNewLog);
       Set<String> sources =
