@@ -61,10 +61,16 @@ function decorationsOf (cursors, length) {
   }), true)
 }
 
-function deltaOf (changeSet) {
-  const changes = []
-  changeSet.iterChanges((from, to, newFrom, newTo, inserted) => changes.push({ from, to, insert: String(inserted).toWellFormed() }))
-  return fromChanges(changes)
+/** Extends each change to whole characters. CodeMirror may replace one half of a surrogate pair, which the engine refuses. */
+function deltaOf ({ changes, newDoc }) {
+  const ranges = []
+  changes.iterChangedRanges((from, to, newFrom, newTo) => {
+    const left = /[\ud800-\udbff]/.test(newDoc.sliceString(Math.max(0, newFrom - 1), newFrom)) ? 1 : 0
+    const right = /[\udc00-\udfff]/.test(newDoc.sliceString(newTo, newTo + 1)) ? 1 : 0
+    const start = ranges.at(-1)?.to === from - left ? ranges.pop() : { from: from - left, newFrom: newFrom - left }
+    ranges.push({ ...start, to: to + right, newTo: newTo + right })
+  })
+  return fromChanges(ranges.map(({ from, to, newFrom, newTo }) => ({ from, to, insert: newDoc.sliceString(newFrom, newTo).toWellFormed() })))
 }
 
 class SharedTextPlugin {
@@ -105,7 +111,7 @@ class SharedTextPlugin {
     for (const transaction of transactions) {
       const next = transaction.state.facet(configuration) ?? this.#configuration
       if (transaction.docChanged && isSameText(this.#configuration.text, next.text)) {
-        const delta = deltaOf(transaction.changes)
+        const delta = deltaOf(transaction)
         this.#tracker?.map(delta)
         if (transaction.annotation(origin) !== this) this.#binding.edit(delta)
       }

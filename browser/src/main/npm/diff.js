@@ -7,7 +7,7 @@ const DISTANCE_MAX = 1000
 /** The longest match within a replaced passage that counts as a coincidence, in UTF-16 code units. */
 const COINCIDENCE_MAX = 5
 
-const splitsPair = (text, at) => text.codePointAt(at - 1) > 0xffff
+export const splitsPair = (text, at) => text.codePointAt(at - 1) > 0xffff
 
 /**
  * Returns one replacement `{ from, to, insert }` that turns `before` into `after`. The replacement is as short as

@@ -1,7 +1,9 @@
 // Binds a Quill 2 editor to a text in a document, so that several users can edit the text at the same time.
 import { TextBinding } from './binding.js'
 import { compose, fromChanges, isEqual, lengthOf, normalize } from './delta.js'
+import { splitsPair } from './diff.js'
 import { PleachError, reportFailure } from './error.js'
+import { diffSpans } from './spans.js'
 import { isSameText, textOf } from './text.js'
 
 /** The last binding of each editor. */
@@ -41,6 +43,21 @@ function withStoredLengths (spans, ops) {
     for (let count = lengthOf(op); count > 0; count--) at += value.startsWith('\r\n', at) ? 2 : 1
     return { ...op, [op.retain ? 'retain' : 'delete']: at - from }
   })
+}
+
+/** Returns true if an edit starts or ends inside a surrogate pair. The engine refuses such an edit. */
+function splitsCharacter (spans, delta) {
+  const value = textOf(spans)
+  let at = 0
+  return delta.some(op => splitsPair(value, at += op.retain ?? op.delete ?? 0))
+}
+
+/** Gives each surrogate pair the formats of its first half, and replaces unpaired surrogates. */
+function withWholeCharacters (spans) {
+  const value = textOf(spans).toWellFormed()
+  const boundary = index => splitsPair(value, index) ? index + 1 : index
+  let at = 0
+  return normalize(spans.map(span => ({ ...span, insert: value.slice(boundary(at), boundary(at += lengthOf(span))) })))
 }
 
 class QuillBinding {
@@ -157,12 +174,14 @@ class QuillBinding {
   #store (ops) {
     const spans = this.#binding.displayed
     const embeds = ops.filter(isEmbed)
-    this.#binding.edit(compose(finalLineBreak(spans), withStoredLengths(spans, ops.filter(op => !isEmbed(op)))))
+    const delta = compose(finalLineBreak(spans), withStoredLengths(spans, ops.filter(op => !isEmbed(op))))
+    const isSplit = splitsCharacter(spans, delta)
+    this.#binding.edit(isSplit ? diffSpans(spans, withWholeCharacters(compose(spans, delta))) : delta)
     if (embeds.length > 0) {
       const removal = ops.filter(op => !op.delete).map(op => isEmbed(op) ? { delete: 1 } : { retain: lengthOf(op) })
       this.#updateEditor(() => this.#quill.updateContents(new this.#Delta(removal), 'api'))
       this.#failed(embedError(embeds))
-    } else if (hasCarriageReturn(spans)) this.#updateEditor() // the edit may have joined a CR and an LF
+    } else if (isSplit || hasCarriageReturn(spans)) this.#updateEditor() // the edit may have left a surrogate, or joined a CR and an LF
   }
 
   /** This event precedes `text-change`, and also reports silent changes. Listeners of `text-change` may replace an embed. */

@@ -136,6 +136,18 @@ const commonTests = {
     await awaitEqual(async () => (await text.spans()).map(span => [span.insert, span.attributes]), [['a\r\n', null], ['bc', { bold: true }]])
   },
 
+  async editsOfSurrogates_storeWholeCharacters (create, { texts: [text] }) {
+    await text.insert(0, '😀😀')
+    const editor = create(text)
+    await awaitEqual(editor.value, '😀😀')
+    for (const [from, to, insert] of [[1, 2, '\ude01'], [1, 3, ''], [2, 2, '\ud83d'], [3, 3, '\ude02'], [1, 1, 'x']]) {
+      editor.select(from, to)
+      editor.type(insert)
+      await awaitBindings()
+      assertEqual(await text.read(), editor.value().toWellFormed())
+    }
+  },
+
   async stoppedBeforeFirstRead_storesEdits (create, { texts: [text] }) {
     await text.insert(0, 'c')
     const editor = create(text)

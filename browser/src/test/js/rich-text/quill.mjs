@@ -111,6 +111,20 @@ test('edit_replacingAnEmoji_isStored', async () => {
   await assertTexts(note, 'a😁b\n')
 })
 
+for (const [name, op, expected] of [
+  ['deletion', { delete: 1 }, '\ufffd😁'],
+  ['deletion of two halves', { delete: 2 }, '😁'],
+  ['insertion', { insert: 'x' }, '\ufffdx\ufffd😁'],
+  ['format', { retain: 2, attributes: { bold: true } }, '😀😁']
+]) {
+  test(`edit_insideSurrogatePair_doesNotBlockLaterEdits (${name})`, async () => {
+    const note = await open('😀😁\n')
+    note.quill.updateContents([{ retain: 1 }, op], 'user')
+    note.quill.insertText(0, '!', 'user')
+    await assertTexts(note, `!${expected}\n`)
+  })
+}
+
 test('edit_setText_isStored', async () => {
   const note = await open('ab')
   note.quill.setText('x\r\ny')
