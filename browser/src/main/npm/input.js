@@ -77,10 +77,10 @@ class InputBinding {
     for (const [target, type] of this.#events) target.addEventListener(type, this.#onEvent)
   }
 
-  /** Replaces a previous binding of the same text. Returns true if the element can keep its value and selection. */
+  /** Stops the element's previous binding. Returns true if the element can keep its value and selection. */
   #resume (previous) {
+    previous?.stop()
     if (!previous || !isSameText(previous.#text, this.#text)) return false
-    previous.stop()
     if (previous.#displayed !== this.#input.value.toWellFormed()) return false
     this.#value = previous.#value
     this.#history = previous.#history

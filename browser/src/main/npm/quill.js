@@ -78,12 +78,12 @@ class QuillBinding {
     this.#Delta = quill.constructor.import('delta')
   }
 
-  /** Returns the editor's previous binding, with its unsaved edits, if the text and the contents are unchanged. */
+  /** Stops the editor's previous binding. Returns that binding, with its unsaved edits, if the text and the contents are unchanged. */
   static of (quill, text) {
     const previous = bindings.get(quill)
-    if (previous && isSameText(previous.#text, text)) {
+    if (previous) {
       previous.#stop()
-      if (previous.#stoppedAt?.diff(quill.getContents()).ops.length === 0) return previous
+      if (isSameText(previous.#text, text) && previous.#stoppedAt?.diff(quill.getContents()).ops.length === 0) return previous
     }
     bindings.set(quill, new QuillBinding(quill))
     return bindings.get(quill)

@@ -12,8 +12,8 @@ import { addElement, assertEqual, awaitEqual, cleanups, createRandom, failure, t
 function rebinding (bind, target) {
   let stop
   cleanups.push(() => stop?.())
-  return (text, failed) => {
-    stop?.()
+  return (text, failed, { stopsPrevious = true } = {}) => {
+    if (stopsPrevious) stop?.()
     stop = bind(text, target, failed)
   }
 }
@@ -107,6 +107,18 @@ const commonTests = {
     resolve()
     await awaitEqual(() => text.read(), '![a]\n')
     await assertStored(editor, other, 'other\n')
+  },
+
+  async boundToOtherTextWithoutStop_keepsFirstText (create, { texts: [text], databases: [database], id }) {
+    const editor = await openEditor(create, text)
+    const other = database.collection('todos').text(id, 'other')
+    await other.insert(0, 'other\n')
+    editor.bind(other, undefined, { stopsPrevious: false })
+    await awaitEqual(editor.value, 'other\n')
+    editor.select(0)
+    editor.type('an')
+    await assertStored(editor, other, 'another\n')
+    assertEqual(await text.read(), '[]\n')
   },
 
   async reboundAfterFailedWrite_keepsEditAndReportsOnce (create, { texts: [text] }) {
