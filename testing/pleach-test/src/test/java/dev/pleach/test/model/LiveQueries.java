@@ -74,9 +74,7 @@ final class LiveQueries {
         queries.subscribe(peer.database().scope(name).scopeId());
       }
     }
-    // A text watch keeps its document, but a sequential scenario predicts each eviction.
-    if (run.has(Feature.TEXTS)
-        && !(run.has(Feature.SEQUENTIAL) && run.has(Feature.SUBSCRIPTIONS))) {
+    if (run.has(Feature.TEXTS)) {
       List.copyOf(peer.liveQueries.values()).forEach(LiveQueries::watchNewTexts);
     }
   }
