@@ -38,7 +38,9 @@ final class Watcher {
   private final Lock lock = new ReentrantLock();
   private ArrayDeque<ChangeEvent> queue = new ArrayDeque<>();
   private int mergeThreshold = EVENTS_MAX;
-  private boolean draining;
+
+  /** True if the executor has a call of {@link #drain} that has not started. */
+  private boolean isDrainScheduled;
 
   /** True if the queue may contain events that the engine thread had no time to filter. */
   private volatile boolean hasUnfilteredEvents;
@@ -98,8 +100,8 @@ final class Watcher {
         queue = mergeByDocument(queue);
         mergeThreshold = Math.max(EVENTS_MAX, 2 * queue.size());
       }
-      if (!draining) {
-        draining = true;
+      if (!isDrainScheduled) {
+        isDrainScheduled = true;
         events.execute(this::drain);
       }
     } finally {
@@ -119,26 +121,40 @@ final class Watcher {
     return merged;
   }
 
+  /**
+   * Delivers only as many events as are queued now, so that a busy watch cannot starve the other
+   * listeners. A later event schedules its own task, and therefore precedes the end of the watch.
+   */
   private void drain() {
     try {
-      for (ChangeEvent event = next(); event != null; event = next()) {
+      int remaining = startDrain();
+      for (ChangeEvent event = next(remaining); event != null; event = next(--remaining)) {
         notifyListener(event);
       }
     } catch (Error e) {
-      events.execute(this::drain); // Otherwise the watch would never deliver another event.
+      events.execute(this::drain); // Otherwise the remaining events would wait for the next change.
       throw e;
     }
   }
 
-  private @Nullable ChangeEvent next() {
+  /** Lets the next event schedule another task, and returns the number of queued events. */
+  private int startDrain() {
     lock.lock();
     try {
-      ChangeEvent event = closed ? null : queue.poll();
-      draining = event != null;
-      if (!draining) {
+      isDrainScheduled = false;
+      return queue.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private @Nullable ChangeEvent next(int remaining) {
+    lock.lock();
+    try {
+      if (queue.isEmpty()) {
         hasUnfilteredEvents = false;
       }
-      return event;
+      return closed || remaining == 0 ? null : queue.poll();
     } finally {
       lock.unlock();
     }

@@ -120,4 +120,26 @@ class WatcherTest {
 
     assertThat(received).hasSize(2);
   }
+
+  @Test
+  void changed_duringDelivery_keepsOrderWithOtherTasks() {
+    List<Integer> receivedBeforeTask = new ArrayList<>();
+    List<Watcher> watchers = new ArrayList<>();
+    ChangeListener causesNextEvent =
+        event -> {
+          received.add(event);
+          int n = received.size();
+          if (n < 4) {
+            tasks.add(() -> receivedBeforeTask.add(received.size()));
+            watchers.get(0).changed(Value.of(1L), doc(1, n), doc(1, n + 1), true);
+            tasks.add(() -> receivedBeforeTask.add(received.size()));
+          }
+        };
+    watchers.add(new Watcher(Filter.all(), causesNextEvent, tasks::add, budget));
+
+    watchers.get(0).changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
+    runTasks();
+
+    assertThat(receivedBeforeTask).containsExactly(1, 2, 2, 3, 3, 4);
+  }
 }
