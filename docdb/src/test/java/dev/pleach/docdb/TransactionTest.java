@@ -402,4 +402,72 @@ class TransactionTest {
 
     assertThat(orders.countDocuments()).isOne();
   }
+
+  @Test
+  void transaction_countIsOutdatedInEveryRun_commits() {
+    insertOutsideTransaction();
+
+    database.runInTransaction(
+        tx -> {
+          long count = tx.collection("stock").countDocuments();
+          tx.collection("orders").insertOne(Document.of("count", count));
+          stock.deleteManyAsync(Filter.all()).toCompletableFuture().join();
+          stock.insertOneAsync(Document.EMPTY).toCompletableFuture().join();
+        });
+
+    assertThat(orders.countDocuments()).isOne();
+  }
+
+  @Test
+  void transaction_countIsOutdatedAfterManyOtherConflicts_isRetried() {
+    stock.insertOne(Document.of("_id", 1, "n", 0));
+    List<Long> counts = new ArrayList<>();
+
+    database.runInTransaction(
+        tx -> {
+          counts.add(tx.collection("stock").countDocuments(Filter.lt("n", 15)));
+          if (counts.size() < 15) {
+            assertThat(tx.collection("stock").findById(1)).isPresent();
+          }
+          updateOutsideTransaction(Update.inc("n", 1));
+        });
+
+    assertThat(counts).endsWith(1L, 0L);
+  }
+
+  @Test
+  void transaction_unmatchedDocumentIsInserted_isNotRetried() {
+    WriteModel unmatched = WriteModel.deleteOne(Filter.and(id(1), Filter.eq("n", 7)));
+    AtomicInteger runs = new AtomicInteger();
+
+    database.runInTransaction(
+        tx -> {
+          tx.collection("stock").bulkWrite(List.of(unmatched, WriteModel.deleteOne(id(2))));
+          if (runs.incrementAndGet() == 1) {
+            insertOutsideTransaction();
+          }
+        });
+
+    assertThat(runs).hasValue(1);
+  }
+
+  @Test
+  void transaction_absentIdIsTakenBeforeBulkOrAsyncInsert_isRetried() {
+    Document own = Document.of("_id", 1, "n", 1);
+    List<Consumer<Collection>> inserts =
+        List.of(
+            local -> local.bulkWrite(List.of(WriteModel.insertOne(own))),
+            local -> local.insertOneAsync(own).toCompletableFuture().join());
+    for (Consumer<Collection> insert : inserts) {
+      database.runInTransaction(
+          tx -> {
+            if (tx.collection("stock").findById(1).isEmpty()) {
+              insertOutsideTransaction();
+              insert.accept(tx.collection("stock"));
+            }
+          });
+
+      assertThat(stock.findByIdAndDelete(1)).contains(Document.of("_id", 1));
+    }
+  }
 }

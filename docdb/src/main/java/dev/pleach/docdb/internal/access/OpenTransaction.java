@@ -32,9 +32,12 @@ public final class OpenTransaction {
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
   private final Map<WriteFuture<?>, Throwable> failedWrites = new ConcurrentHashMap<>();
+  private final boolean validatesCounts;
+  private volatile boolean hasOutdatedCount;
   private volatile boolean hasEnded;
 
-  OpenTransaction(Replica replica, UndoManagers undoManagers) {
+  OpenTransaction(Replica replica, UndoManagers undoManagers, boolean validatesCounts) {
+    this.validatesCounts = validatesCounts;
     this.replicaTransaction = replica.transaction();
     this.undoManagers = undoManagers;
   }
@@ -155,9 +158,22 @@ public final class OpenTransaction {
         });
   }
 
-  /** Returns false if a document that the transaction has read has changed. */
+  /**
+   * Returns false if a document that the transaction has read has changed, or a count is outdated.
+   */
   boolean isValid() {
-    return collections.values().stream().allMatch(TransactionalAccess::isValid);
+    if (!collections.values().stream().allMatch(TransactionalAccess::isValid)) {
+      return false;
+    }
+    hasOutdatedCount =
+        validatesCounts
+            && collections.values().stream().anyMatch(TransactionalAccess::hasOutdatedCount);
+    return !hasOutdatedCount;
+  }
+
+  /** Returns true if the validation has failed only because of a count. */
+  boolean hasOutdatedCount() {
+    return hasOutdatedCount;
   }
 
   /**

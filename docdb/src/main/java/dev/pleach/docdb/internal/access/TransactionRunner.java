@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
@@ -10,6 +11,7 @@ import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionRunner {
 
   public static final int ATTEMPTS_MAX = 100;
+
+  /** A count of busy documents, such as the length of a queue, is outdated at every commit. */
+  private static final int COUNT_RETRIES_MAX = 10;
 
   private final Replica replica;
   private final EngineInvoker executor;
@@ -53,8 +58,10 @@ public final class TransactionRunner {
     lock.lock();
     try {
       transactionThread = Thread.currentThread();
+      int countRetries = 0;
       for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
+        OpenTransaction transaction =
+            new OpenTransaction(replica, undoManagers, countRetries < COUNT_RETRIES_MAX);
         try {
           function.accept(transaction);
           transaction.end();
@@ -62,13 +69,18 @@ public final class TransactionRunner {
           if (commits.isPresent()) {
             return commits.orElseThrow();
           }
-        } catch (DuplicateIdException e) {
+        } catch (DuplicateIdException | BulkWriteException | CompletionException e) {
+          boolean isDuplicate =
+              e instanceof DuplicateIdException || e.getCause() instanceof DuplicateIdException;
           // The function may have checked the id before another writer took the id.
-          if (transaction.isValid() || attempt == ATTEMPTS_MAX - 1) {
+          if (!isDuplicate || transaction.isValid() || attempt == ATTEMPTS_MAX - 1) {
             throw e;
           }
         } finally {
           transaction.close();
+        }
+        if (transaction.hasOutdatedCount()) {
+          countRetries++;
         }
       }
       throw ApiBridge.newTransactionConflictException();
@@ -86,7 +98,7 @@ public final class TransactionRunner {
       Function<OpenTransaction, CompletionStage<T>> call,
       BiFunction<T, List<Cid>, R> result,
       int attemptsLeft) {
-    OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
+    OpenTransaction transaction = new OpenTransaction(replica, undoManagers, true);
     return Tasks.start(() -> call.apply(transaction))
         .thenCompose(
             callResult ->

@@ -155,6 +155,11 @@ final class TransactionalAccess implements CollectionAccess {
     }
   }
 
+  /** Returns true if a counted document no longer matches. */
+  boolean hasOutdatedCount() {
+    return !matches.stream().allMatch(this::stillMatches);
+  }
+
   private boolean stillMatches(Match match) {
     Optional<Document> current = scope.get(match.id());
     return hash(current).equals(match.hash())
@@ -289,7 +294,6 @@ final class TransactionalAccess implements CollectionAccess {
   boolean isValid() {
     scope.requireOpen();
     return !hasInconsistentReads
-        && matches.stream().allMatch(this::stillMatches)
         && readSet.entrySet().stream()
             .allMatch(item -> hash(scope.get(item.getKey())).equals(item.getValue()));
   }

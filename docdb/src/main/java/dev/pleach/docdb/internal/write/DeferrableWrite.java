@@ -200,7 +200,8 @@ final class DeferrableWrite<R> {
       if (!isReplay()) {
         hasMatched = change.isPresent();
         hasExisted = current.isPresent();
-      } else if (hasMatched != change.isPresent() || hasExisted != current.isPresent()) {
+      } else if (hasMatched != change.isPresent()
+          || (hasMatched && hasExisted != current.isPresent())) {
         access.onOutdatedResult();
       }
       // Typed values, such as dates, are stored as maps, but concurrent values must never be mixed.
