@@ -113,7 +113,7 @@ class InputBinding {
   }
 
   /** Converts a position in the element to a position in the text. */
-  #positionOf (at) { return mapPosition(at, invert(this.#value, this.#omissions)) }
+  #positionOf (at, isAfterOmission) { return mapPosition(at, invert(this.#value, this.#omissions), isAfterOmission) }
 
   #onEvent = event => {
     if (event.type !== 'input') this.#resetGuard.restore()
@@ -152,7 +152,9 @@ class InputBinding {
     const changes = isAtCaret
       ? [findReplacement(before, after, start, caret)]
       : toChanges(joinReplacements(before, diff(before, after)))
-    return fromChanges(changes.map(({ from, to, insert }) => ({ from: this.#positionOf(from), to: this.#positionOf(to), insert })))
+    // A deletion keeps the omitted characters before its start, except for the CR of a deleted LF.
+    return fromChanges(changes.map(({ from, to, insert }) =>
+      ({ from: this.#positionOf(from, from < to && before[from] !== '\n'), to: this.#positionOf(to), insert })))
   }
 
   #onCommand (event, inputType) {

@@ -194,6 +194,9 @@ export const tests = {
     editor.select(2)
     editor.type('!')
     await awaitEqual(() => text.read(), 'a\nb!c')
+    editor.select(1, 2)
+    editor.type('')
+    await awaitEqual(() => text.read(), 'a\n!c')
   },
 
   async cursors_inStringThatWasNeverEdited_areShared ({ texts: [text], databases: [database], id }) {
