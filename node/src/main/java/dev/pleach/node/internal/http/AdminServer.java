@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -125,6 +126,7 @@ public final class AdminServer implements AutoCloseable {
   private final AtomicBoolean hasWarnedOfProxy = new AtomicBoolean();
   private final AccessPolicy accessPolicy;
   private final Counters counters;
+  private final BooleanSupplier isStoreReleased;
 
   /** Handles the JSON requests for one path. */
   @FunctionalInterface
@@ -203,6 +205,9 @@ public final class AdminServer implements AutoCloseable {
      * Makes the server interrupt this thread when the node stops, because the handler only waits.
      */
     void interruptAtShutdown();
+
+    /** Records that the request may have stored writes, so that no failure invites a retry. */
+    void markWritten();
   }
 
   private AdminServer(
@@ -211,7 +216,8 @@ public final class AdminServer implements AutoCloseable {
       Map<String, Handler> handlers,
       Map<String, UploadHandler> uploadHandlers,
       AccessPolicy accessPolicy,
-      Counters counters) {
+      Counters counters,
+      BooleanSupplier isStoreReleased) {
     this.executor = new StoppingExecutor(server, workers);
     this.bound = bound;
     this.handlers = Map.copyOf(handlers);
@@ -219,6 +225,7 @@ public final class AdminServer implements AutoCloseable {
     this.isLoopback = server.getAddress().getAddress().isLoopbackAddress();
     this.accessPolicy = accessPolicy;
     this.counters = counters;
+    this.isStoreReleased = isStoreReleased;
   }
 
   /**
@@ -228,7 +235,13 @@ public final class AdminServer implements AutoCloseable {
    */
   public static AdminServer start(HostPort address, NodeRuntime node, AccessPolicy accessPolicy) {
     AdminApi api = new AdminApi(node);
-    return start(address, api.handlers(), api.uploadHandlers(), accessPolicy, node.counters());
+    return start(
+        address,
+        api.handlers(),
+        api.uploadHandlers(),
+        accessPolicy,
+        node.counters(),
+        node.storeReleased().toCompletableFuture()::isDone);
   }
 
   /**
@@ -241,12 +254,14 @@ public final class AdminServer implements AutoCloseable {
       Map<String, Handler> handlers,
       Map<String, UploadHandler> uploadHandlers,
       AccessPolicy accessPolicy,
-      Counters counters) {
+      Counters counters,
+      BooleanSupplier isStoreReleased) {
     accessPolicy.requireTokenUnlessLoopback(address);
     HttpServer server = bind("--http", address);
     HostPort bound = new HostPort(address.host(), server.getAddress().getPort());
     AdminServer admin =
-        new AdminServer(server, bound, handlers, uploadHandlers, accessPolicy, counters);
+        new AdminServer(
+            server, bound, handlers, uploadHandlers, accessPolicy, counters, isStoreReleased);
     server.createContext("/", admin::handleExchange);
     server.setExecutor(admin.executor);
     server.start();
@@ -542,6 +557,10 @@ public final class AdminServer implements AutoCloseable {
 
   private ExchangeResponseWriter responseWriter(HttpExchange exchange) {
     return new ExchangeResponseWriter(
-        exchange, jsonRoute(exchange).map(ApiEntry::responseKind), requests, counters);
+        exchange,
+        jsonRoute(exchange).map(ApiEntry::responseKind),
+        requests,
+        counters,
+        isStoreReleased.getAsBoolean());
   }
 }

@@ -121,10 +121,7 @@ final class DocumentApi {
     }
     out.send(
         ImportEndpoint.importBatch(
-            files.target(collection(in)),
-            in.path("existing").asText("refuse"),
-            documents,
-            out.memory()));
+            files.target(collection(in)), in.path("existing").asText("refuse"), documents, out));
   }
 
   private void find(JsonNode in, AdminServer.ResponseWriter out) throws IOException {

@@ -42,6 +42,8 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
   private final Counters counters;
   private final ResponseEncoder encoder;
   private final RequestMemory memory = new RequestMemory();
+  private final boolean wasStoreReleased;
+  private boolean mayHaveWritten;
   private boolean hasStarted;
   private boolean isBinary;
 
@@ -49,16 +51,19 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
    * Creates a writer for one exchange.
    *
    * @param jsonKind the kind of a response of {@code /v2/}, or empty for one value per line
+   * @param wasStoreReleased true if the node had given up its store before the request began
    */
   ExchangeResponseWriter(
       HttpExchange exchange,
       Optional<ResponseKind> jsonKind,
       ActiveRequests requests,
-      Counters counters) {
+      Counters counters,
+      boolean wasStoreReleased) {
     this.exchange = exchange;
     this.connection = new ClientConnection(exchange, Ticker.system());
     this.requests = requests;
     this.counters = counters;
+    this.wasStoreReleased = wasStoreReleased;
     this.encoder =
         jsonKind.isPresent()
             ? new JsonEncoder(this::openBody, jsonKind.get())
@@ -166,6 +171,11 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     requests.markEndless();
   }
 
+  @Override
+  public void markWritten() {
+    mayHaveWritten = true;
+  }
+
   private OutputStream openBody(String mediaType) throws IOException {
     if (!hasStarted) {
       hasStarted = true;
@@ -197,13 +207,17 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     }
     String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     ObjectNode body = Json.node("error", message);
-    // A bulk write may have stored its other writes, so a client must not repeat the request.
-    boolean isRepeatable =
-        cause instanceof PeerTimeoutException || cause instanceof StoreReleasedException;
     if (cause instanceof BulkWriteException partial) {
       body.setAll(DocumentApi.json(partial));
       cause = partial.failures().values().iterator().next();
+      // The result omits a commit whose outcome is unknown.
+      mayHaveWritten |=
+          !partial.result().commits().isEmpty()
+              || !partial.failures().values().stream()
+                  .allMatch(QueryMemoryException.class::isInstance);
     }
+    // The exception describes only the last call to the store, which may follow a commit.
+    mayHaveWritten |= cause instanceof StoreReleasedException && !wasStoreReleased;
     boolean isInput = Failures.isUserError(cause);
     if (cause instanceof OverloadException) {
       if (requests.isOverloadWarningDue()) {
@@ -222,13 +236,23 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     }
     if (hasStarted) {
       encoder.fail(message);
-    } else if (isRepeatable
-        || cause instanceof OverloadException
-        || (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable())) {
-      error(503, body);
-    } else {
+    } else if (!isTransient(cause)) {
       error(Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, body);
+    } else if (mayHaveWritten) {
+      error(
+          500,
+          body.put(
+              "error", message + ". Writes of this request may be stored: check before retrying"));
+    } else {
+      error(503, body);
     }
+  }
+
+  private static boolean isTransient(Throwable cause) {
+    return cause instanceof PeerTimeoutException
+        || cause instanceof StoreReleasedException
+        || cause instanceof OverloadException
+        || (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable());
   }
 
   void error(int status, String message) throws IOException {

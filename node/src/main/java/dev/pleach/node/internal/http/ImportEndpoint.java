@@ -29,11 +29,13 @@ final class ImportEndpoint {
   private final ArrayNode refused = Json.MAPPER.createArrayNode();
   private final List<Document> documents = new ArrayList<>();
   private final List<Integer> indexes = new ArrayList<>();
+  private final AdminServer.ResponseWriter out;
   private final RequestMemory memory;
   private long partBytes;
 
-  private ImportEndpoint(RequestMemory memory) {
-    this.memory = memory;
+  private ImportEndpoint(AdminServer.ResponseWriter out) {
+    this.out = out;
+    this.memory = out.memory();
   }
 
   /**
@@ -44,13 +46,13 @@ final class ImportEndpoint {
    *     fields
    */
   static ObjectNode importBatch(
-      ImportTarget target, String existing, JsonNode given, RequestMemory memory) {
+      ImportTarget target, String existing, JsonNode given, AdminServer.ResponseWriter out) {
     if (!CHOICES.contains(existing)) {
       throw new Failures.BadInputException(
           "'existing' must be one of " + String.join(", ", CHOICES) + ", got '" + existing + "'");
     }
     Existing action = Existing.valueOf(existing.toUpperCase(Locale.ROOT));
-    ImportEndpoint batch = new ImportEndpoint(memory);
+    ImportEndpoint batch = new ImportEndpoint(out);
     for (int i = 0; i < given.size(); i++) {
       if (batch.partBytes > PART_BYTES_MAX) {
         batch.importPart(target, action);
@@ -75,6 +77,7 @@ final class ImportEndpoint {
   }
 
   private void importPart(ImportTarget target, Existing action) {
+    out.markWritten(); // One part can have several commits.
     ImportResult result = target.take(List.copyOf(documents), action);
     documents.clear();
     memory.release(partBytes);

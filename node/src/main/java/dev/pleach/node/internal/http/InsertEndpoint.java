@@ -21,7 +21,14 @@ final class InsertEndpoint {
       Collection collection, Iterable<Document> documents, AdminServer.ResponseWriter out)
       throws IOException {
     InsertEndpoint results = new InsertEndpoint();
-    out.memory().insert(collection, documents, results::add);
+    out.memory()
+        .insert(
+            collection,
+            documents,
+            result -> {
+              out.markWritten();
+              results.add(result);
+            });
     out.sendLine(results::write);
   }
 

@@ -4,13 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.BulkWriteResult;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.PeerTimeoutException;
+import dev.pleach.docdb.QueryMemoryException;
+import dev.pleach.files.Existing;
+import dev.pleach.files.ImportResult;
+import dev.pleach.files.ImportTarget;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.NodeUrl;
+import dev.pleach.port.StoreReleasedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -23,12 +33,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the HTTP server with raw requests, including the rejection of requests that do not come
@@ -72,6 +85,22 @@ class AdminServerTest {
             (in, out) -> {
               throw new PeerTimeoutException("jobs", Value.of("remote"));
             },
+            "released",
+            (in, out) -> {
+              throw new StoreReleasedException("the schema is lost", new IOException());
+            },
+            "bulk",
+            (in, out) -> {
+              List<Cid> commits = List.of(Cid.ofDagCbor(new byte[1]));
+              throw ApiBridge.newBulkWriteException(
+                  new BulkWriteResult(1, 1, 0, new TreeMap<>(), new TreeMap<>(), commits),
+                  new TreeMap<>(Map.of(1, new QueryMemoryException("no memory", true))));
+            },
+            "import",
+            (in, out) -> {
+              JsonNode documents = Json.MAPPER.createArrayNode().add(in);
+              out.send(ImportEndpoint.importBatch(new UnansweredTarget(), "skip", documents, out));
+            },
             "cut",
             (in, out) -> {
               out.bytes("a\r\nSet-Cookie: a/b", 10).write(new byte[4]);
@@ -82,7 +111,31 @@ class AdminServerTest {
             (type, body, out) ->
                 out.send(Json.node("type", type, "length", body.readAllBytes().length))),
         gate,
-        counters);
+        counters,
+        () -> false);
+  }
+
+  /** Fails like a partial collection, which may have stored some of the documents by then. */
+  private record UnansweredTarget() implements ImportTarget {
+    @Override
+    public ImportResult take(List<Document> documents, Existing existing) {
+      throw new PeerTimeoutException("jobs", Value.of("remote"));
+    }
+
+    @Override
+    public Optional<Document> findById(Value id) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Attachment attach(byte[] bytes, String mediaType) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public byte[] read(Attachment attachment) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   @AfterEach
@@ -180,6 +233,14 @@ class AdminServerTest {
     String response = post("unanswered", HOST + TYPE, "{}");
     assertStatus(response, 503);
     assertThat(response).contains("did not answer", "when a peer is connected");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"released", "bulk", "import"})
+  void request_transientFailureThatMayFollowACommit_returns500(String path) throws IOException {
+    String response = post(path, HOST + TYPE, "{}");
+    assertStatus(response, 500);
+    assertThat(response).contains("check before retrying");
   }
 
   @Test
@@ -408,7 +469,8 @@ class AdminServerTest {
             Map.of("slow", handler),
             Map.of(),
             NO_TOKEN,
-            new Counters());
+            new Counters(),
+            () -> false);
   }
 
   /** Sends a request on a keep-alive connection. */
@@ -471,7 +533,9 @@ class AdminServerTest {
   @Test
   void start_addressInUse_reportsAddress() {
     assertThatThrownBy(
-            () -> AdminServer.start(server.address(), Map.of(), Map.of(), NO_TOKEN, new Counters()))
+            () ->
+                AdminServer.start(
+                    server.address(), Map.of(), Map.of(), NO_TOKEN, new Counters(), () -> false))
         .isInstanceOf(Failures.FailedException.class)
         .hasMessageContaining(server.address().toString());
   }

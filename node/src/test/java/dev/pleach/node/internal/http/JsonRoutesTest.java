@@ -56,7 +56,8 @@ class JsonRoutesTest {
               current),
           Map.of("attachment/put", (type, body, out) -> out.send(Json.node())),
           new AccessPolicy(Optional.of("secret"), List.of()),
-          new Counters());
+          new Counters(),
+          () -> false);
 
   @AfterAll
   void close() {
