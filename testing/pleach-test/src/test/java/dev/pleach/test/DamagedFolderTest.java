@@ -6,6 +6,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
@@ -28,6 +29,7 @@ class DamagedFolderTest {
   private final SharedFolder folder = new SharedFolder(ADDRESS);
   private final RemoteStorage files = folder.open(() -> true, () -> {});
   private boolean isPluggedIn = true;
+  private int writesUntilUnplugged = Integer.MAX_VALUE;
   private final TestDevice ann = device("ann");
   private final Invite invite = ann.pleach().createDatabase().invite();
 
@@ -45,10 +47,20 @@ class DamagedFolderTest {
   private TestDevice device(String name) {
     TestDevice device =
         network.device(
-            name, options -> options.storages(any -> folder.open(() -> isPluggedIn, () -> {})));
+            name,
+            options -> options.storages(any -> folder.open(() -> isPluggedIn, this::countWrite)));
     network.disconnectAll();
     device.pleach().syncThrough(ADDRESS);
     return device;
+  }
+
+  private void countWrite() {
+    isPluggedIn = --writesUntilUnplugged != 0;
+  }
+
+  private static void restart(TestDevice device) {
+    device.restart();
+    device.pleach().syncThrough(ADDRESS);
   }
 
   private TestDevice join(String name) {
@@ -179,6 +191,81 @@ class DamagedFolderTest {
 
     ann.restart();
     ann.pleach().syncThrough(ADDRESS);
+
+    assertThat(sync(ann)).isEqualTo(SyncResult.Outcome.COMPLETE);
+    assertNewDeviceCompletes(1);
+  }
+
+  @Test
+  void sync_fileIsLostAfterItWasRead_isCompleteAndWritesTheDataAgain() {
+    byte[] content = upload(ann);
+    ann.stop();
+    TestDevice bob = join("bob");
+    bob.stop();
+    files.contents().drop(Digest.sha256(content));
+    TestDevice carol = join("carol");
+    sync(carol);
+
+    for (int start = 0; start < 2; start++) {
+      restart(bob);
+      assertThat(sync(bob)).isEqualTo(SyncResult.Outcome.COMPLETE);
+    }
+    sync(carol);
+    assertThat(notes(carol).countDocuments()).isOne();
+  }
+
+  @Test
+  void sync_fileIsLostAfterItWasReadAndEvicted_isPartial() {
+    byte[] content = upload(ann);
+    ann.stop();
+    TestDevice bob = join("bob");
+    database(bob).evictCollection("notes");
+    sync(bob);
+    files.contents().drop(Digest.sha256(content));
+    database(bob).createCollection("notes");
+
+    assertThat(sync(bob)).isEqualTo(SyncResult.Outcome.PARTIAL);
+  }
+
+  @Test
+  void sync_ownRecordAndContentAreLost_isComplete() {
+    files.contents().drop(Digest.sha256(upload(ann)));
+    write(onlyRecord(), new byte[100]);
+
+    assertThat(sync(ann)).isEqualTo(SyncResult.Outcome.COMPLETE);
+  }
+
+  @Test
+  void sync_anotherReaderHasRepairedARollback_completes() {
+    String record = onlyRecord();
+    byte[] older = read(record);
+    upload(ann);
+    ann.stop();
+    TestDevice bob = join("bob");
+    TestDevice carol = join("carol");
+    upload(carol);
+    carol.stop();
+    write(record, older);
+    sync(bob);
+    restart(carol);
+    sync(carol);
+
+    assertThat(sync(bob)).isEqualTo(SyncResult.Outcome.COMPLETE);
+    assertNewDeviceCompletes(2);
+  }
+
+  @Test
+  void erase_driveIsUnpluggedBeforeTheNewRecord_leavesNoRecordWithoutContent() {
+    upload(ann);
+    notes(ann).insertOne(Document.of("_id", 1));
+    notes(ann).insertOne(Document.of("_id", 2));
+    sync(ann);
+    writesUntilUnplugged = 2;
+    notes(ann).erase(Filter.eq("_id", 1));
+    sync(ann);
+    notes(ann).erase(Filter.eq("_id", 2));
+    sync(ann);
+    isPluggedIn = true;
 
     assertThat(sync(ann)).isEqualTo(SyncResult.Outcome.COMPLETE);
     assertNewDeviceCompletes(1);

@@ -95,6 +95,9 @@ final class LocalLogPublisher {
    */
   private boolean isPageLoaded;
 
+  /** The record numbers up to which the current record reports the other logs as read. */
+  private Map<String, Long> reportedSeen = Map.of();
+
   private boolean isChecked;
 
   /**
@@ -141,6 +144,11 @@ final class LocalLogPublisher {
   /** Returns true if the stored version of the log's record is known. */
   boolean isFound() {
     return own.flatMap(OwnLog::version).isPresent();
+  }
+
+  /** Returns true if a listing has the current version of the record, or no record exists yet. */
+  boolean isListedIn(Map<String, String> names) {
+    return own().version().equals(Optional.ofNullable(names.get(recordName())));
   }
 
   /** Returns the name of the log. */
@@ -292,6 +300,7 @@ final class LocalLogPublisher {
         new OwnLog(
             name, number, number, record, version, Optional.empty(), Position.START, List.of()));
     page = LogPage.EMPTY;
+    reportedSeen = Map.of();
     isPageLoaded = true;
     isChecked = true;
     isSuspect = false;
@@ -332,7 +341,9 @@ final class LocalLogPublisher {
       recordVersion(version);
     }
     if (!isPageLoaded && isFound()) {
-      page = LogRecord.read(cipher.decrypt(own().record()), folder).page();
+      LogRecord record = LogRecord.read(cipher.decrypt(own().record()), folder);
+      page = record.page();
+      reportedSeen = record.seen();
       isPageLoaded = true;
     }
     return isFound();
@@ -416,11 +427,22 @@ final class LocalLogPublisher {
             () ->
                 UploadScanner.since(
                     scope, syncState, engineCalls.store(), engineCalls.rows(), own().position()));
-    if (blocks == 0 && (isRewriting || shouldReport)) {
+    if (blocks == 0 && (isRewriting || shouldReport || reportsLostRecord(seen))) {
       acknowledge(seen);
     }
     isRewriting = false;
     return blocks;
+  }
+
+  /**
+   * Returns true if the current record reports a record as read that has been rolled back. Readers
+   * wait for that record until the report is withdrawn.
+   */
+  private boolean reportsLostRecord(Map<String, ReadProgress> seen) {
+    Map<String, Long> newest = new HashMap<>();
+    seen.values().forEach(log -> newest.merge(log.log(), log.number(), Math::max));
+    return newest.entrySet().stream()
+        .anyMatch(log -> reportedSeen.getOrDefault(log.getKey(), 0L) > log.getValue());
   }
 
   /**
@@ -560,6 +582,7 @@ final class LocalLogPublisher {
     }
     own = Optional.of(next);
     page = written.page();
+    reportedSeen = numbers;
     Optional<String> version = put(last.version());
     recordVersion(version);
     if (version.isEmpty()) {

@@ -78,6 +78,10 @@ final class LogReadState {
     return new PeerId(record.writer());
   }
 
+  Digest digest() {
+    return digest;
+  }
+
   LogRecord record() {
     return record;
   }
@@ -115,6 +119,12 @@ final class LogReadState {
 
   void markIngested(LogEntry entry) {
     ingested.add(entry.id());
+  }
+
+  /** Records that this device has all blocks of the record, including those of missing pages. */
+  void markAllIngested() {
+    entries.forEach(this::markIngested);
+    reachesBase = true;
   }
 
   boolean isComplete() {

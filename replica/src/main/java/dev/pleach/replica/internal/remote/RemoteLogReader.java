@@ -54,6 +54,7 @@ final class RemoteLogReader {
   private final PeerId self;
   private final StorageBlockReceiver receiver;
   private final ContentFetcher fetcher;
+  private final IngestedRecords ingestedRecords;
   private final LongConsumer received;
 
   private Optional<SortedMap<String, ReadProgress>> logs = Optional.empty();
@@ -134,6 +135,7 @@ final class RemoteLogReader {
       PeerId self,
       StorageBlockReceiver receiver,
       ContentFetcher fetcher,
+      IngestedRecords ingestedRecords,
       LongConsumer received) {
     this.self = self;
     this.scope = scopeFolder.scope();
@@ -144,6 +146,7 @@ final class RemoteLogReader {
     this.engineCalls = scopeFolder.engineCalls();
     this.receiver = receiver;
     this.fetcher = fetcher;
+    this.ingestedRecords = ingestedRecords;
     this.received = received;
   }
 
@@ -226,6 +229,11 @@ final class RemoteLogReader {
     Set<Digest> received = Set.copyOf(requestedByOthers);
     requestedByOthers.clear();
     return received;
+  }
+
+  /** Remembers the completely read records. Must be called before the progress is reset. */
+  void rememberIngestedRecords() {
+    ingestedRecords.addAll(logs.orElseGet(() -> engineCalls.call(syncState::readProgress)));
   }
 
   /** Discards the in-memory state after the local state about the storage was reset. */
@@ -477,6 +485,11 @@ final class RemoteLogReader {
       }
     }
     recheckWaiting();
+    // The blocks of a lost file do not count as stored, so this device still writes the blocks.
+    readings.stream()
+        .filter(log -> !log.isOwn() && withMissingFiles.contains(log.name()))
+        .filter(log -> ingestedRecords.contains(log.digest()))
+        .forEach(LogReadState::markAllIngested);
     persistProgress(readings);
     return blocks;
   }

@@ -545,14 +545,17 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     long out = 0;
     if (isFull || !scopeSync.log().isFound() || scopeSync.sweep().isDue()) {
       SortedMap<String, String> names = storage.names().list(membership.secret().storageFolder());
+      scopeSync.reader().rememberIngestedRecords();
       LogStatus log = scopeSync.log().verifyOrRestart(names);
       if (log == LogStatus.CHANGED) {
         scopeSync.reader().discardProgress();
         scopeSync.sweep().reset();
         chunks.resetProgress();
       }
-      if (log == LogStatus.CHANGED || log == LogStatus.RESUMED) {
-        // The publisher may have added a copy of its former record.
+      if (log == LogStatus.CHANGED
+          || log == LogStatus.RESUMED
+          || !scopeSync.log().isListedIn(names)) {
+        // The publisher may have copied a former record, or repeated an interrupted write.
         names = storage.names().list(membership.secret().storageFolder());
       }
       scopeSync.sweep().begin(names, scopeSync::startNewLog);
@@ -740,9 +743,12 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     StorageBlockReceiver receiver =
         new StorageBlockReceiver(scope, this.receiver, local, on -> isIngesting = on);
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
+    IngestedRecords ingested =
+        new IngestedRecords(folder, () -> local.tombstones().removals(scope).discards());
     return new ScopeSync(
         log,
-        new RemoteLogReader(folder, self, receiver, fetcher, blocks -> addBlockCounts(blocks, 0)),
+        new RemoteLogReader(
+            folder, self, receiver, fetcher, ingested, blocks -> addBlockCounts(blocks, 0)),
         new ErasureSweep(folder, local, fetcher));
   }
 
