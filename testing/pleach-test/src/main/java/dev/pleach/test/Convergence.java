@@ -114,13 +114,19 @@ final class Convergence {
             .filter(copy -> has(copy, name))
             .min(Comparator.comparing(copy -> isPartial(copy, name)))
             .orElseThrow();
-    CollectionContents expected = contents(first, name);
+    List<CollectionContents> expected = new ArrayList<>(List.of(contents(first, name)));
     for (Copy other : copies) {
       Optional<String> difference = Optional.empty();
       if (!has(other, name)) {
         difference = describeMissing(first, other, name);
       } else if (!other.equals(first)) {
-        difference = expected.firstDifference(contents(other, name));
+        CollectionContents actual = contents(other, name);
+        difference =
+            expected.stream().flatMap(one -> one.firstDifference(actual).stream()).findFirst();
+        // Without a whole copy, two subscribers can differ in a document that the first one lacks.
+        if (isPartial(first, name)) {
+          expected.add(actual);
+        }
       }
       if (difference.isPresent()) {
         return difference;

@@ -10,6 +10,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
@@ -50,6 +51,35 @@ class FailureReportTest {
           network.partition(bob);
           stock(ann).updateOne(SPADE, Update.set("size.cm", 90));
           network.assertConverged();
+        });
+  }
+
+  @Test
+  void assertConverged_subscribersDifferInADocumentThatTheFirstLacks_fails() {
+    assertFails(
+        "field 'count' is 2 on carol and 1 on dave",
+        network -> {
+          TestDevice ann = network.device("ann");
+          Database database = ann.pleach().createDatabase();
+          database.createCollection("stock").insertOne(Document.of("_id", "spade", "count", 1));
+          for (String name : List.of("bob", "carol", "dave")) {
+            network
+                .device(name)
+                .pleach()
+                .join(database.invite(), name, List.of())
+                .subscriptions("stock")
+                .subscribe("one", name.equals("bob") ? Filter.eq("_id", "rake") : SPADE);
+          }
+          network.settle();
+          network.disconnectAll();
+          TestDevice carol = network.device("carol");
+          carol
+              .pleach()
+              .databases()
+              .get(0)
+              .collection("stock")
+              .updateOne(SPADE, Update.inc("count", 1));
+          network.assertConverged(network.device("bob"), carol, network.device("dave"));
         });
   }
 
