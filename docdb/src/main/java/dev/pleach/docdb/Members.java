@@ -41,7 +41,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -422,7 +421,7 @@ public final class Members {
    *     member with that role
    */
   public Invite inviteDevice(String member, Optional<Duration> expires) {
-    Cid id = findMemberId(member, Accounts::hasSignedOutDevice);
+    Cid id = findMemberId(member, true);
     InviteSecret secret = newSecret();
     Invite created = createInvite(secret, false);
     executor.awaitWrite(
@@ -684,26 +683,27 @@ public final class Members {
   }
 
   private Cid findMemberId(String text) {
-    return findMemberId(text, (accounts, member) -> false);
+    return findMemberId(text, false);
   }
 
   /**
    * Finds a member. A member who has lost all devices is often invited again under the same name,
    * so the name then denotes the new member.
    *
-   * @param keepsName returns true for a member without a device that the name may still denote
+   * @param includesSignedOut whether the name still denotes a member who has only signed out
    */
-  private Cid findMemberId(
-      String text, BiPredicate<Accounts, dev.pleach.dag.member.Member> keepsName) {
+  private Cid findMemberId(String text, boolean includesSignedOut) {
     String nameOrId = text.strip();
     Accounts accounts = new Accounts(await(members::state));
     List<dev.pleach.dag.member.Member> found = new ArrayList<>(findMatches(accounts, nameOrId));
     if (found.stream().filter(Members::hasDeviceOrInvite).count() == 1) {
+      dev.pleach.dag.member.Member active =
+          found.stream().filter(Members::hasDeviceOrInvite).findFirst().orElseThrow();
       found.removeIf(
           one ->
               !hasDeviceOrInvite(one)
                   && nameOrId.equalsIgnoreCase(name(one))
-                  && !keepsName.test(accounts, one));
+                  && !(includesSignedOut && accounts.hasOnlySignedOut(one, active)));
     }
     if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
       return accounts.idOf(found.get(0).id());

@@ -232,7 +232,8 @@ final class EntryApplier {
       Accounts accounts = new Accounts(before);
       if (known != null && !accounts.idOf(known.member()).equals(accounts.idOf(joined.member()))) {
         // An unnamed member is shown under the name of its device, which another user has chosen.
-        devices = devices.put(joined.key(), joined.withName(join.name()));
+        SealedName name = rejoins.formerName(known, joined.member(), accounts).orElse(join.name());
+        devices = devices.put(joined.key(), joined.withName(name));
       }
       adminRecords = adminRecords.with(adminRecords.requests().withJoin(joined, before, context));
     }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Tracks the devices that join again after a removal. Immutable.
@@ -136,5 +137,16 @@ record Rejoins(
         });
     devices.sort(Comparator.comparing(one -> one.key().hex()));
     return devices;
+  }
+
+  /** Returns the name that a device had when the device first belonged to a member's account. */
+  Optional<SealedName> formerName(DeviceRecord device, Cid member, Accounts accounts) {
+    for (AuthorId author : device.authors()) {
+      RetiredAuthor retired = retiredAuthors.get(author);
+      if (retired != null && accounts.idOf(retired.member()).equals(accounts.idOf(member))) {
+        return Optional.of(retired.name());
+      }
+    }
+    return Optional.empty();
   }
 }

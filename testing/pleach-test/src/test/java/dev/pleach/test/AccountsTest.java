@@ -276,4 +276,41 @@ class AccountsTest extends MemberFixture {
         .extracting(Member::name)
         .containsExactly("owner", "eve", "fred", "gina");
   }
+
+  @Test
+  void inviteDevice_signedOutDeviceHasJoinedUnderTheSameName_addsToTheNewMember() {
+    TestDevice bob = add("bob", Role.READ);
+    members(bob).signOut();
+    network.settle();
+    join(bob, invite("bob", Role.WRITE));
+
+    assertThat(self(addPhone()).id()).isEqualTo(self(bob).id());
+  }
+
+  @Test
+  void inviteDevice_lostDeviceHadSignedOutEarlier_addsToTheNewMember() {
+    TestDevice bob = add("bob", Role.READ);
+    members(bob).signOut();
+    network.settle();
+    join(bob, inviteBob(database(owner)));
+    members(owner).removeDevice(bob.peerId());
+    TestDevice replacement = join(network.device("replacement"), invite("bob", Role.WRITE));
+
+    assertThat(self(addPhone()).id()).isEqualTo(self(replacement).id());
+  }
+
+  @Test
+  void join_unnamedMemberReturnsToASharedDevice_keepsItsName() {
+    TestDevice tablet = network.device("tablet");
+    for (String user : List.of("bob", "fred")) {
+      tablet.pleach().join(invite("", Role.WRITE), user).setName("db");
+      network.settle();
+      members(tablet).signOut();
+      network.settle();
+    }
+
+    join(tablet, inviteBob(database(owner)));
+
+    assertThat(self(tablet).name()).isEqualTo("bob");
+  }
 }
