@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
@@ -37,10 +38,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -173,12 +174,13 @@ public final class SyncStates {
    * finished its initial sync. Any source completes the scope, because this device may already have
    * the only whole copy. Must be called on the engine thread.
    *
-   * @param isRemote tells whether another device may have created the scope
+   * @param creators supplies the authors that may have created the scope
    * @hidden
    */
   @InternalApi
-  public void resumeFormerInitialSync(ScopeId scope, ScopeId catalogue, BooleanSupplier isRemote) {
-    if (syncState.lacksFormerSync(scope, catalogue) && isRemote.getAsBoolean()) {
+  public void resumeFormerInitialSync(
+      ScopeId scope, ScopeId catalogue, Supplier<List<AuthorId>> creators) {
+    if (syncState.lacksFormerSync(scope, catalogue) && !syncState.areLocal(creators.get())) {
       completeness().set(scope, State.AWAITING_ANY_SOURCE);
     }
   }

@@ -407,7 +407,8 @@ public final class CollectionSelector {
               catalogue.scope(),
               () ->
                   replica.historyOnLane(catalogue.entryId(name)).stream()
-                      .anyMatch(block -> !block.author().equals(replica.authorId())));
+                      .map(block -> block.author())
+                      .toList());
     }
   }
 

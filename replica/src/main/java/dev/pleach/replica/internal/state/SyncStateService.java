@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -48,6 +49,7 @@ public final class SyncStateService {
   private final EngineExecutor executor;
   private final JobRunner jobs;
   private final StoredReplica stored;
+  private final LocalAuthor author;
   private final PeerLinks links;
   private final LinkUpdater updater;
   private final PoolManager pools;
@@ -90,6 +92,7 @@ public final class SyncStateService {
     this.executor = executor;
     this.jobs = jobs;
     this.stored = stored;
+    this.author = author;
     links = network.links();
     updater = network.updater();
     pools = network.pools();
@@ -107,7 +110,6 @@ public final class SyncStateService {
     var uploader =
         new AttachmentUploader(
             executor, jobs, scopes, stored, links, questions, requests, hosted, collector);
-
     attachments =
         new AttachmentDelivery(
             executor, jobs, stored.events(), links, questions, policy, uploader, collector);
@@ -182,6 +184,11 @@ public final class SyncStateService {
         && stored.hadFormerAgreement(catalogue)
         && stored.sentUpTo(scope).isEmpty()
         && stored.lastSyncTime(scope).isEmpty();
+  }
+
+  /** Returns true if all authors are current or former authors of this device. */
+  public boolean areLocal(List<AuthorId> authors) {
+    return author.all().containsAll(authors);
   }
 
   public PeerCopy.Inquirer documents() {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.docdb.Document;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +93,29 @@ class EarlierBuildUpgradeTest {
         upgraded.awaitDocuments(List.of(PURGED));
         assertThat(upgraded.sync()).isEqualTo("COMPLETE HERE");
       }
+    }
+  }
+
+  @Test
+  void upgrade_unsentCollectionOfAFormerAuthorKey_staysComplete() throws IOException {
+    try (PeerProcess owner = start(Build.EARLIER, "owner")) {
+      owner.createDatabase(false);
+      try (PeerProcess phone = start(Build.EARLIER, "phone")) {
+        phone.join(owner.invite());
+        phone.sync();
+        owner.sync();
+      }
+      owner.request("createOther");
+    }
+    // A copy of a data directory gets a new author key.
+    Path original = folder.resolve("owner");
+    try (Stream<Path> files = Files.walk(original)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, folder.resolve("copy").resolve(original.relativize(file)));
+      }
+    }
+    try (PeerProcess upgraded = start(Build.CURRENT, "copy")) {
+      assertThat(upgraded.request("collectionState", "other")).isEqualTo("HERE");
     }
   }
 
