@@ -124,32 +124,4 @@ class AcceptWritesTest extends MemberFixture {
     assertThat(members(owner).revokedWrites("bob"))
         .isEqualTo(Map.of("notes", List.of(), "trips", List.of()));
   }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void revoke_creatorOfACollection_keepsTheWritesOfOthersUntilADrop(boolean isDropped) {
-    fill(owner.pleach().createPrivateDatabase("owner"));
-    TestDevice bob = add("bob", Role.WRITE);
-    TestDevice carol = add("carol", Role.WRITE);
-    TestDevice late = add("late", Role.WRITE);
-    network.partition(owner);
-    database(bob).createCollection("trips").insertOne(Document.of("_id", "revoked"));
-    network.settle();
-    database(carol).collection("trips").insertOne(Document.of("_id", "kept"));
-    network.settle();
-    late.stop();
-
-    members(owner).revoke("bob");
-    heal();
-
-    assertThat(database(owner).collection("trips").findById("kept")).isPresent();
-    assertThat(database(owner).collection("trips").countDocuments()).isEqualTo(1);
-    if (isDropped) {
-      database(owner).dropCollectionEverywhere("trips");
-      network.settle();
-    }
-    late.start();
-    network.settle();
-    assertThat(database(late).collectionNames().contains("trips")).isEqualTo(!isDropped);
-  }
 }

@@ -270,33 +270,11 @@ public final class CollectionSelector {
         .ifPresent(
             name -> {
               if (after.isEmpty()) {
-                onUnlisted(name);
+                leaveCollection(name);
               } else if (before.isEmpty()) {
                 joinIfSelected(name, false);
               }
             });
-  }
-
-  private void onUnlisted(String name) {
-    RevokedCreations creations = new RevokedCreations(replica, executor, catalogue);
-    if (hasLeft || !states.isLocalCollection(name) || !creations.isRevoked(name)) {
-      leaveCollection(name);
-      return;
-    }
-    CompletionStage<Void> relisted = creations.relistIfUsed(name);
-    JoinedCollections.logFailure("keep", relisted);
-    CompletionStage<Void> decided =
-        relisted
-            .exceptionally(failure -> null)
-            .thenCompose(
-                done ->
-                    executor.compose(
-                        () -> {
-                          leaveUnlessListed(name);
-                          return CompletableFuture.<Void>completedFuture(null);
-                        }));
-    JoinedCollections.logFailure(
-        "leave", resources.keepLoadedDuring(replica.syncStates().trackJoin(decided)));
   }
 
   /** Handles the erasure of a document of the list. Called on the engine thread. */
