@@ -1,6 +1,5 @@
 package dev.pleach.replica;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
@@ -41,7 +40,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -167,22 +165,6 @@ public final class SyncStates {
             completeness().set(scope, state);
           }
         });
-  }
-
-  /**
-   * Durably declares a scope as incomplete if a release without records of completeness has not
-   * finished its initial sync. Any source completes the scope, because this device may already have
-   * the only whole copy. Must be called on the engine thread.
-   *
-   * @param creators supplies the authors that may have created the scope
-   * @hidden
-   */
-  @InternalApi
-  public void resumeFormerInitialSync(
-      ScopeId scope, ScopeId catalogue, Supplier<List<AuthorId>> creators) {
-    if (syncState.lacksFormerSync(scope, catalogue) && !syncState.areLocal(creators.get())) {
-      completeness().set(scope, State.AWAITING_ANY_SOURCE);
-    }
   }
 
   /** Sets the completeness of a scope durably. */

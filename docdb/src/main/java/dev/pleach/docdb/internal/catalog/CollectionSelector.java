@@ -318,7 +318,6 @@ public final class CollectionSelector {
   private void joinInBackground(String name, boolean needsInitialSync) {
     CompletionStage<Void> done =
         joinCollection(name, needsInitialSync, Origin.REMOTE)
-            .thenCombine(resumeFormerInitialSync(name), (first, second) -> first)
             .thenRun(() -> decideIfTentative(name));
     JoinedCollections.logFailure("join", done);
     resources.retryOnStoreFailure(
@@ -369,25 +368,6 @@ public final class CollectionSelector {
     CompletionStage<Void> done = joined.join(name, needsInitialSync, origin);
     waits.notifyWaiters(name);
     return done;
-  }
-
-  /** Runs at once, so that no caller sees the former state. A store failure fails the stage. */
-  private CompletionStage<Void> resumeFormerInitialSync(String name) {
-    return CompletableFuture.completedFuture(name).thenAccept(this::markIfNeverSynced);
-  }
-
-  private void markIfNeverSynced(String name) {
-    if (catalogue.isOpen()) {
-      replica
-          .syncStates()
-          .resumeFormerInitialSync(
-              secrets.membership(name).scopeId(),
-              catalogue.scope(),
-              () ->
-                  replica.historyOnLane(catalogue.entryId(name)).stream()
-                      .map(block -> block.author())
-                      .toList());
-    }
   }
 
   void decideIfTentative(String name) {

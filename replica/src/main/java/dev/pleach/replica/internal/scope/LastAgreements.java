@@ -62,9 +62,6 @@ public final class LastAgreements {
   /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
   private final Map<String, Map<String, Entry>> byScope = new HashMap<>();
 
-  /** The scopes whose agreements had no time at the start, in hexadecimal. */
-  private final Set<String> formerScopes = new HashSet<>();
-
   /** Loads the stored agreements. */
   void resume(Store store) {
     store
@@ -75,7 +72,6 @@ public final class LastAgreements {
               ByteBuffer in = ByteBuffer.wrap(value);
               if (value.length == Long.BYTES) {
                 put(name, new Entry(in.getLong(0), in.getLong(0), 0));
-                formerScopes.add(scopeOf(name));
               } else if (value.length == 3 * Long.BYTES) {
                 put(name, new Entry(in.getLong(), in.getLong(), in.getLong()));
               }
@@ -170,10 +166,6 @@ public final class LastAgreements {
   private static PublicKey peerOf(String name) {
     return PublicKey.of(
         Digest.parse(name.substring(RECORD.length(), name.lastIndexOf('/'))).bytes());
-  }
-
-  boolean hadFormerAgreement(ScopeId scope) {
-    return formerScopes.contains(scope.hex());
   }
 
   Optional<Long> lastUpload(ScopeId scope) {

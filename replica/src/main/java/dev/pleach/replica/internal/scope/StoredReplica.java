@@ -340,14 +340,6 @@ public final class StoredReplica implements ReplicaView {
     return count;
   }
 
-  /**
-   * Returns true if, at the start, a scope had an agreement from a release without records of
-   * completeness.
-   */
-  public boolean hadFormerAgreement(ScopeId scope) {
-    return agreements.hadFormerAgreement(scope);
-  }
-
   public ScopeCompleteness completeness() {
     return completeness;
   }

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.state;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -49,7 +48,6 @@ public final class SyncStateService {
   private final EngineExecutor executor;
   private final JobRunner jobs;
   private final StoredReplica stored;
-  private final LocalAuthor author;
   private final PeerLinks links;
   private final LinkUpdater updater;
   private final PoolManager pools;
@@ -92,7 +90,6 @@ public final class SyncStateService {
     this.executor = executor;
     this.jobs = jobs;
     this.stored = stored;
-    this.author = author;
     links = network.links();
     updater = network.updater();
     pools = network.pools();
@@ -110,6 +107,7 @@ public final class SyncStateService {
     var uploader =
         new AttachmentUploader(
             executor, jobs, scopes, stored, links, questions, requests, hosted, collector);
+
     attachments =
         new AttachmentDelivery(
             executor, jobs, stored.events(), links, questions, policy, uploader, collector);
@@ -176,19 +174,6 @@ public final class SyncStateService {
 
   public ScopeCompleteness completeness() {
     return stored.completeness();
-  }
-
-  /** Returns true if an earlier release has synced a catalogue, but never a whole scope of it. */
-  public boolean lacksFormerSync(ScopeId scope, ScopeId catalogue) {
-    return !completeness().hasRecord(scope)
-        && stored.hadFormerAgreement(catalogue)
-        && stored.sentUpTo(scope).isEmpty()
-        && stored.lastSyncTime(scope).isEmpty();
-  }
-
-  /** Returns true if all authors are current or former authors of this device. */
-  public boolean areLocal(List<AuthorId> authors) {
-    return author.all().containsAll(authors);
   }
 
   public PeerCopy.Inquirer documents() {

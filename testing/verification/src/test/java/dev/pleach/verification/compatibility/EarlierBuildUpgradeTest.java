@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.docdb.Document;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,53 +67,6 @@ class EarlierBuildUpgradeTest {
       try (PeerProcess upgraded = start(Build.CURRENT, "phone")) {
         assertThat(upgraded.sync()).isEqualTo("COMPLETE HERE");
       }
-    }
-  }
-
-  @Test
-  void upgrade_beforeTheInitialSyncHasEnded_reportsTheCollectionAsArriving() throws IOException {
-    try (PeerProcess owner = start(Build.CURRENT, "owner")) {
-      String address;
-      try (PeerProcess phone = start(Build.EARLIER, "phone")) {
-        owner.createDatabase(true);
-        owner.insert(List.of(PURGED));
-        owner.request("createOther");
-        address = phone.request("address");
-        owner.request("sendOnlyOther", address);
-        phone.join(owner.invite());
-        phone.sync();
-      }
-      try (PeerProcess upgraded = start(Build.CURRENT, "phone")) {
-        assertThat(upgraded.request("collectionState", "items")).isEqualTo("ARRIVING");
-        assertThat(upgraded.request("collectionState", "other")).isEqualTo("HERE");
-
-        owner.request("removeReplicator", address);
-        upgraded.awaitDocuments(List.of(PURGED));
-        assertThat(upgraded.sync()).isEqualTo("COMPLETE HERE");
-      }
-    }
-  }
-
-  @Test
-  void upgrade_unsentCollectionOfAFormerAuthorKey_staysComplete() throws IOException {
-    try (PeerProcess owner = start(Build.EARLIER, "owner")) {
-      owner.createDatabase(false);
-      try (PeerProcess phone = start(Build.EARLIER, "phone")) {
-        phone.join(owner.invite());
-        phone.sync();
-        owner.sync();
-      }
-      owner.request("createOther");
-    }
-    // A copy of a data directory gets a new author key.
-    Path original = folder.resolve("owner");
-    try (Stream<Path> files = Files.walk(original)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, folder.resolve("copy").resolve(original.relativize(file)));
-      }
-    }
-    try (PeerProcess upgraded = start(Build.CURRENT, "copy")) {
-      assertThat(upgraded.request("collectionState", "other")).isEqualTo("HERE");
     }
   }
 

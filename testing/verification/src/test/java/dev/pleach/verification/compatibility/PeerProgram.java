@@ -16,7 +16,6 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UpdateOptions;
-import dev.pleach.port.PeerAddress;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,19 +128,6 @@ final class PeerProgram {
 
   private Object executeNetworkCommand(String command, List<String> arguments) {
     return switch (command) {
-      case "createOther" -> database().createCollection("other").name();
-      case "sendOnlyOther" -> {
-        database().addReplicator(new PeerAddress(arguments.get(0)), List.of("other"));
-        yield "";
-      }
-      case "address" -> pleach.replica().listenAddresses().get(0).text();
-      case "collectionState" -> database().collectionState(arguments.get(0));
-      case "removeReplicator" ->
-          pleach
-              .replica()
-              .removeReplicator(new PeerAddress(arguments.get(0)))
-              .toCompletableFuture()
-              .join();
       case "host" -> {
         pleach.hostFor(
             new HostTerms(
