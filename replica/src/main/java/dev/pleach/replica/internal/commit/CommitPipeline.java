@@ -27,7 +27,7 @@ public final class CommitPipeline {
 
   private final Store store;
   private final JobRunner.Handle recovery;
-  private final Deque<PendingCommit> inDoubt = new ArrayDeque<>();
+  private final Deque<Runnable> inDoubt = new ArrayDeque<>();
   private boolean isRecovering;
 
   public CommitPipeline(Store store, JobRunner jobs) {
@@ -57,11 +57,25 @@ public final class CommitPipeline {
                 + " were changed from outside the engine; does another replica use this store?");
       }
     } catch (StoreException e) {
-      inDoubt.add(commit);
-      recovery.startAfter(FIRST_RECOVERY_DELAY);
+      recoverLater(commit::recover);
       throw e;
     }
     commit.publish();
+  }
+
+  void runWithRollback(Runnable writes, Runnable rollback) {
+    recoverInDoubtCommits();
+    try {
+      writes.run();
+    } catch (StoreException e) {
+      recoverLater(rollback);
+      throw e;
+    }
+  }
+
+  private void recoverLater(Runnable action) {
+    inDoubt.add(action);
+    recovery.startAfter(FIRST_RECOVERY_DELAY);
   }
 
   /** Writes rows that need no publishing, but that later commits read. */
@@ -100,7 +114,7 @@ public final class CommitPipeline {
       while (!inDoubt.isEmpty()) {
         // After one successful write, an earlier batch is either in the store or never will be.
         CommitResult unused = store.commit(EMPTY);
-        inDoubt.element().recover();
+        inDoubt.element().run();
         inDoubt.remove();
       }
     } finally {

@@ -125,6 +125,14 @@ public final class Committer {
     }
   }
 
+  /**
+   * Runs several writes. If the store fails, the rollback is repeated until it succeeds, and no
+   * document changes before then. A restart cancels the rollback.
+   */
+  public void runWithRollback(Runnable writes, Runnable rollback) {
+    pipeline.runWithRollback(writes, rollback);
+  }
+
   DerivedRows derivedRows() {
     return derived;
   }

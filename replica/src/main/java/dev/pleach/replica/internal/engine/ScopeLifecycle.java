@@ -6,6 +6,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
@@ -30,6 +31,7 @@ public final class ScopeLifecycle {
   private final MembershipChangeHandler members;
   private final AuthorizationReevaluator authorization;
   private final DeferredLeaves leaves;
+  private final ErasureApplier erasures;
 
   ScopeLifecycle(
       LocalStore local,
@@ -41,7 +43,8 @@ public final class ScopeLifecycle {
       LinkUpdater updater,
       MembershipChangeHandler members,
       AuthorizationReevaluator authorization,
-      DeferredLeaves leaves) {
+      DeferredLeaves leaves,
+      ErasureApplier erasures) {
     this.local = local;
     this.scopes = scopes;
     this.stored = stored;
@@ -52,12 +55,14 @@ public final class ScopeLifecycle {
     this.members = members;
     this.authorization = authorization;
     this.leaves = leaves;
+    this.erasures = erasures;
   }
 
   public ScopeId join(ScopeMembership membership) {
     ScopeId id = membership.scopeId();
     leaves.cancel(id);
     if (scopes.find(id).isEmpty() && !local.tombstones().isScopeErased(id)) {
+      erasures.cancelDiscard(id);
       List<StateRecord> records = new ArrayList<>(List.of(Scopes.record(membership)));
       // At the next start, a scope without a record counts as complete unless the scope is partial.
       if (!stored.completeness().isComplete(id) || partial.isPartial(id)) {

@@ -159,7 +159,6 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
 
   @Override
   public void scopeJoined(ScopeId scope) {
-    discarder.cancel(scope);
     enqueueList(scope);
     if (hasList(scope) || local.tombstones().mayHaveTombstones(scope)) {
       reverted.reload();
@@ -249,11 +248,21 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
    * later.
    */
   public void discard(ScopeId scope) {
-    DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
-    removal.updateRemovals(scope, Tombstones.Removals::withDiscard);
-    removal.put(ScopeDiscarder.record(scope));
-    removal.commit(true);
-    beginDiscard(scope);
+    committer.runWithRollback(
+        () -> {
+          DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+          removal.updateRemovals(scope, Tombstones.Removals::withDiscard);
+          removal.put(ScopeDiscarder.record(scope));
+          removal.commit(true);
+          discarder.beginAndLeave(scope, leave);
+        },
+        () -> discarder.rollBack(scope, scopes.find(scope).map(Scopes::record)));
+    startIfNeeded();
+  }
+
+  /** Stops discarding a scope durably. This method must succeed before the scope is joined. */
+  public void cancelDiscard(ScopeId scope) {
+    discarder.cancel(scope);
   }
 
   private void beginDiscard(ScopeId scope) {

@@ -6,6 +6,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
@@ -19,6 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,11 +69,41 @@ final class ScopeDiscarder {
     pending.put(scope, new byte[0]);
   }
 
-  /** Stops discarding a scope because it was joined again. Its remaining documents are retained. */
+  /** Does what {@link #begin} does, unless the scope cannot be left. */
+  void beginAndLeave(ScopeId scope, Consumer<ScopeId> leave) {
+    boolean wasPending = pending.containsKey(scope);
+    begin(scope);
+    try {
+      leave.accept(scope);
+    } catch (StoreException e) {
+      if (!wasPending) {
+        pending.remove(scope);
+      }
+      throw e;
+    }
+  }
+
+  /** Stops discarding a scope because it is joined again. Its remaining documents are retained. */
   void cancel(ScopeId scope) {
     if (pending.containsKey(scope)) {
       local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
       pending.remove(scope);
+    }
+  }
+
+  /**
+   * Deletes the record of a discard that has failed to begin. The next start would otherwise delete
+   * the documents that were written after the failure.
+   *
+   * @param membership the record of a scope that is still joined, which a failed write may have
+   *     deleted
+   */
+  void rollBack(ScopeId scope, Optional<StateRecord> membership) {
+    if (!pending.containsKey(scope) && !local.tombstones().isScopeErased(scope)) {
+      List<StateRecord> records =
+          new ArrayList<>(List.of(StateRecord.delete(RECORD + scope.hex())));
+      membership.ifPresent(records::add);
+      local.store().commit(Batch.ofStates(records));
     }
   }
 

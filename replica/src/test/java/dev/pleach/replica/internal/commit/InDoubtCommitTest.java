@@ -20,8 +20,10 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the work that must follow a failed write. */
@@ -169,6 +171,41 @@ class InDoubtCommitTest {
     device.scheduler.advance(Duration.ofDays(3));
 
     assertThat(device.waitingDocuments()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, false", "2, true", "3, false", "3, true"})
+  void edit_afterAFailedDiscard_survivesARestart(int failedWrite, boolean isStored) {
+    device.setTitle("a", "one").join();
+    AtomicInteger writes = new AtomicInteger();
+    if (isStored) {
+      device.failAfterWriting(batch -> writes.incrementAndGet() == failedWrite);
+    } else {
+      device.failBeforeWriting(batch -> writes.incrementAndGet() == failedWrite);
+    }
+    assertThat(device.run(device.replica.discard(StandaloneReplica.ID))).isCompletedExceptionally();
+
+    device.setTitle("b", "one").join();
+
+    assertThat(device.replica.hasJoined(StandaloneReplica.ID)).isTrue();
+    device.crash();
+    assertThat(device.await(device.replica.read(SubscribedReplica.id("b")))).isPresent();
+  }
+
+  @Test
+  void join_firstAttemptFailedToCancelADiscard_keepsLaterEdits() {
+    device.setTitle("a", "one").join();
+    device.failBeforeWriting(batch -> !batch.dropped().isEmpty());
+    assertThat(device.run(device.replica.discard(StandaloneReplica.ID))).isNotCompleted();
+    device.failBeforeWriting(
+        batch -> batch.states().stream().anyMatch(one -> one.name().startsWith("discard/")));
+    assertThat(device.run(device.replica.join(StandaloneReplica.SCOPE))).isCompletedExceptionally();
+
+    device.await(device.replica.join(StandaloneReplica.SCOPE));
+    device.setTitle("b", "one").join();
+    device.scheduler.advance(Duration.ofMinutes(1));
+
+    assertThat(device.await(device.replica.read(SubscribedReplica.id("b")))).isPresent();
   }
 
   @Test
