@@ -126,14 +126,21 @@ final class Watcher {
    * listeners. A later event schedules its own task, and therefore precedes the end of the watch.
    */
   private void drain() {
-    try {
-      int remaining = startDrain();
-      for (ChangeEvent event = next(remaining); event != null; event = next(--remaining)) {
+    Error firstError = null;
+    int remaining = startDrain();
+    for (ChangeEvent event = next(remaining); event != null; event = next(--remaining)) {
+      try {
         notifyListener(event);
+      } catch (Error e) {
+        if (firstError == null) {
+          firstError = e; // The remaining events must precede the later tasks.
+        } else {
+          LOG.error("a change listener failed", e);
+        }
       }
-    } catch (Error e) {
-      events.execute(this::drain); // Otherwise the remaining events would wait for the next change.
-      throw e;
+    }
+    if (firstError != null) {
+      throw firstError;
     }
   }
 

@@ -142,4 +142,20 @@ class WatcherTest {
 
     assertThat(receivedBeforeTask).containsExactly(1, 2, 2, 3, 3, 4);
   }
+
+  @Test
+  void changed_listenerThrowsError_deliversQueuedEventsInTheSameTask() {
+    ChangeListener fails =
+        event -> {
+          received.add(event);
+          throw new AssertionError("event " + received.size());
+        };
+    Watcher watcher = new Watcher(Filter.all(), fails, tasks::add, budget);
+    watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
+    watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
+
+    assertThatThrownBy(this::runTasks).hasMessage("event 1");
+
+    assertThat(received).hasSize(2);
+  }
 }
