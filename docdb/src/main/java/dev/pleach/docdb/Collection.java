@@ -1007,10 +1007,12 @@ public final class Collection {
 
   /**
    * Returns a stage that completes with the result of {@link #awaitPeers}, without blocking a
-   * thread.
+   * thread. The wait and its timeout start after the unfinished writes of the calling thread.
    */
   public CompletionStage<Boolean> awaitPeersAsync(Object id, int peers, Duration timeout) {
-    return start(() -> local.awaitPeers(documentId(id), peers, timeout));
+    return executor
+        .writes()
+        .afterEarlierWrites(() -> local.awaitPeers(documentId(id), peers, timeout));
   }
 
   /**

@@ -358,4 +358,21 @@ class WriteOrderTest {
     assertThat(jobs.find().toList())
         .isEqualTo(call.equals("delete") ? List.of(job(1, 0)) : List.of(job(1, 0), job(2, 2)));
   }
+
+  @Test
+  void awaitPeersAsync_afterUnawaitedWrite_coversTheWrite() {
+    Duration timeout = Duration.ofSeconds(10);
+    phone.pleach().join(database.invite());
+    network.settle();
+
+    start(jobs.insertOneAsync(job(1, 1)));
+    assertThat(network.await(jobs.awaitPeersAsync(1, 1, timeout))).isTrue();
+
+    network.disconnectAll();
+    start(update(jobs, FIRST, Update.inc("n", 1)));
+    CompletableFuture<Boolean> offline = jobs.awaitPeersAsync(1, 1, timeout).toCompletableFuture();
+    jobs.insertOne(job(2, 1));
+    assertThat(offline).as("a later write does not wait for the peers").isNotDone();
+    assertThat(network.await(offline)).isFalse();
+  }
 }

@@ -108,6 +108,16 @@ public final class WriteSequencer {
     }
   }
 
+  /**
+   * Starts a call when the writes that the calling thread has started have succeeded or failed.
+   * Later writes do not wait for the call.
+   */
+  public <T> CompletionStage<T> afterEarlierWrites(Supplier<CompletionStage<T>> call) {
+    return hasEarlierWrites()
+        ? Tasks.start(() -> enqueueAction(() -> {})).thenCompose(done -> call.get())
+        : Tasks.start(call);
+  }
+
   private CompletionStage<Boolean> enqueueAction(Runnable action) {
     PreparedWrite<Boolean> write =
         new PreparedWrite<>(
