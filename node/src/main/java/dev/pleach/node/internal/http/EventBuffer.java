@@ -90,6 +90,7 @@ final class EventBuffer {
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
     private long end;
     private int readers;
+    private boolean isSourceClosed;
 
     EventStream(Object key) {
       this.key = key;
@@ -99,7 +100,7 @@ final class EventBuffer {
       if (!isStarted.getAndSet(true)) {
         try {
           Watch started = source.start(json -> runLocked(() -> add(json)));
-          started.onSourceClosed(this::unregister);
+          started.onSourceClosed(() -> runLocked(this::onSourceClosed));
           watch.complete(started);
         } catch (RuntimeException e) {
           unregister();
@@ -107,6 +108,12 @@ final class EventBuffer {
         }
       }
       Watch unused = watch.join();
+    }
+
+    private void onSourceClosed() {
+      unregister();
+      isSourceClosed = true;
+      added.signalAll();
     }
 
     /** Makes the next reader of the key start a new source. */
@@ -148,6 +155,7 @@ final class EventBuffer {
   final class Reader implements AutoCloseable {
     private final EventStream stream;
     private long next;
+    private boolean hasEnded;
 
     private Reader(EventStream stream) {
       this.stream = stream;
@@ -155,14 +163,18 @@ final class EventBuffer {
       stream.readers++;
     }
 
-    /** Returns the next events, or no events after the timeout. */
+    /**
+     * Returns the next events, or no events after the timeout. The end of the source ends one wait
+     * early.
+     */
     Batch read(Duration timeout) throws InterruptedException {
       lock.lockInterruptibly();
       try {
         long nanos = timeout.toNanos();
-        while (next == stream.end && nanos > 0) {
+        while (next == stream.end && hasEnded == stream.isSourceClosed && nanos > 0) {
           nanos = stream.added.awaitNanos(nanos);
         }
+        hasEnded = stream.isSourceClosed && next == stream.end;
         boolean isAfterGap = next < firstUnread();
         next = firstUnread();
         List<Supplier<byte[]>> batch = new ArrayList<>();
@@ -175,6 +187,11 @@ final class EventBuffer {
       } finally {
         lock.unlock();
       }
+    }
+
+    /** Returns true if the last read has found a closed source and no events. */
+    boolean hasEnded() {
+      return hasEnded;
     }
 
     private long firstUnread() {

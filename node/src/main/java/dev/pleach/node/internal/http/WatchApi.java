@@ -82,6 +82,9 @@ final class WatchApi {
     if (batch.isAfterGap()) {
       throw new IllegalStateException(
           "the client reads too slowly and changes were lost; run find again, then watch");
+    } else if (changes.hasEnded()) {
+      throw new IllegalStateException(
+          "the watch has ended, because the collection was removed from this node or closed");
     } else if (batch.events().isEmpty()) {
       out.send(Json.node());
     } else {

@@ -13,7 +13,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,26 @@ class DocumentRoutesTest {
     assertDocuments("[{'_id':2}]");
     post(400, "doc/bulk-write", writes + ",'ordered':false");
     assertDocuments("[{'_id':2},{'_id':3}]");
+  }
+
+  @Test
+  void watch_collectionIsDropped_failsAfterTheEarlierChanges() throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + node.http() + "/v1/watch"))
+            .header("Content-Type", "application/json")
+            .POST(
+                HttpRequest.BodyPublishers.ofString(Json.node("collection", collection).toString()))
+            .build();
+    try (Stream<String> body = CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+      Iterator<String> lines = body.iterator();
+      assertThat(lines.next()).contains("watching");
+
+      post(200, "doc/insert", "'document':{'_id':3}");
+      post(200, "collection/drop", "");
+
+      assertThat(lines.next()).contains("added");
+      assertThat(lines.next()).contains("$failure", "watch has ended");
+    }
   }
 
   @Test
