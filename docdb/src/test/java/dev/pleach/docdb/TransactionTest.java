@@ -470,4 +470,43 @@ class TransactionTest {
       assertThat(stock.findByIdAndDelete(1)).contains(Document.of("_id", 1));
     }
   }
+
+  @Test
+  void transaction_unmodifiedMatchIsDeletedInEveryRun_commits() {
+    List<Consumer<Collection>> writes =
+        List.of(
+            local -> local.updateMany(Filter.all(), Update.unset("absent")),
+            local -> local.updateOne(Filter.all(), Update.unset("absent")));
+    insertOutsideTransaction();
+
+    for (Consumer<Collection> write : writes) {
+      database.runInTransaction(
+          tx -> {
+            write.accept(tx.collection("stock"));
+            tx.collection("orders").insertOne(Document.EMPTY);
+            stock.deleteManyAsync(Filter.all()).toCompletableFuture().join();
+            stock.insertOneAsync(Document.EMPTY).toCompletableFuture().join();
+          });
+    }
+
+    assertThat(orders.countDocuments()).isEqualTo(2);
+  }
+
+  @Test
+  void transaction_unmodifiedMatchIsOutdatedAfterManyWriteConflicts_isRetried() {
+    stock.insertOne(Document.of("_id", 1, "n", 0));
+    List<Long> matched = new ArrayList<>();
+
+    database.runInTransaction(
+        tx -> {
+          Collection local = tx.collection("stock");
+          if (matched.size() < 14) {
+            local.updateOne(Filter.eq("n", matched.size()), Update.inc("other", 1));
+          }
+          matched.add(local.updateMany(Filter.lt("n", 15), Update.unset("absent")).matchedCount());
+          updateOutsideTransaction(Update.inc("n", 1));
+        });
+
+    assertThat(matched).endsWith(1L, 0L);
+  }
 }

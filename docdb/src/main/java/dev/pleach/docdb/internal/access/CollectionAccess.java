@@ -56,7 +56,7 @@ public interface CollectionAccess {
     return documents.count();
   }
 
-  /** Makes a transaction run again, because a repeated edit contradicts the result of its write. */
+  /** Reports that a repeated edit contradicts the matched count that its write has returned. */
   default void onOutdatedResult() {}
 
   /**

@@ -165,13 +165,23 @@ public final class OpenTransaction {
     if (!collections.values().stream().allMatch(TransactionalAccess::isValid)) {
       return false;
     }
-    hasOutdatedCount =
-        validatesCounts
-            && collections.values().stream().anyMatch(TransactionalAccess::hasOutdatedCount);
+    if (validatesCounts
+        && collections.values().stream().anyMatch(TransactionalAccess::hasOutdatedCount)) {
+      hasOutdatedCount = true;
+    }
     return !hasOutdatedCount;
   }
 
-  /** Returns true if the validation has failed only because of a count. */
+  /** Prevents the commit, if this run validates its counts. Called from a repeated edit. */
+  void onOutdatedCount() {
+    if (validatesCounts) {
+      hasOutdatedCount = true;
+      // The commit has already validated the reads, but treats an edit's exception as a conflict.
+      requireOpen();
+    }
+  }
+
+  /** Returns true if the validation has failed because of a count. */
   boolean hasOutdatedCount() {
     return hasOutdatedCount;
   }

@@ -98,7 +98,8 @@ public final class TransactionRunner {
       Function<OpenTransaction, CompletionStage<T>> call,
       BiFunction<T, List<Cid>, R> result,
       int attemptsLeft) {
-    OpenTransaction transaction = new OpenTransaction(replica, undoManagers, true);
+    boolean validatesCounts = ATTEMPTS_MAX - attemptsLeft < COUNT_RETRIES_MAX;
+    OpenTransaction transaction = new OpenTransaction(replica, undoManagers, validatesCounts);
     return Tasks.start(() -> call.apply(transaction))
         .thenCompose(
             callResult ->

@@ -176,9 +176,7 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public void onOutdatedResult() {
-    hasInconsistentReads = true;
-    // The commit has already validated the reads, but treats an exception of an edit as a conflict.
-    transaction.requireOpen();
+    transaction.onOutdatedCount();
   }
 
   @Override

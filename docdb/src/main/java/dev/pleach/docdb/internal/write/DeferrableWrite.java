@@ -173,6 +173,7 @@ final class DeferrableWrite<R> {
     private volatile @Nullable CachedResult cached;
     private boolean hasMatched;
     private boolean hasExisted;
+    private boolean hasWritten;
 
     Edit(TwoPhaseEdit phases) {
       this.phases = phases;
@@ -197,18 +198,24 @@ final class DeferrableWrite<R> {
       Optional<Document> current = isUnconditional ? Optional.empty() : phases.materialize(state);
       Optional<CollectionWriter.Change> change =
           isUnconditional ? Optional.empty() : evaluate(state, current);
-      if (!isReplay()) {
-        hasMatched = change.isPresent();
-        hasExisted = current.isPresent();
-      } else if (hasMatched != change.isPresent()
-          || (hasMatched && hasExisted != current.isPresent())) {
-        access.onOutdatedResult();
-      }
       // Typed values, such as dates, are stored as maps, but concurrent values must never be mixed.
       phases.applier().apply(editor.treatAsScalar(TypedValue::isTyped), state, current, change);
+      trackResult(change.isPresent(), current.isPresent(), !editor.isEmpty());
       // A write without a match keeps its turn, because the write may search again or upsert.
       if ((isUnconditional || change.isPresent()) && equals(edits.get(edits.size() - 1))) {
         turn.release();
+      }
+    }
+
+    /** The commit itself detects an edit that writes in only one of its runs. */
+    private void trackResult(boolean matches, boolean exists, boolean writes) {
+      if (!isReplay()) {
+        hasMatched = matches;
+        hasExisted = exists;
+        hasWritten = writes;
+      } else if (hasWritten == writes
+          && (hasMatched != matches || (hasMatched && hasExisted != exists))) {
+        access.onOutdatedResult();
       }
     }
 
