@@ -364,20 +364,20 @@ class TransactionTest {
   }
 
   @Test
-  void transaction_ignoredAsyncWriteFails_commitsNothing() {
-    stock.insertOne(Document.of("_id", 1));
+  void transaction_oneHandlerForTwoFailedAsyncWrites_commitsOtherWrites() {
+    Document taken = Document.of("_id", 1);
+    stock.insertOne(taken);
 
-    assertThatThrownBy(
-            () ->
-                database.runInTransaction(
-                    tx -> {
-                      var unused = tx.collection("stock").insertOneAsync(Document.of("_id", 1));
-                      tx.collection("orders").insertOne(Document.EMPTY);
-                    }))
-        .hasMessageContaining("nothing was committed")
-        .hasCauseInstanceOf(DuplicateIdException.class);
+    database.runInTransaction(
+        tx -> {
+          Collection local = tx.collection("stock");
+          var writes = List.of(local.insertOneAsync(taken), local.insertOneAsync(taken));
+          assertThatThrownBy(() -> writes.forEach(write -> write.toCompletableFuture().join()))
+              .hasCauseInstanceOf(DuplicateIdException.class);
+          tx.collection("orders").insertOne(Document.EMPTY);
+        });
 
-    assertThat(orders.countDocuments()).isZero();
+    assertThat(orders.countDocuments()).isOne();
   }
 
   @Test

@@ -2,7 +2,6 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.replica.DocumentEdit;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +29,6 @@ public final class OpenTransaction {
   private final TransactionMemory memory = new TransactionMemory();
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
-  private final Map<WriteFuture<?>, Throwable> failedWrites = new ConcurrentHashMap<>();
   private final boolean validatesCounts;
   private volatile boolean hasOutdatedCount;
   private volatile boolean hasEnded;
@@ -96,25 +93,7 @@ public final class OpenTransaction {
 
   <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     pendingWrites.incrementAndGet();
-    WriteFuture<T> tracked = new WriteFuture<>();
-    var unused =
-        write.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                pendingWrites.decrementAndGet();
-                tracked.complete(result);
-              } else {
-                if (tracked.isIgnored()) {
-                  failedWrites.put(tracked, failure);
-                }
-                pendingWrites.decrementAndGet();
-                tracked.completeExceptionally(
-                    failure instanceof CompletionException
-                        ? failure
-                        : new CompletionException(failure));
-              }
-            });
-    return tracked;
+    return write.whenComplete((result, failure) -> pendingWrites.decrementAndGet());
   }
 
   long documentCount() {
@@ -137,7 +116,7 @@ public final class OpenTransaction {
     isCommitted.complete(false);
   }
 
-  /** Rejects further calls, and throws if a write is unfinished or its failure was ignored. */
+  /** Rejects further calls, and throws if a write is unfinished. */
   void end() {
     // A queued write fails when the transaction ends, so the count must be read first.
     boolean hasUnfinishedWrite = pendingWrites.get() > 0;
@@ -147,15 +126,6 @@ public final class OpenTransaction {
           "nothing was committed, because a write of the transaction is still running:"
               + " wait for each Async call before the transaction function returns");
     }
-    failedWrites.forEach(
-        (write, failure) -> {
-          if (write.isIgnored()) {
-            throw new IllegalStateException(
-                "nothing was committed, because a write of the transaction has failed,"
-                    + " and the function has ignored the result: wait for each Async call",
-                Tasks.unwrapped(failure));
-          }
-        });
   }
 
   /**
