@@ -325,6 +325,12 @@ final class JoinedCollections {
                     collection ->
                         new PendingRemovals(replica)
                             .leave(secrets.database(), collection.scope().id(), unsent)
+                            .whenComplete(
+                                (left, failure) -> {
+                                  if (failure != null) {
+                                    collection.close(); // Lets the next call open the views.
+                                  }
+                                })
                             .thenCompose(left -> collection.deleteDerivedData())
                             .thenCompose(deleted -> finishLeave(name))));
   }

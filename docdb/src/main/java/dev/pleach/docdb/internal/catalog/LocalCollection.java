@@ -232,14 +232,19 @@ public final class LocalCollection {
 
   /** Closes the collection and deletes its views, indexes and schema, but not its documents. */
   CompletionStage<Void> deleteDerivedData() {
-    scope.close();
-    observers.notifyCollectionRemoved();
-    resources.release(scope.id());
+    close();
     return indexes
         .dropAll()
         .thenCompose(done -> schema.delete())
         .thenCompose(done -> AttachmentPrefetcher.dropView(scope, replica))
         .thenCompose(done -> scope.dropView());
+  }
+
+  /** Closes the collection and its views, and notifies its observers of the removal. */
+  void close() {
+    scope.close();
+    observers.notifyCollectionRemoved();
+    resources.release(scope.id());
   }
 
   /** Closes the collection without notifying observers. Call this method on the engine thread. */

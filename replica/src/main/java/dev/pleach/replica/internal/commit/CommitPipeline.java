@@ -73,7 +73,7 @@ public final class CommitPipeline {
     }
   }
 
-  private void recoverLater(Runnable action) {
+  void recoverLater(Runnable action) {
     inDoubt.add(action);
     recovery.startAfter(FIRST_RECOVERY_DELAY);
   }

@@ -9,6 +9,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.access.ScopeAccess;
@@ -112,7 +113,7 @@ public final class Committer {
    *
    * @throws StoreException if the store accepts no writes yet
    */
-  void recoverInDoubtCommits() {
+  public void recoverInDoubtCommits() {
     pipeline.recoverInDoubtCommits();
   }
 
@@ -131,6 +132,20 @@ public final class Committer {
    */
   public void runWithRollback(Runnable writes, Runnable rollback) {
     pipeline.runWithRollback(writes, rollback);
+  }
+
+  /**
+   * Writes state records. A failed write may have reached the store, so the rollback then runs as
+   * in {@link #runWithRollback}. Other state records may be written first, so the rollback must
+   * store the state that is in memory at that time.
+   */
+  public void commitRecords(List<StateRecord> records, Runnable rollback) {
+    try {
+      local.store().commit(Batch.ofStates(records));
+    } catch (StoreException e) {
+      pipeline.recoverLater(rollback);
+      throw e;
+    }
   }
 
   DerivedRows derivedRows() {

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -41,6 +42,7 @@ public final class LocalCommitQueue {
   private final List<SteppedRequest<?>> running = new ArrayList<>();
   private final AtomicInteger queued = new AtomicInteger();
   private boolean draining;
+  private Optional<Runnable> prerequisite = Optional.empty();
 
   private volatile Optional<ReplicaClosedException> stopped = Optional.empty();
 
@@ -130,7 +132,7 @@ public final class LocalCommitQueue {
     stopped = Optional.of(new ReplicaClosedException());
   }
 
-  private void failQueued(ReplicaClosedException reason) {
+  private void failQueued(RuntimeException reason) {
     while (!queue.isEmpty()) {
       queued.decrementAndGet();
       queue.remove().fail(reason);
@@ -142,12 +144,33 @@ public final class LocalCommitQueue {
     committer.tryRecoverInDoubtCommits();
   }
 
+  /**
+   * Sets the work that must be done before the next queued request starts. The queued requests fail
+   * for as long as the store fails the work.
+   */
+  public void setPrerequisite(Runnable work) {
+    prerequisite = Optional.of(work);
+  }
+
+  private void runPrerequisite() {
+    try {
+      prerequisite.ifPresent(Runnable::run);
+    } catch (StoreException e) {
+      failQueued(e);
+      return;
+    } catch (RuntimeException e) {
+      failQueued(e);
+    }
+    prerequisite = Optional.empty();
+  }
+
   private void drain() {
     draining = false;
     if (stopped.isPresent()) {
       failQueued(stopped.get());
       return;
     }
+    runPrerequisite();
     WriteBatch writeBatch = committer.newWriteBatch();
     List<GroupedRequest<?>> created = new ArrayList<>();
     try {

@@ -8,6 +8,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
@@ -57,6 +58,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   private final EngineExecutor executor;
   private final JobRunner jobs;
   private final LocalStore local;
+  private final Committer committer;
   private final Scopes scopes;
   private final StoredReplica stored;
   private final SyncStateService state;
@@ -120,6 +122,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
       EngineExecutor executor,
       JobRunner jobs,
       LocalStore local,
+      Committer committer,
       Scopes scopes,
       StoredReplica stored,
       SyncStateService state,
@@ -130,6 +133,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
     this.executor = executor;
     this.jobs = jobs;
     this.local = local;
+    this.committer = committer;
     this.scopes = scopes;
     this.stored = stored;
     this.state = state;
@@ -182,7 +186,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
       }
       return leaveNow(scope, request).thenApply(left -> true);
     }
-    write(StateRecord.put(LEAVING + scope.hex(), request.toBytes()));
+    write(scope, StateRecord.put(LEAVING + scope.hex(), request.toBytes()));
     Request former = requests.put(scope, request);
     if (former != null) {
       former.acceptance.ifPresent(Acceptance.Request::close);
@@ -232,7 +236,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   /** Keeps a leaving scope, because the application has joined the scope again. */
   void cancel(ScopeId scope) {
     if (isLeaving(scope)) {
-      write(StateRecord.delete(LEAVING + scope.hex()));
+      write(scope, StateRecord.delete(LEAVING + scope.hex()));
       Objects.requireNonNull(requests.remove(scope)).ended.complete(null);
     }
   }
@@ -426,7 +430,22 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
         });
   }
 
-  private void write(StateRecord record) {
-    local.store().commit(Batch.ofStates(List.of(record)));
+  /** Returns the record that stores the current request of a scope, or its absence. */
+  StateRecord currentRecord(ScopeId scope) {
+    Request request = requests.get(scope);
+    return request == null
+        ? StateRecord.delete(LEAVING + scope.hex())
+        : StateRecord.put(LEAVING + scope.hex(), request.toBytes());
+  }
+
+  /** Returns the stored record of the changes that peers have handed over to this device. */
+  Optional<StateRecord> handOverRecord(ScopeId scope) {
+    String name = HANDED_OVER + scope.hex();
+    return local.store().states().get(name).map(value -> StateRecord.put(name, value));
+  }
+
+  private void write(ScopeId scope, StateRecord record) {
+    committer.commitRecords(
+        List.of(record), () -> local.store().commit(Batch.ofStates(List.of(currentRecord(scope)))));
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
@@ -15,6 +16,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Joins and leaves scopes, and updates the components that have state for each scope. Must be used
@@ -22,6 +24,7 @@ import java.util.List;
  */
 public final class ScopeLifecycle {
   private final LocalStore local;
+  private final Committer committer;
   private final Scopes scopes;
   private final StoredReplica stored;
   private final DocumentCache documents;
@@ -35,6 +38,7 @@ public final class ScopeLifecycle {
 
   ScopeLifecycle(
       LocalStore local,
+      Committer committer,
       Scopes scopes,
       StoredReplica stored,
       DocumentCache documents,
@@ -46,6 +50,7 @@ public final class ScopeLifecycle {
       DeferredLeaves leaves,
       ErasureApplier erasures) {
     this.local = local;
+    this.committer = committer;
     this.scopes = scopes;
     this.stored = stored;
     this.documents = documents;
@@ -109,7 +114,8 @@ public final class ScopeLifecycle {
       records.add(stored.completeness().initialize(scope, ScopeCompleteness.State.COMPLETE));
       records.addAll(partial.deletions(scope));
       authorization.recordAtLeave(scope).ifPresent(records::add);
-      local.store().commit(Batch.ofStates(records));
+      Optional<StateRecord> handOver = leaves.handOverRecord(scope);
+      committer.commitRecords(records, () -> rollBackLeave(scope, handOver));
       scopes.remove(scope);
       stored.leave(scope);
       partial.onLeft(scope);
@@ -117,6 +123,20 @@ public final class ScopeLifecycle {
       stored.events().notifyScopeListeners(listener -> listener.scopeLeft(scope));
       updater.scopeChanged(scope);
       leaves.onLeft(scope);
+    }
+  }
+
+  /**
+   * Restores the records of a scope that is still joined, which a failed write may have deleted.
+   */
+  private void rollBackLeave(ScopeId scope, Optional<StateRecord> handOver) {
+    Optional<ScopeMembership> membership = scopes.find(scope);
+    if (membership.isPresent()) {
+      List<StateRecord> records = new ArrayList<>(partial.currentRecords(scope));
+      records.add(Scopes.record(membership.get()));
+      records.add(leaves.currentRecord(scope));
+      leaves.handOverRecord(scope).or(() -> handOver).ifPresent(records::add);
+      local.store().commit(Batch.ofStates(records));
     }
   }
 }

@@ -13,6 +13,8 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.event.MemberLogListener;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +74,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   private final LocalStore local;
   private final Scopes scopes;
   private final Committer committer;
-
+  private final LocalCommitQueue commits;
   private final Consumer<ScopeId> leave;
   private final UnseenEditFinder finder;
   private final LostEditsReporter lostEdits;
@@ -89,6 +92,12 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   private final Set<ScopeId> scopesWithList = new HashSet<>();
   private final JobRunner.Handle job;
 
+  /** True if the pending lists are known to contain an erasure of this device. */
+  private boolean hasLocalErasure;
+
+  /** The scopes that the last batch erases. A store failure can postpone their discards. */
+  private final Set<ScopeId> scopesToDiscard = new LinkedHashSet<>();
+
   /**
    * Creates the applier and registers its background job.
    *
@@ -99,6 +108,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
       LocalStore local,
       Scopes scopes,
       Committer committer,
+      LocalCommitQueue commits,
       UnseenEditFinder finder,
       LocalEditRebaser rebaser,
       WallClock clock,
@@ -108,7 +118,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
     this.local = local;
     this.scopes = scopes;
     this.committer = committer;
-
+    this.commits = commits;
     this.leave = leave;
     this.finder = finder;
     this.lostEdits = new LostEditsReporter(local, finder, clock);
@@ -293,11 +303,36 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
     }
   }
 
+  /** Commits edits that append erasures of this device to a list. */
+  void commitErasures(List<LocalEdit<?>> edits) {
+    try {
+      commits.commitNow(edits, List.of());
+      hasLocalErasure = !pendingLists.isEmpty();
+    } catch (StoreException e) {
+      commits.setPrerequisite(this::applyPendingLists);
+      throw e;
+    }
+  }
+
+  /**
+   * Applies the stored erasures at once. After a failed call, the application may write the erased
+   * documents again, and a retry in the background would erase those writes too.
+   */
+  private void applyPendingLists() {
+    committer.recoverInDoubtCommits();
+    while (!pendingLists.isEmpty()) {
+      runStep();
+    }
+  }
+
   private boolean runStep() {
     try {
       step();
     } catch (StoreException e) {
       LOG.warn("erasing continues when the store can be written again: {}", e.getMessage());
+      if (hasLocalErasure) {
+        commits.setPrerequisite(this::applyPendingLists);
+      }
       throw e;
     } finally {
       local.tombstones().clearPending();
@@ -307,10 +342,12 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   }
 
   private void step() {
+    discardErasedScopes();
     if (!pendingLists.isEmpty()) {
       Map.Entry<ScopeId, Predicate<Block>> first = pendingLists.entrySet().iterator().next();
       if (!applyNextBlocks(first.getKey(), first.getValue())) {
         pendingLists.remove(first.getKey());
+        hasLocalErasure &= !pendingLists.isEmpty();
       }
     } else if (!discarder.isIdle()) {
       discarder.step();
@@ -359,7 +396,9 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
       Block block = next.block().block();
       Optional<Erasure> erasure = Erasure.of(block);
       erasure.ifPresent(one -> batch.apply(one, one.scope(list), isAuthorized.test(block)));
-      isLocal &= finder.isLocalAuthor(block.author());
+      boolean isLocalBlock = finder.isLocalAuthor(block.author());
+      isLocal &= isLocalBlock;
+      hasLocalErasure |= isLocalBlock;
       documents += erasure.map(one -> one.entries().size()).orElse(0);
       if (documents >= DOCUMENTS_PER_STEP && next.ordinal() > 0) {
         reached = next.ordinal();
@@ -368,8 +407,19 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
     }
     byte[] ord = ByteBuffer.allocate(Long.BYTES).putLong(reached).array();
     batch.removal().put(StateRecord.put(APPLIED_PREFIX + list.scopeId().hex(), ord));
+    scopesToDiscard.addAll(batch.erasedScopes());
     batch.commit(isLocal);
-    batch.erasedScopes().forEach(this::beginDiscard);
+    discardErasedScopes();
+  }
+
+  private void discardErasedScopes() {
+    if (!scopesToDiscard.isEmpty()) {
+      committer.recoverInDoubtCommits();
+      scopesToDiscard.stream()
+          .filter(local.tombstones()::isScopeErased)
+          .forEach(this::beginDiscard);
+      scopesToDiscard.clear();
+    }
   }
 
   /**

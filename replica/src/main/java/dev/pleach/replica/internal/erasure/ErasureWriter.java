@@ -5,7 +5,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -31,7 +30,7 @@ public final class ErasureWriter {
   private final LocalStore local;
   private final Scopes scopes;
 
-  private final LocalCommitQueue commits;
+  private final ErasureApplier applier;
   private final Tombstones tombstones;
   private final DocumentName list;
   private final ScopeMembership scope;
@@ -45,7 +44,7 @@ public final class ErasureWriter {
   public ErasureWriter(
       LocalStore local,
       Scopes scopes,
-      LocalCommitQueue commits,
+      ErasureApplier applier,
       ScopeId list,
       ScopeMembership scope) {
     if (!Arrays.equals(
@@ -60,7 +59,7 @@ public final class ErasureWriter {
     this.local = local;
     this.scopes = scopes;
 
-    this.commits = commits;
+    this.applier = applier;
     this.tombstones = local.tombstones();
     this.list = ScopeMembership.erasureListName(list);
     this.scope = scope;
@@ -70,7 +69,7 @@ public final class ErasureWriter {
   public int erase(List<DocumentName> names) {
     List<Erasure.Entry> entries = new ArrayList<>();
     int storedCount = addEntries(names, entries);
-    commits.commitNow(List.of(erasureListEdit(scope, () -> entries)), List.of());
+    applier.commitErasures(List.of(erasureListEdit(scope, () -> entries)));
     return storedCount;
   }
 
@@ -113,12 +112,11 @@ public final class ErasureWriter {
     List<Erasure.Entry> entries = new ArrayList<>();
     addEntries(additionalDocuments, entries);
     byte[] payload = new Erasure(scope.secret(), true, List.of()).toBytes();
-    commits.commitNow(
+    applier.commitErasures(
         List.of(
             new LocalEdit<>(
                 list, document -> document.appendErasure(payload), (document, blocks) -> blocks),
-            erasureListEdit(scopes.require(list.scope()), () -> entries)),
-        List.of());
+            erasureListEdit(scopes.require(list.scope()), () -> entries)));
   }
 
   /** Encodes the observed blocks. The list is truncated if a document has very many authors. */

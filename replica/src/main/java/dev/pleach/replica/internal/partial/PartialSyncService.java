@@ -271,6 +271,11 @@ public final class PartialSyncService
     return limits.records(scope, PartialSync.Limits.NONE);
   }
 
+  /** Returns the records that store the current limits of a scope. */
+  public List<StateRecord> currentRecords(ScopeId scope) {
+    return limits.records(scope, limits.limitsOf(scope));
+  }
+
   /** Must be called after a scope was left, before the sessions are notified. */
   public void onLeft(ScopeId scope) {
     limits.apply(scope, PartialSync.Limits.NONE);

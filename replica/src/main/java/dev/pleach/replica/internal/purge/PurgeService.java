@@ -128,7 +128,9 @@ public final class PurgeService implements ScopeListener {
             this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, updater, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
-    retentions = new RetentionScheduler(ports, executor, local, scopes, gate, this::writeAndApply);
+    retentions =
+        new RetentionScheduler(
+            ports, executor, local, committer, scopes, gate, this::writeAndApply);
     catalog = new RecordCatalog(jobs, local, applier);
     revokedPurges = new RevokedPurgeTracker(scopes, histories, events);
     attestation = jobs.register(JobRunner.Policy.CONTINUOUS, this::attest);

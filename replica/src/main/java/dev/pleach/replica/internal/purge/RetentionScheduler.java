@@ -14,6 +14,7 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Retention;
+import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +73,7 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
   private final RetentionClock retentionClock;
   private final Entropy entropy;
   private final LocalStore local;
+  private final Committer committer;
   private final Scopes scopes;
   private final TransactionGate gate;
   private final BiFunction<List<DocumentName>, PurgeGoal, CompletionStage<PurgeWriter.Outcome>>
@@ -81,6 +84,9 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
 
   /** The scope that has the retention of each owner. */
   private final Map<String, ScopeId> owners = new TreeMap<>();
+
+  /** The names of the records that may differ from the memory, because their write has failed. */
+  private final Set<String> inDoubt = new TreeSet<>();
 
   private boolean isClosed;
 
@@ -113,6 +119,7 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
       ReplicaPorts ports,
       Scheduler scheduler,
       LocalStore local,
+      Committer committer,
       Scopes scopes,
       TransactionGate gate,
       BiFunction<List<DocumentName>, PurgeGoal, CompletionStage<PurgeWriter.Outcome>> purge) {
@@ -121,6 +128,7 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
     this.retentionClock = new RetentionClock(ports.ticker(), clock, local);
     this.entropy = ports.entropy();
     this.local = local;
+    this.committer = committer;
     this.scopes = scopes;
     this.gate = gate;
     this.purge = purge;
@@ -151,6 +159,7 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
 
   /** Stores the retention of a scope. Returns false if the scope already has this retention. */
   boolean set(ScopeId scope, Optional<Retention> retention, Optional<String> owner) {
+    rollBack();
     if (retention.isEmpty()) {
       return remove(scope);
     }
@@ -190,6 +199,7 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
 
   /** Removes the retentions of the owners with a prefix. Returns false if there are none. */
   boolean removeAll(String ownerPrefix) {
+    rollBack();
     List<ScopeId> owned =
         owners.entrySet().stream()
             .filter(one -> one.getKey().startsWith(ownerPrefix))
@@ -203,9 +213,43 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
     Setting setting = new Setting(retention, 0, Position.START);
     List<StateRecord> records = new ArrayList<>(otherRecords);
     records.add(setting.toRecord(scope));
-    local.store().commit(Batch.ofStates(records));
+    commit(records);
     settings.put(scope, setting);
     schedule(scope);
+  }
+
+  private void commit(List<StateRecord> records) {
+    try {
+      committer.commitRecords(records, this::rollBack);
+    } catch (StoreException e) {
+      records.forEach(record -> inDoubt.add(record.name()));
+      throw e;
+    }
+  }
+
+  /** Undoes the failed writes, so that the next start does not purge by an unreported retention. */
+  private void rollBack() {
+    if (inDoubt.isEmpty()) {
+      return;
+    }
+    List<StateRecord> records = new ArrayList<>();
+    for (String name : inDoubt) {
+      records.add(currentRecord(name).orElse(StateRecord.delete(name)));
+    }
+    local.store().commit(Batch.ofStates(records));
+    inDoubt.clear();
+  }
+
+  private Optional<StateRecord> currentRecord(String name) {
+    if (name.startsWith(OWNER_RECORD)) {
+      String owner = name.substring(OWNER_RECORD.length());
+      return Optional.ofNullable(owners.get(owner)).map(scope -> ownerRecord(owner, scope));
+    }
+    if (name.startsWith(RECORD)) {
+      ScopeId scope = ScopeId.parse(name.substring(RECORD.length()));
+      return Optional.ofNullable(settings.get(scope)).map(setting -> setting.toRecord(scope));
+    }
+    return Optional.of(retentionClock.toRecord());
   }
 
   private void putOwner(String owner, ScopeId scope) {
@@ -230,7 +274,7 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
     if (settings.keySet().stream().allMatch(scope::equals)) {
       records.add(StateRecord.delete(StoreSchema.Records.RETENTION_CLOCK));
     }
-    local.store().commit(Batch.ofStates(records));
+    commit(records);
     names.forEach(owners::remove);
     stop(scope);
     return true;

@@ -20,6 +20,7 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,41 @@ class InDoubtCommitTest {
     assertThat(device.replica.hasJoined(StandaloneReplica.ID)).isTrue();
     device.crash();
     assertThat(device.await(device.replica.read(SubscribedReplica.id("b")))).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void edit_afterAFailedLeave_restoresTheRecordsOfTheScope(boolean isDeferred) {
+    device.setTitle("a", "one").join();
+    device.failAfterWriting(batch -> true);
+    CompletionStage<?> left =
+        isDeferred
+            ? device.replica.leaves().discardWhenSent(StandaloneReplica.ID, "label")
+            : device.replica.leave(StandaloneReplica.ID);
+    assertThat(device.run(left)).isCompletedExceptionally();
+
+    device.setTitle("b", "one").join();
+
+    String scope = StandaloneReplica.ID.hex();
+    assertThat(device.await(device.replica.state("scope/" + scope))).isPresent();
+    assertThat(device.await(device.replica.state("leaving/" + scope))).isEmpty();
+  }
+
+  @Test
+  void edit_afterAFailedErasure_isNotErased() {
+    device.setTitle("a", "one").join();
+    device.failAfterWriting(batch -> true);
+    Erasures erasures = device.replica.erasures();
+    DocumentName name = Histories.name("a");
+    assertThat(
+            device.run(
+                erasures.erase(StandaloneReplica.ID, StandaloneReplica.SCOPE, List.of(name))))
+        .isCompletedExceptionally();
+
+    device.setTitle("a", "two").join();
+    device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
+
+    assertThat(device.await(device.replica.read(erasures.current(name).documentId()))).isPresent();
   }
 
   @Test
