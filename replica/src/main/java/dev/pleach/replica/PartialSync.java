@@ -139,6 +139,9 @@ public final class PartialSync {
      */
     void recordAssignments(DocumentId document, List<List<String>> paths);
 
+    /** Requests the missing documents from all current and later peers, until the lease ends. */
+    default void requestMissing() {}
+
     /** Ends the lease. Idempotent. */
     void release();
   }

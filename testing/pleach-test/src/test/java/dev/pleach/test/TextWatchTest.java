@@ -252,6 +252,25 @@ class TextWatchTest {
     assertThat(late.notes.findById(1)).isEmpty();
   }
 
+  @Example
+  void watch_evictedDocumentWhileOffline_receivesTheTextAfterReconnecting() {
+    new Mirror(team.ann, 2).edit(0, insertion("a"));
+    team.connect();
+    team.database(bob).subscriptions("till").subscribe("none", Filter.eq("sum", -1));
+    passEvictionDelay();
+    team.network.disconnectAll();
+
+    Mirror editor = new Mirror(bob, 2);
+    assertThat(editor.last().documentExists()).isFalse();
+    team.network.heal();
+    passEvictionDelay();
+    assertThat(editor.last().text()).isEqualTo("a");
+
+    editor.watch.close();
+    passEvictionDelay();
+    assertThat(editor.notes.findById(2)).isEmpty();
+  }
+
   private void passEvictionDelay() {
     team.network.pass(Duration.ofSeconds(10));
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Prevents the eviction of the document of an observed text. Thread-safe. */
+/** Requests the document of an observed text, and prevents its eviction. Thread-safe. */
 public final class TextLease {
   private final PartialSync sync;
   private final DocumentName originalName;
@@ -22,6 +22,7 @@ public final class TextLease {
   public synchronized void renew() {
     if (!isClosed && sync.needsLeases(originalName.scope())) {
       var next = sync.lease(originalName.scope(), List.of(originalName), false);
+      var unused = next.thenAccept(PartialSync.Lease::requestMissing);
       release();
       current = Optional.of(next);
     }

@@ -221,6 +221,7 @@ public final class DocumentLeases {
     /** Not modified after the lease is returned. */
     private final Set<DocumentId> reported = new HashSet<>();
 
+    private final List<Runnable> releaseActions = new ArrayList<>();
     private boolean isReleased;
 
     Lease(ScopeId scope, List<DocumentId> documents) {
@@ -230,13 +231,26 @@ public final class DocumentLeases {
       limited.ifPresent(one -> one.addLeases(documents, 1));
     }
 
+    private List<DocumentId> findMissing() {
+      return documents.stream()
+          .filter(
+              one -> local.name(one).isEmpty() || detached.missingHistory(scope, one).isPresent())
+          .toList();
+    }
+
+    @Override
+    public void requestMissing() {
+      scheduler.run(
+          () -> {
+            List<DocumentId> missing = findMissing();
+            if (limited.isPresent() && !isReleased && !missing.isEmpty()) {
+              releaseActions.add(requests.watch(scope, limited.get(), missing));
+            }
+          });
+    }
+
     CompletionStage<Void> prepare(boolean asksPeers, Set<PeerId> expected) {
-      List<DocumentId> absent =
-          documents.stream()
-              .filter(
-                  one ->
-                      local.name(one).isEmpty() || detached.missingHistory(scope, one).isPresent())
-              .toList();
+      List<DocumentId> absent = findMissing();
       return fetch(scope, asksPeers && limited.isPresent() ? absent : List.of(), expected)
           .thenAccept(
               fetched -> {
@@ -286,6 +300,7 @@ public final class DocumentLeases {
                   .ifPresent(
                       one -> {
                         isReleased = true;
+                        releaseActions.forEach(Runnable::run);
                         scheduler.runAfter(
                             RELEASE_DELAY,
                             () -> {

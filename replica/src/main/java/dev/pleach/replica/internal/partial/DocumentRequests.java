@@ -152,6 +152,16 @@ public final class DocumentRequests {
         });
   }
 
+  /** Requests documents without waiting for them. Returns the action that ends the request. */
+  Runnable watch(ScopeId id, LimitedScope scope, List<DocumentId> documents) {
+    scope.addWatched(documents, limits.nextVersion());
+    onInterestChanged.accept(id);
+    return () -> {
+      scope.removeWatched(documents);
+      onInterestChanged.accept(id);
+    };
+  }
+
   private void check(Download download) {
     SortedSet<Coverage> all = peerCoverages(download.scope, download.since, false);
     boolean hasAll =

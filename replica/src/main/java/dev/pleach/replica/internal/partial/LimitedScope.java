@@ -27,6 +27,10 @@ final class LimitedScope {
   private final Map<DocumentId, Integer> leases = new HashMap<>();
 
   private final List<Set<DocumentId>> downloads = new ArrayList<>();
+
+  /** The documents that leases have requested, once for each lease. */
+  private final List<DocumentId> watched = new ArrayList<>();
+
   private PartialSync.Limits limits = PartialSync.Limits.NONE;
   private Interest stored = Interest.ALL;
   private Interest wanted = Interest.ALL;
@@ -105,6 +109,17 @@ final class LimitedScope {
     resolveNames();
   }
 
+  void addWatched(List<DocumentId> documents, long version) {
+    watched.addAll(documents);
+    askedSince = version;
+    resolveNames();
+  }
+
+  void removeWatched(List<DocumentId> documents) {
+    documents.forEach(watched::remove);
+    resolveNames();
+  }
+
   void addLeases(List<DocumentId> documents, int count) {
     documents.forEach(
         one -> leases.merge(one, count, (old, added) -> old + added == 0 ? null : old + added));
@@ -129,6 +144,7 @@ final class LimitedScope {
             .filter(any -> !requested.isEmpty())
             .map(selection -> Interest.of(withRequests(selection), tombstones))
             .orElse(stored)
-            .with(downloads.stream().flatMap(Set::stream).toList());
+            .with(downloads.stream().flatMap(Set::stream).toList())
+            .with(watched);
   }
 }
