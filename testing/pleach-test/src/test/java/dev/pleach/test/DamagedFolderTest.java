@@ -3,15 +3,19 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.SyncResult;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -118,6 +122,43 @@ class DamagedFolderTest {
     TestDevice device = join("new");
     assertThat(sync(device)).isEqualTo(SyncResult.Outcome.COMPLETE);
     assertThat(notes(device).countDocuments()).isEqualTo(documents);
+  }
+
+  /** Uploads a document with an attachment, and deletes the attachment from the folder. */
+  private Attachment uploadAndLoseAttachment() throws IOException {
+    Attachment photo =
+        ann.pleach().attachments().put(new ByteArrayInputStream(new byte[50_000]), "image/png");
+    notes(ann).insertOne(Document.of("photo", photo));
+    sync(ann);
+    folder.files().stream()
+        .filter(file -> file.length > 10_000)
+        .forEach(file -> files.contents().drop(Digest.sha256(file)));
+    return photo;
+  }
+
+  @Test
+  void deleteDatabase_attachmentIsLost_uploadsTheAttachmentAgain() throws IOException {
+    Attachment photo = uploadAndLoseAttachment();
+
+    ann.pleach().deleteDatabase(database(ann).id(), UnsentChanges.KEEP);
+    sync(ann);
+    ann.stop();
+
+    assertThat(join("new").pleach().attachments().open(photo)).hasBinaryContent(new byte[50_000]);
+  }
+
+  @Test
+  void sync_logIsRepaired_uploadsLostAttachmentsInTheSameSync() throws IOException {
+    byte[] content = upload(ann);
+    Attachment photo = uploadAndLoseAttachment();
+    files.contents().drop(Digest.sha256(content));
+    ann.restart();
+    StorageSync storage = ann.pleach().syncThrough(ADDRESS);
+    network.pass(Duration.ofMillis(50));
+
+    assertThat(storage.status().unwritten()).isZero();
+    assertThat(folder.files().stream().map(file -> file.length))
+        .anyMatch(length -> length >= photo.length());
   }
 
   @Test

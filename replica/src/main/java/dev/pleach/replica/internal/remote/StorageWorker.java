@@ -437,11 +437,13 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       for (ScopeMembership membership : engineThread.call(this::memberships)) {
         sync(membership, isFull, localWrites.getOrDefault(membership.scopeId(), Set.of()));
       }
+      if (isFull) {
+        repairLogs(); // A repair resets the progress of the chunk upload, which must follow.
+      }
       Runnable onUploaded = engineThread.call(beforeChunkUpload::get);
       hadActivity |= chunks.upload() > 0;
       engineThread.run(onUploaded);
       if (isFull) {
-        repairLogs();
         cleanUpRemovedScopes();
         backlog = 0;
       }
@@ -564,6 +566,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       long leavesBefore = leaveRequests.get();
       if (needsVerification(scope)) {
         scopeSync.resetStoredBlocks();
+        chunks.resetProgress();
         verified.add(scope);
       }
       in = read(scopeSync, names);
