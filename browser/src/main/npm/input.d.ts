@@ -29,7 +29,8 @@ export interface InputOptions extends BindingOptions {
  * Binds a collaborative text to a text area or input, and replaces the element's value. Undo and redo affect only the
  * last 200 steps that were made in this element. A function as the third argument is the option `failed`.
  * A reset of the element's form changes neither the element nor the text. A new binding of the element stops the
- * previous binding. A script that changes the value must dispatch an `input` event afterwards.
+ * previous binding. A script that changes the value must dispatch an `input` event afterwards, unless the script
+ * is a listener of that event and corrects what the user has typed.
  */
 export function bindInput (text: Text, input: HTMLTextAreaElement | HTMLInputElement,
   options?: InputOptions | ((error: Error) => void)): Stop

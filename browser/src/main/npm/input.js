@@ -46,6 +46,8 @@ class InputBinding {
   #omissions = []
   #lastEdit
   #editStart
+  #maskTimer // set while other listeners of an input event may still change the value
+  #isRemoteDeferred = false // true if remote edits may be waiting for the timer
   #isComposing = false
   #wasFocused = false
   #isStopped = false
@@ -62,7 +64,7 @@ class InputBinding {
       applyRemote: delta => this.#applyRemote(delta),
       synced: () => this.#tracker?.refresh(),
       reverted: () => { this.#history = new EditHistory() },
-      isComposing: () => this.#isComposing,
+      isComposing: () => this.#isComposing || this.#deferForMask(),
       failed
     })
     this.#tracker = cursors && new CursorTracker(text, cursors, {
@@ -93,6 +95,7 @@ class InputBinding {
   stop () {
     if (this.#isStopped) return
     this.#isStopped = true
+    clearTimeout(this.#maskTimer)
     this.#resetGuard.stop()
     for (const [target, type] of this.#events) target.removeEventListener(type, this.#onEvent)
     this.#tracker?.stop()
@@ -117,6 +120,7 @@ class InputBinding {
 
   #onEvent = event => {
     if (event.type !== 'input') this.#resetGuard.restore()
+    if (event.type === 'keydown' || event.type === 'beforeinput') this.#storeMaskEdit()
     if (event.type === 'keydown') this.#onCommand(event, shortcutOf(event))
     else if (event.type === 'beforeinput') {
       this.#editStart = this.#input.selectionStart
@@ -136,6 +140,31 @@ class InputBinding {
       const startsWord = /\S/.test(insert) && /\s/.test(this.#value.charAt(from - 1)) && !(isComposing && from < to)
       this.#history.record(this.#value, delta, TYPING.test(inputType) && isAdjacent && !startsWord)
       this.#lastEdit = { inputType, end: from + insert.length }
+      this.#update(delta)
+      this.#maskTimer ??= setTimeout(() => this.#storeMaskEdit()) // a microtask would precede the other listeners
+    }
+    this.#binding.edit(delta)
+    this.#notifyCursors()
+  }
+
+  /** Returns true if remote edits must wait, because they would overwrite a change that `#storeMaskEdit` will store. */
+  #deferForMask () {
+    this.#isRemoteDeferred ||= this.#maskTimer !== undefined && this.#displayed !== this.#input.value.toWellFormed()
+    return this.#isRemoteDeferred
+  }
+
+  /** Stores the change that a listener, such as an input mask, has made to the user's last edit. Both are one undo step. */
+  #storeMaskEdit () {
+    if (this.#maskTimer === undefined) return
+    clearTimeout(this.#maskTimer)
+    this.#maskTimer = undefined
+    this.#resetGuard.restore()
+    const delta = this.#readEdit('')
+    if (delta.length === 0 && !this.#isRemoteDeferred) return
+    this.#isRemoteDeferred = false
+    if (delta.length > 0) {
+      this.#history.record(this.#value, delta, true)
+      if (this.#lastEdit) this.#lastEdit.end = mapPosition(this.#lastEdit.end, delta, true)
       this.#update(delta)
     }
     this.#binding.edit(delta)

@@ -165,6 +165,23 @@ export const tests = {
     await assertStored({ value: () => String(view.state.doc) }, text, '[hello]\n')
   },
 
+  async bindInput_maskInLaterListener_storesAndUndoesMaskedEdit ({ texts: [text] }) {
+    const input = addElement('input')
+    const editor = { value: () => input.value }
+    cleanups.push(bindInput(text, input))
+    input.addEventListener('input', () => { input.value = input.value.toUpperCase().replace('?', '') })
+    await text.insert(0, 'A')
+    await awaitEqual(editor.value, 'A')
+    input.setSelectionRange(1, 1)
+    typeInto(input, 'b')
+    await text.insert(0, '1')
+    await awaitEqual(async () => [await text.read(), input.value], ['1AB', '1AB'])
+    input.setSelectionRange(0, 0)
+    typeInto(input, '?')
+    input.dispatchEvent(new KeyboardEvent('keydown', { key: 'z', ctrlKey: true }))
+    await assertStored(editor, text, '1A')
+  },
+
   async bindInput_formResetInShadowTree_keepsTextUntilStopped ({ texts: [text] }) {
     await text.insert(0, 'ad')
     const root = addElement('div').attachShadow({ mode: 'open' })
