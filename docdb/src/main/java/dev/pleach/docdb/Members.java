@@ -421,7 +421,7 @@ public final class Members {
    *     member with that role
    */
   public Invite inviteDevice(String member, Optional<Duration> expires) {
-    Cid id = findMemberId(member, true);
+    Cid id = findMemberId(member);
     InviteSecret secret = newSecret();
     Invite created = createInvite(secret, false);
     executor.awaitWrite(
@@ -682,28 +682,16 @@ public final class Members {
     return !await(() -> members.nameOf(member)).orElse("").isEmpty();
   }
 
-  private Cid findMemberId(String text) {
-    return findMemberId(text, false);
-  }
-
   /**
    * Finds a member. A member who has lost all devices is often invited again under the same name,
    * so the name then denotes the new member.
-   *
-   * @param includesSignedOut whether the name still denotes a member who has only signed out
    */
-  private Cid findMemberId(String text, boolean includesSignedOut) {
+  private Cid findMemberId(String text) {
     String nameOrId = text.strip();
     Accounts accounts = new Accounts(await(members::state));
     List<dev.pleach.dag.member.Member> found = new ArrayList<>(findMatches(accounts, nameOrId));
     if (found.stream().filter(Members::hasDeviceOrInvite).count() == 1) {
-      dev.pleach.dag.member.Member active =
-          found.stream().filter(Members::hasDeviceOrInvite).findFirst().orElseThrow();
-      found.removeIf(
-          one ->
-              !hasDeviceOrInvite(one)
-                  && nameOrId.equalsIgnoreCase(name(one))
-                  && !(includesSignedOut && accounts.hasOnlySignedOut(one, active)));
+      found.removeIf(one -> !hasDeviceOrInvite(one) && nameOrId.equalsIgnoreCase(name(one)));
     }
     if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
       return accounts.idOf(found.get(0).id());

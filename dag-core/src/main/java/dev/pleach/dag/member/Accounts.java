@@ -316,25 +316,6 @@ public final class Accounts {
     return row != null && row.isActive() && state.role(device).isEmpty();
   }
 
-  /**
-   * Returns true if a member has a role, and a device that has signed out, and has neither been
-   * removed since nor joined another given member.
-   */
-  public boolean hasOnlySignedOut(Member member, Member successor) {
-    List<PublicKey> moved = successor.devices().stream().map(Device::key).toList();
-    return member.role().isPresent()
-        && member.devices().stream()
-            .map(Device::key)
-            .anyMatch(key -> !moved.contains(key) && isSignOutLatest(key));
-  }
-
-  private boolean isSignOutLatest(PublicKey device) {
-    List<Decision> all = state.adminRecords().about(Revocations.subjectOf(device)).decisions();
-    return all.stream()
-        .filter(Decision::isPlainSignOut)
-        .anyMatch(signOut -> all.stream().noneMatch(later -> later.follows(signOut)));
-  }
-
   /** Returns the entry with which a device has joined, unless the device was removed since. */
   public Optional<Cid> joinOf(PublicKey device) {
     return Optional.ofNullable(state.devices().get(device))

@@ -246,11 +246,11 @@ class AccountsTest extends MemberFixture {
   }
 
   @Test
-  void inviteDevice_signedOutMemberHasTheSameName_isRefused() {
+  void inviteDevice_memberInvitedAgainAfterSigningOut_addsToTheNewMember() {
     members(add("bob", Role.READ)).signOut();
-    join(network.device("other"), invite("bob", Role.ADMIN));
+    TestDevice replacement = join(network.device("replacement"), invite("bob", Role.WRITE));
 
-    assertThatThrownBy(() -> inviteBob(database(owner))).hasMessageContaining("2 members match");
+    assertThat(self(addPhone()).id()).isEqualTo(self(replacement).id());
   }
 
   @Test
