@@ -92,9 +92,6 @@ public final class Members {
   private static final int ID_CHARS_MIN = 4;
   private static final int ID_CHARS = 16;
 
-  /** The time for which {@link #acceptWrites} waits for the documents of restored collections. */
-  private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
-
   private final Replica replica;
   private final EngineInvoker executor;
   private final Executor listenerExecutor;
@@ -287,31 +284,14 @@ public final class Members {
    * Gives all {@link #revokedWrites} of a member effect on all devices. The role of the member does
    * not change, and its revoked erasures and purges stay void.
    *
-   * <p>If the writes restore a collection, the call syncs for up to ten seconds, and also accepts
-   * the member's writes in that collection. Writes that arrive later are reported, and need another
-   * call.
+   * <p>If the writes restore a collection, the member's writes in that collection are reported
+   * afterwards, and need another call.
    *
    * @throws NotAllowedException if this device is no admin
    */
   public void acceptWrites(String member) {
     Cid id = findMemberId(member);
-    Set<ScopeId> restored =
-        catalogueEntries(await(() -> members.revokedWrites(id))).stream()
-            .filter(name -> !database.requireCollections().states().exists(name))
-            .map(
-                name ->
-                    database.requireCollections().catalogue().secrets().membership(name).scopeId())
-            .collect(Collectors.toSet());
-    executor.runWrite(
-        () -> {
-          await(() -> members.acceptWrites(id));
-          if (!restored.isEmpty()) {
-            // Devices neither sync nor search a collection until its creation is accepted.
-            await(() -> replica.syncOnce(RESTORE_TIMEOUT));
-            await(() -> members.acceptWrites(id, restored::contains));
-          }
-          return id;
-        });
+    executor.awaitWrite(() -> members.acceptWrites(id));
   }
 
   private Map<String, List<Value>> idsByCollection(Map<ScopeId, List<DocumentId>> found) {

@@ -46,7 +46,7 @@ class AcceptWritesTest extends MemberFixture {
   }
 
   @Test
-  void acceptWrites_restoresACollectionOffline_reportsItsDocumentsAfterTheirArrival() {
+  void acceptWrites_restoresACollection_reportsAndRestoresItsDocumentsAfterTheirArrival() {
     fill(owner.pleach().createPrivateDatabase("owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
@@ -60,9 +60,8 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
     problems.clear();
 
-    network.partition(owner);
     members(owner).acceptWrites("bob");
-    heal();
+    network.settle();
     assertThat(problems).extracting(Problem::kind).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
     members(owner).acceptWrites("bob");
     network.settle();
@@ -85,28 +84,6 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
 
     assertNotes(owner, "first", "late");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void acceptWrites_restoresACollection_restoresItsDocuments(boolean isStoredLocally) {
-    fill(owner.pleach().createPrivateDatabase("owner"));
-    TestDevice carol = add("carol", Role.ADMIN);
-    TestDevice bob = add("bob", Role.WRITE);
-    network.partition(owner);
-    database(bob).createCollection("trips").insertOne(Document.of("_id", "lake"));
-    network.settle();
-    members(owner).revoke("bob");
-    heal();
-    if (isStoredLocally) {
-      network.disconnectAll();
-    }
-
-    members(isStoredLocally ? carol : owner).acceptWrites("bob");
-    heal();
-
-    assertThat(database(owner).collection("trips").findById("lake")).isPresent();
-    assertThat(members(owner).revokedWrites("bob")).isEmpty();
   }
 
   @Test

@@ -280,11 +280,12 @@ class DecisionProblemsTest {
     team.connect();
     assertThat(team.database(bob).syncState().unsentDocuments()).isEqualTo(1);
 
-    assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
-    members(ann).acceptWrites("bob");
-    team.connect();
-
-    assertThat(unresolved(ann)).isEmpty();
+    // The first call restores the collection, whose documents only then reach the admin.
+    for (int call = 0; call < 2; call++) {
+      assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
+      members(ann).acceptWrites("bob");
+      team.connect();
+    }
     assertThat(team.collection(ann, "trips").countDocuments()).isEqualTo(1);
     assertThat(team.database(bob).syncState().isSaved()).isTrue();
   }

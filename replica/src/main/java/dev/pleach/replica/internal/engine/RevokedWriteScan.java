@@ -34,7 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Finds the documents with revoked writes, in time slices. Must be used only on the engine thread.
@@ -146,10 +145,8 @@ public final class RevokedWriteScan {
   /**
    * Finds the writes of a member, and the content that exists only in revoked purges of the member.
    */
-  public CompletionStage<Map<ScopeId, List<Finding>>> ofMember(
-      Cid member, Predicate<ScopeId> isSelected) {
+  public CompletionStage<Map<ScopeId, List<Finding>>> ofMember(Cid member) {
     return scan(
-        scopes.scopesOf(log.database()).stream().filter(isSelected).toList(),
         scope ->
             Optional.of(
                 (document, tip) ->

@@ -44,6 +44,12 @@ enum Cause {
   REPLACED_JOIN,
 
   /**
+   * Accepting the writes of a member has restored a collection. The member's writes in that
+   * collection are listed only afterwards, and stay revoked until another call.
+   */
+  RESTORED_COLLECTION,
+
+  /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */

@@ -82,6 +82,7 @@ final class Rights {
   void accept(Peer decider, String member) {
     Set<Cid> received = run.ledger.blocksOn(decider.device);
     String id = run.signIns.idOf(member);
+    Set<String> existing = Set.copyOf(decider.database().collectionNames());
     int earlier = run.recorder.size();
     try {
       decider.database().members().acceptWrites(id);
@@ -91,16 +92,25 @@ final class Rights {
       }
     }
     run.network.pass(Duration.ZERO);
-    run.check(
-        decider.database().members().revokedWrites(id).isEmpty(),
-        Invariant.RIGHTS,
-        () -> "writes of " + member + " are revoked after their acceptance");
+    Set<String> restored = new HashSet<>(decider.database().collectionNames());
+    restored.removeAll(existing);
+    decider
+        .database()
+        .members()
+        .revokedWrites(id)
+        .forEach(
+            (collection, documents) ->
+                run.fail(
+                    Invariant.RIGHTS,
+                    Cause.RESTORED_COLLECTION.when(
+                        !documents.isEmpty() && restored.contains(collection)),
+                    "writes of " + member + " are revoked after their acceptance"));
     if (run.hasAccounts()) {
-      checkAccepted(decider, new Acceptance(member, received));
+      checkAccepted(decider, new Acceptance(member, received), restored);
     }
   }
 
-  private void checkAccepted(Peer decider, Acceptance acceptance) {
+  private void checkAccepted(Peer decider, Acceptance acceptance, Set<String> restored) {
     DocumentView.readAll(run, decider).stream()
         .flatMap(view -> view.expected().revoked.stream())
         .filter(edit -> edit.call.stream().allMatch(part -> covers(acceptance, part)))
@@ -108,7 +118,7 @@ final class Rights {
             edit ->
                 run.fail(
                     Invariant.RIGHTS,
-                    Optional.empty(),
+                    Cause.RESTORED_COLLECTION.when(restored.contains(edit.location().collection())),
                     edit + " is still revoked after its acceptance on " + decider));
   }
 
