@@ -114,8 +114,13 @@ public abstract class StoreTck extends StoreReadRules {
             List.of(chain.get(1)),
             Samples.update(chain.get(1), Frontier.EMPTY).headMoves(),
             List.of(IndexRow.put("x", ascii("k"), ascii("v"))),
-            List.of(StateRecord.put("name", ascii("value"))));
+            List.of(StateRecord.put("name", ascii("value"))),
+            List.of(chain.get(0).block().cid()));
     assertHeadsMoved(stale, Samples.document(1), Samples.frontier(chain.get(0)));
+    ContractAssertions.assertEqual(
+        "contains() for a block that the rejected batch drops",
+        true,
+        store.blocks().contains(chain.get(0).block().cid()));
     ContractAssertions.assertEqual(
         "contains() for a block of the rejected batch",
         false,
