@@ -305,11 +305,7 @@ public final class MembershipChangeHandler
       joinIfInvited(log);
       unlistedScopes(log).forEach(membership -> unlisted.add(membership.scopeId()));
       scheduleMissingEntries(log);
-      if (log.role().equals(Optional.of(Role.RELAY))) {
-        joinAll(log);
-      } else if (log.isLimited()) {
-        join.accept(ScopeMembership.closed(CollectionSecret.catalogue(database), database));
-      }
+      joinRequiredScopes(log);
       authorization.reevaluateIfNeeded(log);
       notifyWatchers(database, log.state());
     }
@@ -451,6 +447,21 @@ public final class MembershipChangeHandler
               onLogChanged(database);
             }
           });
+    }
+  }
+
+  /** Joins the scopes that the role of this device requires, and retries if the store fails. */
+  private void joinRequiredScopes(LocalMemberLog log) {
+    DatabaseId database = log.database();
+    try {
+      if (log.role().equals(Optional.of(Role.RELAY))) {
+        joinAll(log);
+      } else if (log.isLimited()) {
+        join.accept(ScopeMembership.closed(CollectionSecret.catalogue(database), database));
+      }
+    } catch (StoreException e) {
+      LOG.info("a scope of a member log was not joined: {}", e.getMessage());
+      scheduleRetry(database);
     }
   }
 
