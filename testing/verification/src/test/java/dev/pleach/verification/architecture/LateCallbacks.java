@@ -22,6 +22,7 @@ final class LateCallbacks {
           "PendingConnection.admitted",
           // The state of a running operation, which connects no components.
           "ArchiveWriter.hostedLogs",
+          "LocalCommitQueue.prerequisite",
           "PurgeApplier.pendingCopy",
           "ViewVersions.inDoubt",
           "ViewVersions.running");
