@@ -5,11 +5,14 @@ import dev.pleach.replica.PartialSync;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Requests the document of an observed text, and prevents its eviction. Thread-safe. */
 public final class TextLease {
   private final PartialSync sync;
   private final DocumentName originalName;
+  private final Lock lock = new ReentrantLock();
   private Optional<CompletionStage<PartialSync.Lease>> current = Optional.empty();
   private boolean isClosed;
 
@@ -19,18 +22,28 @@ public final class TextLease {
   }
 
   /** Leases the document. Must be repeated if its id changes or its collection becomes partial. */
-  public synchronized void renew() {
-    if (!isClosed && sync.needsLeases(originalName.scope())) {
-      var next = sync.lease(originalName.scope(), List.of(originalName), false);
-      var unused = next.thenAccept(PartialSync.Lease::requestMissing);
-      release();
-      current = Optional.of(next);
+  public void renew() {
+    lock.lock();
+    try {
+      if (!isClosed && sync.needsLeases(originalName.scope())) {
+        var next = sync.lease(originalName.scope(), List.of(originalName), false);
+        var unused = next.thenAccept(PartialSync.Lease::requestMissing);
+        release();
+        current = Optional.of(next);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
-  public synchronized void close() {
-    isClosed = true;
-    release();
+  public void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      release();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void release() {

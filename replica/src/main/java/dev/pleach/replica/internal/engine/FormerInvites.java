@@ -52,7 +52,8 @@ final class FormerInvites {
 
   /**
    * An invite names the inviter, which may be an older device of the same member, and the relays
-   * that other members have added. A former host counts too, whoever has added the host.
+   * that other members have added. A former host counts too, even if this member has added the
+   * host.
    */
   private Stream<PeerId> namedPeers(LocalMemberLog log) {
     ScopeId scope = log.name().scope();
