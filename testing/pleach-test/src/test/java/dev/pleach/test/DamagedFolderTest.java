@@ -9,7 +9,6 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
-import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.StorageSync;
@@ -124,12 +123,17 @@ class DamagedFolderTest {
     assertThat(notes(device).countDocuments()).isEqualTo(documents);
   }
 
-  /** Uploads a document with an attachment, and deletes the attachment from the folder. */
-  private Attachment uploadAndLoseAttachment() throws IOException {
+  private Attachment uploadAttachment() throws IOException {
     Attachment photo =
         ann.pleach().attachments().put(new ByteArrayInputStream(new byte[50_000]), "image/png");
     notes(ann).insertOne(Document.of("photo", photo));
     sync(ann);
+    return photo;
+  }
+
+  /** Uploads a document with an attachment, and deletes the attachment from the folder. */
+  private Attachment uploadAndLoseAttachment() throws IOException {
+    Attachment photo = uploadAttachment();
     folder.files().stream()
         .filter(file -> file.length > 10_000)
         .forEach(file -> files.contents().drop(Digest.sha256(file)));
@@ -137,14 +141,20 @@ class DamagedFolderTest {
   }
 
   @Test
-  void deleteDatabase_attachmentIsLost_uploadsTheAttachmentAgain() throws IOException {
-    Attachment photo = uploadAndLoseAttachment();
+  void evictCollection_anotherDeviceHasErasedAnAttachment_doesNotUploadTheAttachment()
+      throws IOException {
+    database(ann).createCollection("drafts").insertOne(Document.of("_id", 1));
+    Attachment photo = uploadAttachment();
+    TestDevice bob = join("bob");
+    assertThat(bob.pleach().attachments().open(photo)).hasBinaryContent(new byte[50_000]);
+    sync(bob);
+    ann.pleach().attachments().erase(photo);
 
-    ann.pleach().deleteDatabase(database(ann).id(), UnsentChanges.KEEP);
-    sync(ann);
-    ann.stop();
+    database(bob).evictCollection("drafts");
+    sync(bob);
 
-    assertThat(join("new").pleach().attachments().open(photo)).hasBinaryContent(new byte[50_000]);
+    assertThat(folder.files().stream().map(file -> file.length))
+        .allMatch(length -> length < photo.length());
   }
 
   @Test

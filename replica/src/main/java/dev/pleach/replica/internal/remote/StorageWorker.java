@@ -566,7 +566,6 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       long leavesBefore = leaveRequests.get();
       if (needsVerification(scope)) {
         scopeSync.resetStoredBlocks();
-        chunks.resetProgress();
         verified.add(scope);
       }
       in = read(scopeSync, names);
