@@ -48,7 +48,7 @@ class BulkCostTest {
   @Test
   void insertManyAndUpdateMany_inSqlite_stayWithinTheirCosts() {
     List<Document> documents = BulkDocuments.generate(COUNT, false);
-    double json = (double) BulkDocuments.jsonBytes(documents);
+
     try (Device device =
         Device.onNetwork(InMemNetwork.create(), folder, path -> meter.wrap(Device.sqlite(path)))) {
       Collection people = device.pleach().createDatabase().createCollection("people");
@@ -59,12 +59,30 @@ class BulkCostTest {
       assertThat(insert.writtenRows()).isBetween(1.0, 5.2);
       assertThat(insert.queries()).isLessThan(0.6);
       assertThat(insert.allocatedKilobytes()).isLessThan(80.0);
-      assertThat(compactedBytes(device) / json).isLessThan(3.9);
 
       CostPerDocument update = measure(() -> people.updateMany(Filter.all(), Update.inc("age", 1)));
       assertThat(update.writtenRows()).isBetween(1.0, 5.2);
       assertThat(update.queries()).isLessThan(2.6);
       assertThat(update.allocatedKilobytes()).isLessThan(100.0);
+    }
+  }
+
+  @Test
+  void insertManyAndUpdateMany_inSqlite_stayWithinTheirSizes() {
+    // The scope summary has a fixed size of 100 KB, which would distort a smaller store.
+    List<Document> documents = BulkDocuments.generate(2 * COUNT, false);
+    double json = (double) BulkDocuments.jsonBytes(documents);
+    try (Device device = Device.onNetwork(InMemNetwork.create(), folder, Device::sqlite)) {
+      Collection people = device.pleach().createDatabase().createCollection("people");
+      Lists.partition(documents, BulkResult.BATCH_SIZE).forEach(people::insertMany);
+      assertThat(compactedBytes(device) / json).isLessThan(3.9);
+
+      device
+          .pleach()
+          .databases()
+          .get(0)
+          .createCollection("people")
+          .updateMany(Filter.all(), Update.inc("age", 1));
       assertThat(compactedBytes(device) / json).isLessThan(4.5);
     }
   }
@@ -87,7 +105,10 @@ class BulkCostTest {
         .sum();
   }
 
+  /** Restarts the device, so that the size always includes the data that an idle timer stores. */
   private static long compactedBytes(Device device) {
+    device.close();
+    device.start();
     device.pleach().compact();
     return device.pleach().usage().store().orElseThrow();
   }
