@@ -3,7 +3,9 @@ package dev.pleach.replica.internal.event;
 import dev.pleach.replica.Problem;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -17,6 +19,13 @@ import java.util.function.Consumer;
 public final class ReplicaEvents {
   /** The components, followed by the observers. */
   private final List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
+
+  /**
+   * Caches the listeners of each subject, because every frame causes events. A change of {@link
+   * #listeners} replaces the cache, so that a concurrent dispatch cannot store an outdated list in
+   * the new cache.
+   */
+  private volatile Map<Class<?>, List<ReplicaListener>> bySubject = new ConcurrentHashMap<>();
 
   private final Set<ListenerOrder> positions = new HashSet<>();
 
@@ -32,6 +41,7 @@ public final class ReplicaEvents {
     }
     int index = (int) positions.stream().filter(other -> other.compareTo(position) < 0).count();
     listeners.add(index, listener);
+    bySubject = new ConcurrentHashMap<>();
   }
 
   /**
@@ -41,10 +51,12 @@ public final class ReplicaEvents {
    */
   public void addObserver(ReplicaListener observer) {
     listeners.add(observer);
+    bySubject = new ConcurrentHashMap<>();
   }
 
   public void removeObserver(ReplicaListener observer) {
     listeners.remove(observer);
+    bySubject = new ConcurrentHashMap<>();
   }
 
   public void publish(CommitEvent change) {
@@ -116,10 +128,12 @@ public final class ReplicaEvents {
   }
 
   private <L extends ReplicaListener> void dispatch(Class<L> type, Consumer<L> event) {
-    for (ReplicaListener listener : listeners) {
-      if (type.isInstance(listener)) {
-        event.accept(type.cast(listener));
-      }
+    for (ReplicaListener listener : bySubject.computeIfAbsent(type, this::listenersOf)) {
+      event.accept(type.cast(listener));
     }
+  }
+
+  private List<ReplicaListener> listenersOf(Class<?> type) {
+    return listeners.stream().filter(type::isInstance).toList();
   }
 }

@@ -62,6 +62,24 @@ class ReplicaEventsTest {
     assertThat(notified).containsExactly("state", "dial");
   }
 
+  @Test
+  void notifyListeners_registrationsBetweenEvents_notifiesTheCurrentListeners() {
+    ReplicaListener observer = recorder("observer");
+    List<Runnable> changes =
+        List.of(
+            () -> {},
+            () -> events.addObserver(observer),
+            () -> events.addListener(ListenerOrder.VIEWS, recorder("component")),
+            () -> events.removeObserver(observer));
+
+    for (Runnable change : changes) {
+      change.run();
+      events.notifySyncRequestListeners(SyncRequestListener::syncRequested);
+    }
+
+    assertThat(notified).containsExactly("observer", "component", "observer", "component");
+  }
+
   private ReplicaListener recorder(Object name) {
     return new SyncRequestListener() {
       @Override
