@@ -119,6 +119,7 @@ final class Calls {
                           intent.kind() == Edit.Kind.CREATE && exists
                               ? Edit.Kind.UPDATE
                               : intent.kind();
+                      edit.found = Optional.of(found.content());
                       edit.write = intent.write();
                       edit.target = intent.target();
                       if (edit.kind == Edit.Kind.DELETE

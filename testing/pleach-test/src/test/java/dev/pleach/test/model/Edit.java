@@ -39,6 +39,9 @@ final class Edit {
   /** The edits of the same document that the author had received. */
   final Set<Edit> past;
 
+  /** The edits in the document that the caller saw, under the revocations that its device knew. */
+  Optional<Set<Edit>> found = Optional.empty();
+
   Kind kind = Kind.BACKGROUND;
   Optional<Write> write = Optional.empty();
 

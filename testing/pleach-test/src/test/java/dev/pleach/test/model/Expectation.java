@@ -46,6 +46,10 @@ final class Expectation {
     content.removeAll(unreadable);
   }
 
+  Set<Edit> content() {
+    return Collections.unmodifiableSet(content);
+  }
+
   boolean exists() {
     return !content.isEmpty();
   }
@@ -97,12 +101,31 @@ final class Expectation {
     if (seen == null) {
       seen = contentOf(edit.past);
       seen.removeAll(deletedWhileEvicted(edit));
+      unopposedDeletes(edit).map(delete -> delete.past).forEach(seen::removeAll);
       if (edit.isCopy) {
         seen.addAll(seenBy(edit.target.orElseThrow()));
       }
       seenByEdit.put(edit, seen);
     }
     return seen;
+  }
+
+  /**
+   * Returns the valid deletes of a document that an author did not see, because another delete was
+   * revoked only later. The edit of that author does not preserve the document.
+   */
+  private Stream<Edit> unopposedDeletes(Edit edit) {
+    if (edit.found.isEmpty()
+        || edit.past.stream()
+            .noneMatch(one -> one.kind == Edit.Kind.DELETE && revoked.contains(one))) {
+      return Stream.empty();
+    }
+    return ofKind(Edit.Kind.DELETE)
+        .filter(delete -> !revoked.contains(delete) && !unreadable.contains(delete))
+        .filter(
+            delete ->
+                delete.isConcurrentWith(edit)
+                    && Collections.disjoint(delete.past, edit.found.orElseThrow()));
   }
 
   /**

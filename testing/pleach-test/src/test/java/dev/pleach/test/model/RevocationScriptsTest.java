@@ -32,6 +32,20 @@ class RevocationScriptsTest {
   }
 
   @Test
+  void insertAfterRevokedDelete_doesNotOverrideAValidDelete() {
+    assertNoViolation(
+        "DELETE+MEMBERS",
+        script -> {
+          EditActions.delete(script.run, script.writer, Script.JOB, false);
+          script.meet(script.writer, script.admin);
+          script.write(script.admin);
+          script.write(script.admin);
+          script.grant(script.writer, Role.READ);
+          EditActions.delete(script.run, script.owner, Script.JOB, false);
+        });
+  }
+
+  @Test
   void revokedErasure_ofTheOnlyCopy_isReported() {
     assertNoViolation(
         "ERASE+MEMBERS",
