@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -163,5 +164,27 @@ class WaitsTest {
   private Database joinPrivateDatabase() {
     Database created = team.ann.pleach().createPrivateDatabase("ann");
     return bob.pleach().join(created.members().invite(InviteTerms.of(Role.WRITE)));
+  }
+
+  @Tag("long")
+  @Test
+  void awaitInSync_peerWithAnInterruptedJoin_waitsForItsCollections() {
+    for (int frames = 5; frames < 30; frames++) {
+      try (Team team = new Team(true)) {
+        TestDevice bob = team.join("bob");
+        TestDevice phone = team.network.device("phone");
+        phone.pleach().join(team.database(team.ann).members().inviteOwnDevice(Optional.empty()));
+        team.network.meet(phone, team.ann, frames);
+        team.network.disconnectAll();
+        team.network.pass(Duration.ofSeconds(3));
+        team.network.heal();
+        team.network.partition(bob, phone);
+
+        team.network.await(bob.pleach().replica().awaitInSync());
+        team.network.disconnectAll();
+
+        assertThat(team.collection(phone, "till").countDocuments()).as("%d frames", frames).isOne();
+      }
+    }
   }
 }

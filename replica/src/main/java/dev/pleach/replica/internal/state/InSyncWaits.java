@@ -16,7 +16,10 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -69,18 +72,9 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
   private void await(CompletableFuture<Void> result, long sinceNanos) {
     var unused =
         sessionsInSync(sinceNanos)
-            .thenCompose(synced -> work.afterJoins())
+            .thenApply(synced -> links.status())
             .thenCompose(
-                joined -> {
-                  long changes = membershipChanges;
-                  return askAll()
-                      .thenCompose(
-                          isConfirmed ->
-                              sessionsInSync(sinceNanos)
-                                  .thenCompose(synced -> work.afterJoins())
-                                  .thenApply(
-                                      synced -> isConfirmed && changes == membershipChanges));
-                })
+                peers -> work.afterJoins().thenCompose(joined -> confirm(peers, sinceNanos)))
             .whenComplete(
                 (isStable, failure) -> {
                   if (failure != null) {
@@ -93,6 +87,35 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
                 });
   }
 
+  /**
+   * Completes with true if the peers have answered, and no further scope has appeared meanwhile.
+   *
+   * @param peers the peers at the moment when all sessions were in sync
+   */
+  private CompletableFuture<Boolean> confirm(List<PeerStatus> peers, long sinceNanos) {
+    long changes = membershipChanges;
+    return askAll(peers)
+        .thenCompose(
+            isConfirmed ->
+                sessionsInSync(sinceNanos)
+                    .thenCompose(synced -> work.afterJoins())
+                    .thenApply(
+                        joined ->
+                            isConfirmed && changes == membershipChanges && !sharesMoreThan(peers)));
+  }
+
+  /**
+   * A catalogue that a peer receives after its answer makes the peer join further scopes. Peers
+   * that have connected since are ignored, so that a wait on a busy node ends.
+   */
+  private boolean sharesMoreThan(List<PeerStatus> earlier) {
+    Map<PeerId, Set<ScopeId>> shared = new HashMap<>();
+    earlier.forEach(peer -> shared.put(peer.peer(), peer.shared()));
+    return links.status().stream()
+        .anyMatch(
+            peer -> !shared.getOrDefault(peer.peer(), peer.shared()).containsAll(peer.shared()));
+  }
+
   private CompletableFuture<Void> sessionsInSync(long sinceNanos) {
     CompletableFuture<Void> result = all.add(sinceNanos);
     syncStateChanged();
@@ -100,10 +123,10 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
   }
 
   /** Completes with false if every peer that counts as in sync has stayed silent. */
-  private CompletableFuture<Boolean> askAll() {
+  private CompletableFuture<Boolean> askAll(List<PeerStatus> peers) {
     CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
     Set<PeerId> silent = new HashSet<>();
-    for (PeerStatus peer : links.status()) {
+    for (PeerStatus peer : peers) {
       if (peer.isInSync() && !peer.shared().isEmpty() && links.sendsReports(peer.peer())) {
         CompletableFuture<Answer> answer =
             questions.ask(peer.peer(), Collections.min(peer.shared()), Set.of(Flag.WAIT));
