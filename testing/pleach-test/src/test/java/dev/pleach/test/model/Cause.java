@@ -53,7 +53,34 @@ enum Cause {
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */
-  RECREATED_COLLECTION;
+  RECREATED_COLLECTION,
+  /**
+   * The deletion of a database has deleted a dropped collection without an acceptance, because
+   * another device once had its writes.
+   */
+  DROPPED_COLLECTION,
+  /**
+   * A restored device has written a part of a transaction at the position of a commit that the
+   * restore has discarded. A peer with that commit does not wait for the part.
+   */
+  FORKED_PART,
+  /** A removed admin has erased a part of its own transaction, and the other parts keep waiting. */
+  ERASED_PART,
+  /**
+   * A signed-out device reports a complete collection, and has neither an erased document nor its
+   * erasure.
+   */
+  UNRECEIVED_ERASURE,
+  /**
+   * A conflict handler has received a base with a write that was revoked when a user wrote one of
+   * the conflicting values.
+   */
+  REVOKED_BASE,
+  /**
+   * The revert of a node's deletion has no effect, because a concurrent revert has removed its
+   * parent.
+   */
+  ORPHANED_NODE;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -18,13 +18,17 @@ final class Claims {
 
   /** Returns true if a device has the edits that every complete copy of a collection contains. */
   boolean hasInitialEdits(TestDevice device, String collection) {
+    return missingInitialEdits(device, collection).findAny().isEmpty();
+  }
+
+  private Stream<Edit> missingInitialEdits(TestDevice device, String collection) {
     Set<Cid> blocks = run.ledger.blocksOn(device);
     return run.ledger.initial.stream()
         .filter(
             edit ->
                 edit.location().collection().equals(collection)
                     && run.copies.mustExistOn(device, edit))
-        .allMatch(edit -> blocks.contains(edit.cid));
+        .filter(edit -> !blocks.contains(edit.cid));
   }
 
   void checkCollectionStates(Peer peer) {
@@ -40,7 +44,11 @@ final class Claims {
 
       run.fail(
           Invariant.COMPLETE,
-          Optional.empty(),
+          Cause.UNRECEIVED_ERASURE.when(
+              run.hasAccounts()
+                  && run.rights.hasSignedOut(peer)
+                  && missingInitialEdits(peer.device, collection)
+                      .allMatch(edit -> run.erasures.wasErased(edit.document))),
           call
               + " of "
               + peer

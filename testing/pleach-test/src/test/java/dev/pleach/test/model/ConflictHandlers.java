@@ -176,6 +176,15 @@ final class ConflictHandlers {
                     edit -> edit.past.contains(remover) && !edit.author.equals(remover.author)));
   }
 
+  /** Returns true if a user has kept a tag while its removal may have been revoked. */
+  private static boolean isKeptWhileRevoked(Run run, Value tag, Edit remover, Set<Edit> sets) {
+    return run.rights.isContested(remover)
+        && sets.stream()
+            .filter(edit -> edit.past.contains(remover))
+            .flatMap(edit -> edit.write.stream())
+            .anyMatch(write -> run.model.tags.get(write).contains(tag));
+  }
+
   /** Returns true if a user has kept a tag while the list without the tag was a losing value. */
   private static boolean isOverwrittenAsConflict(Run run, Value tag, Edit remover, Set<Edit> sets) {
     return Exemption.CONFLICT.covers(
@@ -263,7 +272,15 @@ final class ConflictHandlers {
           : removers.isEmpty()
               && lists.stream().noneMatch(list -> list.contains(tag))
               && !isPurgedAfterDelete(run, view, adder)) {
-        Optional<Cause> cause = new MergeCauses(expected, run).of(adder);
+        Optional<Cause> cause =
+            new MergeCauses(expected, run)
+                .of(adder)
+                .or(
+                    () ->
+                        Cause.REVOKED_BASE.when(
+                            removers.stream()
+                                .anyMatch(
+                                    remover -> isKeptWhileRevoked(run, tag, remover, later))));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

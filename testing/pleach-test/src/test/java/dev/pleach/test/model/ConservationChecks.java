@@ -166,7 +166,10 @@ final class ConservationChecks {
           view.isWaiting() ? run.visibility.editsBeforeWait(view) : view.expected().edits;
       merged.addAll(Ledger.select(visible, edit -> !view.expected().revoked.contains(edit)));
     }
-    for (Edit part : merged) {
+    Set<Cid> unreadable = new HashSet<>();
+    views.forEach(view -> unreadable.addAll(run.visibility.unreadableBlocks(view)));
+    // A device neither shows an encrypted part without its key, nor can read its marker.
+    for (Edit part : Ledger.select(merged, edit -> !unreadable.contains(edit.cid))) {
       for (Edit other : part.call) {
         if (!merged.contains(other)
             && views.stream().noneMatch(view -> isRevokedOrEvictedWhileWaiting(view, other))) {
@@ -203,8 +206,25 @@ final class ConservationChecks {
     }
     if (!isExempt) {
       run.fail(
-          Invariant.ATOMICITY, Optional.empty(), message + (isSettled ? ", and is silent" : ""));
+          Invariant.ATOMICITY,
+          Cause.FORKED_PART.when(revoking.isEmpty() && isBehindFork(peer, part.call)),
+          message + (isSettled ? ", and is silent" : ""));
     }
+  }
+
+  /** Returns true if a device lacks a part, and has an edit that a restore took from its author. */
+  private boolean isBehindFork(Peer peer, List<Edit> parts) {
+    Set<Edit> stored = run.ledger.editsOn(peer.device);
+    return parts.stream()
+        .filter(part -> !stored.contains(part) && run.model.restored.contains(part.author))
+        .anyMatch(
+            part ->
+                stored.stream()
+                    .anyMatch(
+                        edit ->
+                            edit.document.equals(part.document)
+                                && edit.author.equals(part.author)
+                                && edit.isConcurrentWith(part)));
   }
 
   private boolean awaitsRebase(DocumentView view, Edit edit) {

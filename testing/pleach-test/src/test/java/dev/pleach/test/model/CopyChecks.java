@@ -91,7 +91,10 @@ final class CopyChecks {
       } else {
         run.fail(
             Invariant.SAFE_TO_DELETE,
-            Optional.empty(),
+            Cause.DROPPED_COLLECTION.when(
+                run.has(Feature.DELETE_DATABASE)
+                    && run.model.dropped.contains(edit.location().collection())
+                    && run.recorder.devicesOf(edit.cid).size() > 1),
             "the last copy of " + edit + " was deleted");
       }
     }

@@ -151,7 +151,11 @@ final class DocumentChecks {
           && !hasConflictWith(field, added)) {
         fail(
             Invariant.DURABILITY,
-            isCharacter ? cause.or(() -> causes.ofMissingCharacter(edit)) : cause,
+            cause.or(
+                () ->
+                    isCharacter
+                        ? causes.ofMissingCharacter(edit)
+                        : causes.ofMissingNode(edit, deleters)),
             added + " of " + write + " is missing");
       }
     } else if (isCharacter && isDeleted && !copies.maySurviveDeletion()) {

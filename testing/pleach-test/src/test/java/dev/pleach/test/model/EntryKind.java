@@ -12,6 +12,7 @@ enum EntryKind {
   /** A join or a recovery. */
   JOIN(3, 16),
   RECOVERY(16),
+  KEY_BINDING(4),
   ROLE(5),
   /** The removal of a device, or an extension that amends a removal. */
   REMOVAL(6, 9),

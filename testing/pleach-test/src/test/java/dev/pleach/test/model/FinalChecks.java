@@ -150,10 +150,14 @@ final class FinalChecks {
     run.copies.checkDelivered(compared);
     for (Peer peer : compared) {
       checkErased(peer, compared);
-      run.check(
-          !areAllWritesAuthorized || !Checks.hasHiddenChanges(run, peer),
-          Invariant.CONVERGENCE,
-          () -> peer + " still " + peer.device.waitingFor());
+      if (areAllWritesAuthorized && Checks.hasHiddenChanges(run, peer)) {
+        run.fail(
+            Invariant.CONVERGENCE,
+            Cause.ERASED_PART.when(
+                model.fillerErasers.stream().anyMatch(run.rights::hasLostAdminRole)
+                    && DocumentView.readAll(run, peer).stream().noneMatch(DocumentView::isWaiting)),
+            peer + " still " + peer.device.waitingFor());
+      }
       if (areAllWritesAuthorized) {
         SyncStateChecks.checkFinal(run, peer);
         checkAttachments(peer);

@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.Document;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.simulator.SeededRandom;
@@ -55,6 +56,7 @@ final class HostActions {
   private static void checkNothingChanges(Run run, Peer peer) {
     Map<String, List<Document>> documents = peer.readAll();
     Set<Cid> hosted = run.ledger.blocksOn(run.host());
+    int earlier = run.recorder.size();
     run.logResult("stays online");
     run.network.settle();
     if (writesInBackground(run) || !peer.device.isRunning()) {
@@ -65,9 +67,16 @@ final class HostActions {
         documents.equals(later),
         Invariant.COMPLETE_IS_FINAL,
         () -> peer + " showed " + documents + ", and now shows " + later);
+    // A restored host renews its own key, which is no work of the sync.
+    List<Cid> renewals =
+        run.recorder.blocksSince(earlier).stream()
+            .filter(EntryKind.KEY_BINDING::matches)
+            .map(Block::cid)
+            .filter(cid -> run.recorder.firstDeviceOf(cid).equals(run.host().name()))
+            .toList();
     List<String> added =
         run.ledger.blocksOn(run.host()).stream()
-            .filter(cid -> !hosted.contains(cid))
+            .filter(cid -> !hosted.contains(cid) && !renewals.contains(cid))
             .map(run.recorder::describe)
             .sorted()
             .toList();

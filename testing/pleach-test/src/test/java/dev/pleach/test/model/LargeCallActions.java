@@ -76,6 +76,7 @@ final class LargeCallActions {
     try {
       if (erases) {
         collection.eraseById(ids.get(0));
+        run.model.fillerErasers.add(peer.name());
       } else {
         EditActions.update(
             run,

@@ -113,6 +113,18 @@ final class MergeCauses {
             && textEdits.stream().anyMatch(later -> later.past.contains(insertion)));
   }
 
+  /**
+   * Explains a missing tree node, whose parent may have been removed beside the node's deletion.
+   */
+  Optional<Cause> ofMissingNode(Edit insertion, Set<Edit> deleters) {
+    return Cause.ORPHANED_NODE.when(
+        insertion.past.stream()
+            .filter(
+                earlier -> earlier.write.map(added::get).filter(id -> id.length() > 1).isPresent())
+            .flatMap(earlier -> expected.undosOf(earlier).stream())
+            .anyMatch(undo -> deleters.stream().anyMatch(undo::isConcurrentWith)));
+  }
+
   private boolean affects(Edit restore, Edit edit) {
     boolean isCopied = restore.past.contains(edit);
     boolean isRevertedLater =

@@ -67,6 +67,9 @@ final class Model {
   /** For each device, the incarnations whose erasure the device has acknowledged. */
   final Map<String, Set<TrackedDocument>> erased = new HashMap<>();
 
+  /** The devices that have erased a filler, which may be a part of a transaction. */
+  final Set<String> fillerErasers = new HashSet<>();
+
   final List<Purge> purges = new ArrayList<>();
 
   /** For each device, the number of times that the device has discarded data. */

@@ -57,6 +57,15 @@ final class Refusals {
     if (thrown instanceof PeerTimeoutException) {
       return run.has(Feature.FRAME_LOSS) || run.has(Feature.CRASHES);
     }
+    if (thrown instanceof UnknownCollectionException) {
+      // The removal of the collection may arrive while a subscriber waits for a document.
+      return before.values().stream()
+          .anyMatch(
+              view ->
+                  view.peer().subscribed.contains(view.location().collection())
+                      && run.model.dropped.contains(view.location().collection())
+                      && view.peer().find(view.location().collection()).isEmpty());
+    }
     if (isAboutRights(thrown)) {
       boolean isAboutRule =
           run.has(Feature.WRITE_RULES)

@@ -51,7 +51,7 @@ final class Visibility {
         Ledger.select(edits, edit -> Exemption.NO_KEY.covers(unreadable.contains(edit.cid))));
   }
 
-  private Set<Cid> unreadableBlocks(DocumentView view) {
+  Set<Cid> unreadableBlocks(DocumentView view) {
     if (!run.rights.mayLackKey(view.peer())) {
       return Set.of();
     }
