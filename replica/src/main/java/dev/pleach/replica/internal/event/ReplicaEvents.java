@@ -1,12 +1,12 @@
 package dev.pleach.replica.internal.event;
 
 import dev.pleach.replica.Problem;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
@@ -18,14 +18,10 @@ import java.util.function.Consumer;
  */
 public final class ReplicaEvents {
   /** The components, followed by the observers. */
-  private final List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<ReplicaListener> listeners = new ArrayList<>();
 
-  /**
-   * Caches the listeners of each subject, because every frame causes events. A change of {@link
-   * #listeners} replaces the cache, so that a concurrent dispatch cannot store an outdated list in
-   * the new cache.
-   */
-  private volatile Map<Class<?>, List<ReplicaListener>> bySubject = new ConcurrentHashMap<>();
+  /** Caches the listeners of each subject, because every frame causes events. */
+  private final Map<Class<?>, List<ReplicaListener>> bySubject = new HashMap<>();
 
   private final Set<ListenerOrder> positions = new HashSet<>();
 
@@ -34,14 +30,14 @@ public final class ReplicaEvents {
    *
    * @throws IllegalStateException if the position already has a listener
    */
-  public void addListener(ListenerOrder position, ReplicaListener listener) {
+  public synchronized void addListener(ListenerOrder position, ReplicaListener listener) {
     if (!positions.add(position)) {
       throw new IllegalStateException(
           position + " already has a listener; add a constant to ListenerOrder");
     }
     int index = (int) positions.stream().filter(other -> other.compareTo(position) < 0).count();
     listeners.add(index, listener);
-    bySubject = new ConcurrentHashMap<>();
+    bySubject.clear();
   }
 
   /**
@@ -49,14 +45,14 @@ public final class ReplicaEvents {
    * of their registration. The application determines that order, so an observer must not depend on
    * another observer.
    */
-  public void addObserver(ReplicaListener observer) {
+  public synchronized void addObserver(ReplicaListener observer) {
     listeners.add(observer);
-    bySubject = new ConcurrentHashMap<>();
+    bySubject.clear();
   }
 
-  public void removeObserver(ReplicaListener observer) {
+  public synchronized void removeObserver(ReplicaListener observer) {
     listeners.remove(observer);
-    bySubject = new ConcurrentHashMap<>();
+    bySubject.clear();
   }
 
   public void publish(CommitEvent change) {
@@ -128,12 +124,13 @@ public final class ReplicaEvents {
   }
 
   private <L extends ReplicaListener> void dispatch(Class<L> type, Consumer<L> event) {
-    for (ReplicaListener listener : bySubject.computeIfAbsent(type, this::listenersOf)) {
+    for (ReplicaListener listener : listenersOf(type)) {
       event.accept(type.cast(listener));
     }
   }
 
-  private List<ReplicaListener> listenersOf(Class<?> type) {
-    return listeners.stream().filter(type::isInstance).toList();
+  private synchronized List<ReplicaListener> listenersOf(Class<?> type) {
+    return bySubject.computeIfAbsent(
+        type, subject -> listeners.stream().filter(subject::isInstance).toList());
   }
 }
