@@ -16,6 +16,7 @@
   <description>Runs an application on simulated devices, with faults, in virtual time and from a seed.</description>
 
   <properties>
+    <pleach.test.shortLife>${pleach.test.simulating}</pleach.test.shortLife>
     <pleach.coverage.includes>dev.pleach.test.*</pleach.coverage.includes>
   </properties>
 
