@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that all waits follow the same rules for timeouts and closing, on an offline device. */
 class WaitsTest {
@@ -164,6 +166,33 @@ class WaitsTest {
   private Database joinPrivateDatabase() {
     Database created = team.ann.pleach().createPrivateDatabase("ann");
     return bob.pleach().join(created.members().invite(InviteTerms.of(Role.WRITE)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void awaitInSync_peerConnectsDuringTheWait_waitsForItsJoins(boolean isDuringLocalJoin) {
+    TestDevice cat = team.join("cat");
+    team.connect();
+    team.network.partition(cat);
+    CompletableFuture<Void> firstJoin = beginJoin(isDuringLocalJoin ? team.ann : bob);
+    CompletableFuture<Void> lateJoin = beginJoin(cat);
+    CompletionStage<Void> wait = team.ann.pleach().replica().awaitInSync();
+    team.network.pass(Duration.ofSeconds(3));
+    team.network.heal();
+    team.network.pass(Duration.ofSeconds(20));
+
+    firstJoin.complete(null);
+    team.network.pass(Duration.ofSeconds(3));
+    assertThat(wait).isNotDone();
+
+    lateJoin.complete(null);
+    team.network.await(wait);
+  }
+
+  private static CompletableFuture<Void> beginJoin(TestDevice device) {
+    CompletableFuture<Void> join = new CompletableFuture<>();
+    device.pleach().replica().syncStates().trackJoin(join);
+    return join;
   }
 
   @Tag("long")

@@ -32,6 +32,9 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
    */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
+  /** A new peer causes another round only this often, so that a wait on a busy node ends. */
+  private static final int NEW_PEER_ROUNDS_MAX = 8;
+
   private final ReplicaPorts ports;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -65,16 +68,16 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
    */
   public CompletableFuture<Void> inSync() {
     CompletableFuture<Void> result = new CompletableFuture<>();
-    await(result, ports.ticker().nanos());
+    await(result, ports.ticker().nanos(), 0);
     return result;
   }
 
-  private void await(CompletableFuture<Void> result, long sinceNanos) {
+  private void await(CompletableFuture<Void> result, long sinceNanos, int round) {
     var unused =
         sessionsInSync(sinceNanos)
             .thenApply(synced -> links.status())
             .thenCompose(
-                peers -> work.afterJoins().thenCompose(joined -> confirm(peers, sinceNanos)))
+                peers -> work.afterJoins().thenCompose(joined -> confirm(peers, sinceNanos, round)))
             .whenComplete(
                 (isStable, failure) -> {
                   if (failure != null) {
@@ -82,7 +85,7 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
                   } else if (isStable) {
                     result.complete(null);
                   } else {
-                    await(result, sinceNanos);
+                    await(result, sinceNanos, round + 1);
                   }
                 });
   }
@@ -92,7 +95,7 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
    *
    * @param peers the peers at the moment when all sessions were in sync
    */
-  private CompletableFuture<Boolean> confirm(List<PeerStatus> peers, long sinceNanos) {
+  private CompletableFuture<Boolean> confirm(List<PeerStatus> peers, long sinceNanos, int round) {
     long changes = membershipChanges;
     return askAll(peers)
         .thenCompose(
@@ -101,19 +104,18 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
                     .thenCompose(synced -> work.afterJoins())
                     .thenApply(
                         joined ->
-                            isConfirmed && changes == membershipChanges && !sharesMoreThan(peers)));
+                            isConfirmed
+                                && changes == membershipChanges
+                                && !sharesMoreThan(peers, round < NEW_PEER_ROUNDS_MAX)));
   }
 
-  /**
-   * A catalogue that a peer receives after its answer makes the peer join further scopes. Peers
-   * that have connected since are ignored, so that a wait on a busy node ends.
-   */
-  private boolean sharesMoreThan(List<PeerStatus> earlier) {
+  /** A catalogue that a peer receives after its answer makes the peer join further scopes. */
+  private boolean sharesMoreThan(List<PeerStatus> earlier, boolean includesNewPeers) {
     Map<PeerId, Set<ScopeId>> shared = new HashMap<>();
     earlier.forEach(peer -> shared.put(peer.peer(), peer.shared()));
     return links.status().stream()
-        .anyMatch(
-            peer -> !shared.getOrDefault(peer.peer(), peer.shared()).containsAll(peer.shared()));
+        .filter(peer -> includesNewPeers || shared.containsKey(peer.peer()))
+        .anyMatch(peer -> !shared.getOrDefault(peer.peer(), Set.of()).containsAll(peer.shared()));
   }
 
   private CompletableFuture<Void> sessionsInSync(long sinceNanos) {
