@@ -176,6 +176,14 @@ final class ConflictHandlers {
                     edit -> edit.past.contains(remover) && !edit.author.equals(remover.author)));
   }
 
+  /** Checks each independent removal of a tag. A later list merely lacks the removed tag. */
+  private static boolean areAllRevoked(Run run, Value tag, Set<Edit> removers, Set<Edit> sets) {
+    return !removers.isEmpty()
+        && removers.stream()
+            .filter(remover -> removers.stream().noneMatch(remover.past::contains))
+            .allMatch(remover -> isKeptWhileRevoked(run, tag, remover, sets));
+  }
+
   /** Returns true if a user has kept a tag while its removal may have been revoked. */
   private static boolean isKeptWhileRevoked(Run run, Value tag, Edit remover, Set<Edit> sets) {
     return run.rights.isContested(remover)
@@ -275,12 +283,7 @@ final class ConflictHandlers {
         Optional<Cause> cause =
             new MergeCauses(expected, run)
                 .of(adder)
-                .or(
-                    () ->
-                        Cause.REVOKED_BASE.when(
-                            removers.stream()
-                                .anyMatch(
-                                    remover -> isKeptWhileRevoked(run, tag, remover, later))));
+                .or(() -> Cause.REVOKED_BASE.when(areAllRevoked(run, tag, removers, later)));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

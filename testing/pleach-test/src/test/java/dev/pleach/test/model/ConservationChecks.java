@@ -207,7 +207,7 @@ final class ConservationChecks {
     if (!isExempt) {
       run.fail(
           Invariant.ATOMICITY,
-          Cause.FORKED_PART.when(revoking.isEmpty() && isBehindFork(peer, part.call)),
+          Cause.FORKED_PART.when(!isSettled && revoking.isEmpty() && isBehindFork(peer, part.call)),
           message + (isSettled ? ", and is silent" : ""));
     }
   }

@@ -153,9 +153,7 @@ final class FinalChecks {
       if (areAllWritesAuthorized && Checks.hasHiddenChanges(run, peer)) {
         run.fail(
             Invariant.CONVERGENCE,
-            Cause.ERASED_PART.when(
-                model.fillerErasers.stream().anyMatch(run.rights::hasLostAdminRole)
-                    && DocumentView.readAll(run, peer).stream().noneMatch(DocumentView::isWaiting)),
+            Cause.ERASED_PART.when(LargeCallActions.waitsOnlyForErasedParts(run, peer)),
             peer + " still " + peer.device.waitingFor());
       }
       if (areAllWritesAuthorized) {

@@ -70,9 +70,10 @@ final class HostActions {
     // A restored host renews its own key, which is no work of the sync.
     List<Cid> renewals =
         run.recorder.blocksSince(earlier).stream()
-            .filter(EntryKind.KEY_BINDING::matches)
+            .filter(block -> run.has(Feature.HOST_LOSS) && EntryKind.KEY_BINDING.matches(block))
             .map(Block::cid)
             .filter(cid -> run.recorder.firstDeviceOf(cid).equals(run.host().name()))
+            .limit(1)
             .toList();
     List<String> added =
         run.ledger.blocksOn(run.host()).stream()

@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
@@ -15,8 +16,11 @@ import dev.pleach.replica.Replica;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.OtherThread;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -59,24 +63,20 @@ final class LargeCallActions {
         collection.find(IS_FILLER).sort(Sort.ascending("_id")).toList().stream()
             .<Object>map(filler -> filler.id().orElseThrow())
             .toList();
-    Update increment = Update.inc(field, 1);
-    CompletionStage<?> call =
-        isTransaction
-            ? OtherThread.start(
-                peer.device,
-                () ->
-                    collection.bulkWriteAsync(
-                        List.of(WriteModel.updateMany(IS_FILLER, increment)),
-                        BulkWriteOptions.atomic()))
-            : OtherThread.start(
-                peer.device, () -> collection.updateManyAsync(IS_FILLER, increment));
+    List<DocumentId> documents = ids.stream().map(collection::documentId).toList();
+    if (isTransaction) {
+      fillersOf(run.model.fillerParts, peer).addAll(documents);
+    }
+    CompletionStage<?> call = startUpdate(peer, collection, Update.inc(field, 1), isTransaction);
     for (int tasks = random.nextInt(8); tasks > 0; tasks--) {
       run.ask(peer, Replica::scopes);
     }
     try {
       if (erases) {
         collection.eraseById(ids.get(0));
-        run.model.fillerErasers.add(peer.name());
+        if (fillersOf(run.model.fillerParts, peer).contains(documents.get(0))) {
+          fillersOf(run.model.partlyErased, peer).addAll(documents);
+        }
       } else {
         EditActions.update(
             run,
@@ -102,6 +102,30 @@ final class LargeCallActions {
     if (run.has(Feature.IN_DOUBT_COMMITS)) {
       updateInDoubt(run, peer, collection, ids, field + "b");
     }
+  }
+
+  private static CompletionStage<?> startUpdate(
+      Peer peer, Collection collection, Update update, boolean isTransaction) {
+    return isTransaction
+        ? OtherThread.start(
+            peer.device,
+            () ->
+                collection.bulkWriteAsync(
+                    List.of(WriteModel.updateMany(IS_FILLER, update)), BulkWriteOptions.atomic()))
+        : OtherThread.start(peer.device, () -> collection.updateManyAsync(IS_FILLER, update));
+  }
+
+  private static Set<DocumentId> fillersOf(Map<String, Set<DocumentId>> byDevice, Peer peer) {
+    return byDevice.computeIfAbsent(peer.name(), any -> new HashSet<>());
+  }
+
+  /** Returns true if a former admin has erased a part of each transaction that a device awaits. */
+  static boolean waitsOnlyForErasedParts(Run run, Peer peer) {
+    return run.model.partlyErased.entrySet().stream()
+        .filter(entry -> run.rights.hasLostAdminRole(entry.getKey()))
+        .flatMap(entry -> entry.getValue().stream())
+        .toList()
+        .containsAll(run.ask(peer, Replica::documentsAwaitingTransactions));
   }
 
   /** Increments three fillers in a bulk write whose commit is stored, but reports a failure. */

@@ -121,6 +121,7 @@ final class MergeCauses {
         insertion.past.stream()
             .filter(
                 earlier -> earlier.write.map(added::get).filter(id -> id.length() > 1).isPresent())
+            .filter(earlier -> !expected.isInEffect(earlier))
             .flatMap(earlier -> expected.undosOf(earlier).stream())
             .anyMatch(undo -> deleters.stream().anyMatch(undo::isConcurrentWith)));
   }

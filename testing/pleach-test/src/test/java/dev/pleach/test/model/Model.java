@@ -67,8 +67,11 @@ final class Model {
   /** For each device, the incarnations whose erasure the device has acknowledged. */
   final Map<String, Set<TrackedDocument>> erased = new HashMap<>();
 
-  /** The devices that have erased a filler, which may be a part of a transaction. */
-  final Set<String> fillerErasers = new HashSet<>();
+  /** For each device, the fillers that the device has updated in a transaction. */
+  final Map<String, Set<DocumentId>> fillerParts = new HashMap<>();
+
+  /** For each device, the fillers of its transactions from which the device has erased a part. */
+  final Map<String, Set<DocumentId>> partlyErased = new HashMap<>();
 
   final List<Purge> purges = new ArrayList<>();
 

@@ -126,6 +126,7 @@ final class RemovalActions {
     peer.liveQueries.clear();
     run.attempt(
         () -> {
+          run.copies.beforeDatabaseDeletion(peer);
           run.logResult(peer.device.pleach().deleteDatabase(id, unsent) ? "deleted" : "deferred");
           run.copies.check();
           if (meetsOwner) {
