@@ -1098,6 +1098,9 @@ public final class Replica implements AutoCloseable {
    *
    * <p>A peer does not delay the result if it is unreachable, if it has violated the protocol and
    * has not been in sync since, or if it makes no progress during one minute of waiting.
+   *
+   * <p>Peers that connect during the wait restart the wait at most eight times, so that a wait on a
+   * busy node ends. A peer that connects later may still be joining scopes when the wait completes.
    */
   public CompletionStage<Void> awaitInSync() {
     return executor.composeWait(() -> engine.syncState().waits().inSync());
