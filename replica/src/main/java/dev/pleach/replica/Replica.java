@@ -1097,7 +1097,8 @@ public final class Replica implements AutoCloseable {
    * </ul>
    *
    * <p>A peer does not delay the result if it is unreachable, if it has violated the protocol and
-   * has not been in sync since, or if it makes no progress during one minute of waiting.
+   * has not been in sync since, or if it makes no progress during one minute of waiting. The wait
+   * continues while all connected peers are silent.
    *
    * <p>Peers that connect during the wait restart the wait at most eight times, so that a wait on a
    * busy node ends. A peer that connects later may still be joining scopes when the wait completes.

@@ -22,6 +22,7 @@ import dev.pleach.replica.ReplicationPool;
 import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,6 +188,74 @@ class WaitsTest {
 
     lateJoin.complete(null);
     team.network.await(wait);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
+  void awaitInSync_peersKeepConnecting_waitsOnlyForTheFirstEight(int localJoins) {
+    team.connect();
+    CompletableFuture<Void> join = beginJoin(bob);
+    CompletionStage<Void> wait = team.ann.pleach().replica().awaitInSync();
+    network.pass(Duration.ofSeconds(1));
+    for (int i = 0; i < localJoins; i++) {
+      team.database(team.ann).createCollection("collection" + i);
+      network.pass(Duration.ofSeconds(1));
+      CompletableFuture<Void> localJoin = beginJoin(team.ann);
+      endJoin(join);
+      join = beginJoin(bob);
+      endJoin(localJoin);
+    }
+
+    for (int peer = 1; peer <= 9; peer++) {
+      TestDevice device = network.device("peer" + peer);
+      device.pleach().join(team.invite(device.name(), Role.WRITE));
+      CompletableFuture<Void> nextJoin = beginJoin(device);
+      network.pass(Duration.ofSeconds(3));
+      endJoin(join);
+
+      assertThat(wait.toCompletableFuture().isDone()).as("peer %d", peer).isEqualTo(peer > 8);
+      join = nextJoin;
+    }
+  }
+
+  @Test
+  void awaitInSync_peerReconnectsDuringTheWait_waitsForItsJoins() {
+    TestDevice cat = team.join("cat");
+    team.connect();
+    CompletableFuture<Void> firstJoin = beginJoin(bob);
+    CompletableFuture<Void> lateJoin = beginJoin(cat);
+    CompletionStage<Void> wait = team.ann.pleach().replica().awaitInSync();
+    network.pass(Duration.ofSeconds(1));
+    network.partition(cat);
+    network.pass(Duration.ofSeconds(1));
+    network.heal();
+    network.pass(Duration.ofSeconds(20));
+
+    endJoin(firstJoin);
+    assertThat(wait).isNotDone();
+
+    endJoin(lateJoin);
+    assertThat(wait).isCompleted();
+  }
+
+  @Test
+  void awaitInSync_scopeOfTheQuestionIsLeft_waitsForTheJoinsOfThePeer() {
+    team.connect();
+    CompletableFuture<Void> join = beginJoin(team.ann);
+    CompletionStage<Void> wait = replica.awaitInSync();
+    network.pass(Duration.ofSeconds(1));
+
+    network.await(replica.leave(Collections.min(network.await(replica.scopes()))));
+    network.pass(Duration.ofSeconds(3));
+    assertThat(wait).isNotDone();
+
+    endJoin(join);
+    assertThat(wait).isCompleted();
+  }
+
+  private void endJoin(CompletableFuture<Void> join) {
+    join.complete(null);
+    network.pass(Duration.ofSeconds(3));
   }
 
   private static CompletableFuture<Void> beginJoin(TestDevice device) {

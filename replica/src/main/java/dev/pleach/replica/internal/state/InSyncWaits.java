@@ -32,8 +32,17 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
    */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
-  /** A new peer causes another round only this often, so that a wait on a busy node ends. */
-  private static final int NEW_PEER_ROUNDS_MAX = 8;
+  /** A new connection causes another round only this often, so that a wait on a busy node ends. */
+  private static final int NEW_CONNECTION_ROUNDS_MAX = 8;
+
+  /** The result of one round of questions. */
+  private enum Round {
+    CONFIRMED,
+    /** The peers have stayed silent, or the scopes have changed. */
+    UNCONFIRMED,
+    /** The round would be confirmed, but a peer has connected or reconnected meanwhile. */
+    NEW_CONNECTION
+  }
 
   private final ReplicaPorts ports;
   private final StoredReplica stored;
@@ -44,7 +53,7 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
   private final SyncWaits all = new SyncWaits();
   private final ScopeWaits byScope = new ScopeWaits();
 
-  /** Counts the events after which two peers may share further scopes. */
+  /** Counts the joins and leaves. Leaving a scope ends its questions without an answer. */
   private long membershipChanges;
 
   InSyncWaits(
@@ -72,30 +81,33 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
     return result;
   }
 
-  private void await(CompletableFuture<Void> result, long sinceNanos, int round) {
+  private void await(CompletableFuture<Void> result, long sinceNanos, int connectionRounds) {
     var unused =
         sessionsInSync(sinceNanos)
             .thenApply(synced -> links.status())
             .thenCompose(
-                peers -> work.afterJoins().thenCompose(joined -> confirm(peers, sinceNanos, round)))
+                peers -> work.afterJoins().thenCompose(joined -> confirm(peers, sinceNanos)))
             .whenComplete(
-                (isStable, failure) -> {
+                (round, failure) -> {
                   if (failure != null) {
                     result.completeExceptionally(failure);
-                  } else if (isStable) {
-                    result.complete(null);
+                  } else if (round == Round.UNCONFIRMED) {
+                    await(result, sinceNanos, connectionRounds);
+                  } else if (round == Round.NEW_CONNECTION
+                      && connectionRounds < NEW_CONNECTION_ROUNDS_MAX) {
+                    await(result, sinceNanos, connectionRounds + 1);
                   } else {
-                    await(result, sinceNanos, round + 1);
+                    result.complete(null);
                   }
                 });
   }
 
   /**
-   * Completes with true if the peers have answered, and no further scope has appeared meanwhile.
+   * Asks the peers, and checks whether the scopes or the connections have changed meanwhile.
    *
    * @param peers the peers at the moment when all sessions were in sync
    */
-  private CompletableFuture<Boolean> confirm(List<PeerStatus> peers, long sinceNanos, int round) {
+  private CompletableFuture<Round> confirm(List<PeerStatus> peers, long sinceNanos) {
     long changes = membershipChanges;
     return askAll(peers)
         .thenCompose(
@@ -104,18 +116,25 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
                     .thenCompose(synced -> work.afterJoins())
                     .thenApply(
                         joined ->
-                            isConfirmed
-                                && changes == membershipChanges
-                                && !sharesMoreThan(peers, round < NEW_PEER_ROUNDS_MAX)));
+                            isConfirmed && changes == membershipChanges
+                                ? compareWith(peers)
+                                : Round.UNCONFIRMED));
   }
 
   /** A catalogue that a peer receives after its answer makes the peer join further scopes. */
-  private boolean sharesMoreThan(List<PeerStatus> earlier, boolean includesNewPeers) {
-    Map<PeerId, Set<ScopeId>> shared = new HashMap<>();
-    earlier.forEach(peer -> shared.put(peer.peer(), peer.shared()));
-    return links.status().stream()
-        .filter(peer -> includesNewPeers || shared.containsKey(peer.peer()))
-        .anyMatch(peer -> !shared.getOrDefault(peer.peer(), Set.of()).containsAll(peer.shared()));
+  private Round compareWith(List<PeerStatus> earlier) {
+    Map<PeerId, PeerStatus> asked = new HashMap<>();
+    earlier.forEach(peer -> asked.put(peer.peer(), peer));
+    boolean hasNewConnection = false;
+    for (PeerStatus peer : links.status()) {
+      PeerStatus before = asked.get(peer.peer());
+      if (before == null || !before.since().equals(peer.since())) {
+        hasNewConnection |= !peer.shared().isEmpty();
+      } else if (!before.shared().containsAll(peer.shared())) {
+        return Round.UNCONFIRMED;
+      }
+    }
+    return hasNewConnection ? Round.NEW_CONNECTION : Round.CONFIRMED;
   }
 
   private CompletableFuture<Void> sessionsInSync(long sinceNanos) {
@@ -198,6 +217,7 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
 
   @Override
   public void scopeLeft(ScopeId scope) {
+    membershipChanges++;
     byScope.fail(scope, new UnknownScopeException(scope));
   }
 
