@@ -151,9 +151,10 @@ class ManyDatabasesTest {
     insertAndAwaitReplication(
         aliceData.createCollection("photos"), Document.of("_id", "a", "photo", photo));
 
-    advanceTimeUntilLoadedAre(); // The database is not unloaded before the attachment is stored
-    // locally.
-    assertThat(host.pleach().attachments().isLocal(photo)).isTrue();
+    advanceTimeUntilLoadedAre();
+    await("the download ends, although the database is unloaded")
+        .until(() -> host.pleach().attachments().isLocal(photo));
+    assertThat(loadedDatabaseIds()).isEmpty();
     assertThat(host.database(aliceData.id()).collection("photos").findById("a")).isPresent();
   }
 
