@@ -22,7 +22,6 @@ import dev.pleach.replica.ReplicationPool;
 import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -235,21 +234,6 @@ class WaitsTest {
     assertThat(wait).isNotDone();
 
     endJoin(lateJoin);
-    assertThat(wait).isCompleted();
-  }
-
-  @Test
-  void awaitInSync_scopeOfTheQuestionIsLeft_waitsForTheJoinsOfThePeer() {
-    team.connect();
-    CompletableFuture<Void> join = beginJoin(team.ann);
-    CompletionStage<Void> wait = replica.awaitInSync();
-    network.pass(Duration.ofSeconds(1));
-
-    network.await(replica.leave(Collections.min(network.await(replica.scopes()))));
-    network.pass(Duration.ofSeconds(3));
-    assertThat(wait).isNotDone();
-
-    endJoin(join);
     assertThat(wait).isCompleted();
   }
 

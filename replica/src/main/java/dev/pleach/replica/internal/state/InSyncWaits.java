@@ -53,7 +53,7 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
   private final SyncWaits all = new SyncWaits();
   private final ScopeWaits byScope = new ScopeWaits();
 
-  /** Counts the joins and leaves. Leaving a scope ends its questions without an answer. */
+  /** Counts the events after which two peers may share further scopes. */
   private long membershipChanges;
 
   InSyncWaits(
@@ -217,7 +217,6 @@ public final class InSyncWaits implements ScopeListener, SyncProgressListener, S
 
   @Override
   public void scopeLeft(ScopeId scope) {
-    membershipChanges++;
     byScope.fail(scope, new UnknownScopeException(scope));
   }
 
