@@ -31,7 +31,7 @@ final class UndoEdits {
 
   /**
    * An undone delete has known faults with unique elements and with numbers that were only made
-   * (guarantees.md), so such scripts omit both.
+   * (KF-14), so such scripts omit both.
    */
   private final boolean editsRoot;
 
@@ -63,7 +63,7 @@ final class UndoEdits {
               calls.add("<" + target.path() + "> " + call.description());
               call.change().accept(editor);
             }
-            // A map that vanishes without a delete has a known fault (guarantees.md).
+            // A map that vanishes without a delete has a known fault (KF-6).
             if (!calls.get(calls.size() - 1).endsWith("clear")
                 && editor.get(Path.of("_id")).isEmpty()) {
               editor.set(Path.of("_id"), Value.of("d"));

@@ -353,7 +353,7 @@ class UndoLawsTest {
       Author author = UndoScript.pick(random, script.authors);
       List<String> before = letters(author, path);
       List<String> ofPeers = foreign.apply(author);
-      // The order among characters that several authors restore is a known fault (guarantees.md).
+      // The order among characters that several authors restore can change (conflicts.md).
       int choice = isOnline && author.index > 0 ? 5 + random.nextInt(7) : random.nextInt(12);
       int at = random.nextInt(before.size() + 1);
       if (choice < 3) {
