@@ -219,7 +219,7 @@ final class AccountActions {
   }
 
   /** Chooses the owner, or another device that may be an admin. */
-  private static Peer drawAdmin(Run run, SeededRandom random) {
+  static Peer drawAdmin(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
     return run.rights.possibleRoles(peer).stream().anyMatch(Role::mayInvite) ? peer : run.owner();
   }

@@ -46,7 +46,8 @@ final class AccountChecks {
         Cause.SECOND_ANSWER
             .when(isKnown)
             .or(() -> run.rights.causeOfVoidedSignIn(signIn, any -> true).filter(any -> isOut))
-            .or(() -> Cause.REPLACED_JOIN.when(isOut && hasReplacedJoin(signIn))),
+            .or(() -> Cause.REPLACED_JOIN.when(isOut && hasReplacedJoin(signIn)))
+            .or(() -> run.joins.causeOfLockout(signIn.peer()).filter(any -> isOut)),
         message);
   }
 
@@ -175,10 +176,12 @@ final class AccountChecks {
         run.log(peer + " signs in as " + member);
         AccountActions.signIn(run, peer, AccountActions.inviteWriter(run, run.owner(), member));
         run.network.settle();
-        run.check(
-            AccountActions.isActive(run.owner(), peer) && Checks.mayWrite(peer),
-            Invariant.IDENTITY,
-            () -> peer + " cannot join again: " + peer.database().members().joinFailure());
+        if (!AccountActions.isActive(run.owner(), peer) || !Checks.mayWrite(peer)) {
+          run.fail(
+              Invariant.IDENTITY,
+              run.joins.causeOfLockout(peer),
+              peer + " cannot join again: " + peer.database().members().joinFailure());
+        }
       }
     }
     run.log(Run.OWNER + " accepts all writes");

@@ -89,7 +89,11 @@ enum Action {
   WRITE_BETWEEN_SIGN_INS(6, EditActions::write, Feature.SIGN_OUTS),
   RESTORE_HOST(3, HostLossActions::restore, Feature.HOST_LOSS),
   EMPTY_HOST(1, HostLossActions::empty, Feature.HOST_LOSS),
-  REPLACE_HOST(1, HostLossActions::replace, Feature.HOST_LOSS);
+  REPLACE_HOST(1, HostLossActions::replace, Feature.HOST_LOSS),
+  PAUSE(3, DeviceActions::pause, Feature.LONG_PAUSES),
+  INVITE_FOR_LATER(1, JoinActions::inviteForLater, Feature.DELAYED_JOINS),
+  USE_INVITE(2, JoinActions::useInvite, Feature.DELAYED_JOINS),
+  JOIN_THROUGH_FOLDER(2, JoinActions::joinThroughFolder, Feature.FOLDER_JOINS);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

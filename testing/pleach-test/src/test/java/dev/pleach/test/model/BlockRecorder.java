@@ -22,7 +22,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +39,10 @@ final class BlockRecorder {
   private final Map<Cid, PurgeRecord> records = new HashMap<>();
   private final List<Block> order = new ArrayList<>();
   private final Map<Cid, Integer> positions = new HashMap<>();
-  private final Map<Cid, Set<String>> devicesByBlock = new HashMap<>();
+
+  /** For each block, the virtual time at which each device has first stored the block. */
+  private final Map<Cid, Map<String, Duration>> arrivals = new HashMap<>();
+
   private final Map<String, Keyring> keyrings = new HashMap<>();
   private final Map<SimulatedDisk, Set<Cid>> stubs = new HashMap<>();
   private Optional<MemberLog> members = Optional.empty();
@@ -108,12 +110,19 @@ final class BlockRecorder {
   }
 
   void onStored(String device, Cid block) {
-    devicesByBlock.computeIfAbsent(block, any -> new LinkedHashSet<>()).add(device);
+    arrivals
+        .computeIfAbsent(block, any -> new LinkedHashMap<>())
+        .putIfAbsent(device, network.elapsed());
   }
 
   /** Returns the names of the devices that have ever stored a block. */
   Set<String> devicesOf(Cid block) {
-    return devicesByBlock.get(block);
+    return arrivals.get(block).keySet();
+  }
+
+  /** Returns true if a device has first stored two blocks at the same virtual time. */
+  boolean haveArrivedTogether(String device, Cid one, Cid other) {
+    return arrivals.get(one).get(device).equals(arrivals.get(other).get(device));
   }
 
   /** Returns the name of the device that has created a block. */

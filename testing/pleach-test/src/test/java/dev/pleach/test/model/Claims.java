@@ -96,7 +96,7 @@ final class Claims {
    * that both sync whole.
    */
   void checkInSync(Peer peer, Peer other, Set<Edit> before, String call) {
-    if (run.hasAccounts() && (isOut(peer, other) || isOut(other, peer))) {
+    if (isOut(peer, other) || isOut(other, peer)) {
       return; // The devices share only the member log.
     }
     for (Edit edit : before) {
@@ -121,7 +121,9 @@ final class Claims {
   }
 
   private boolean isOut(Peer peer, Peer other) {
-    return run.rights.mayBeOut(peer)
+    return (run.hasAccounts()
+            ? run.rights.mayBeOut(peer)
+            : run.checksJoins() && run.expiries.mayBeLate(run.signIns.current(peer)))
         && !(AccountActions.isActive(peer, peer) && AccountActions.isActive(other, peer));
   }
 }

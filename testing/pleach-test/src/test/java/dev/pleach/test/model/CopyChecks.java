@@ -137,7 +137,7 @@ final class CopyChecks {
   }
 
   boolean isInFolder(Edit edit) {
-    return run.has(Feature.FOLDER)
+    return run.usesFolder()
         && FolderReader.blocksOf(
                 NetworkInspector.files(run.network, SharingActions.FOLDER), edit.document.scope())
             .stream()

@@ -10,6 +10,7 @@ import dev.pleach.replica.StoredMarks;
 import dev.pleach.simulator.CrashPoint;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.NetworkInspector;
+import dev.pleach.test.TestDevice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +123,24 @@ final class DeviceActions {
       if (hours < -1) {
         run.model.behindByYears.add(peer);
       }
+    }
+  }
+
+  static void pause(Run run, SeededRandom random) {
+    pause(run, random.pick(List.of(1, 3, 8, 15, 40)));
+  }
+
+  /** Stops all devices for some days, which takes no CPU time because no timer runs. */
+  static void pause(Run run, int days) {
+    run.log("all devices are off for " + days + " days");
+    List<TestDevice> running =
+        run.network.devices().stream().filter(TestDevice::isRunning).toList();
+    try {
+      running.forEach(TestDevice::stop);
+      run.network.pass(Duration.ofDays(days));
+    } finally {
+      run.startCrashedDevices();
+      running.forEach(TestDevice::start);
     }
   }
 

@@ -98,7 +98,16 @@ enum Feature {
   /** Adds a host that cannot read and has enough quota, with which devices sync briefly. */
   PRIVATE_HOST,
   /** Restores, empties and replaces the private host. */
-  HOST_LOSS;
+  HOST_LOSS,
+  /** Stops all devices for days or weeks, so that invites expire. */
+  LONG_PAUSES,
+  /** Lets new devices of a private database use their invites at a later step. */
+  DELAYED_JOINS,
+  /** Lets new devices join a private database only through the folder. */
+  FOLDER_JOINS;
+
+  /** The features with which the tester checks whether invites admit their devices. */
+  static final Set<Feature> JOINS = EnumSet.range(LONG_PAUSES, FOLDER_JOINS);
 
   /** The features of docs/how-to/accounts.md, which use a private database. */
   static final Set<Feature> ACCOUNTS = EnumSet.range(ADDED_DEVICES, PRIVATE_HOST);
@@ -120,7 +129,10 @@ enum Feature {
           LEAVING,
           RECOVERY,
           PRIVATE_HOST,
-          HOST_LOSS);
+          HOST_LOSS,
+          LONG_PAUSES,
+          DELAYED_JOINS,
+          FOLDER_JOINS);
 
   boolean isCompatibleWith(Feature other) {
     return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))

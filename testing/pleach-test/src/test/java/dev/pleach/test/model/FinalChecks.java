@@ -6,6 +6,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Member;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.StorageSync;
 import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class FinalChecks {
     if (run.has(Feature.REPLICATORS)) {
       NetworkActions.removeReplicators(run);
     }
-    if (run.has(Feature.FOLDER)) {
+    if (run.usesFolder()) {
       run.owner().device.pleach().syncThrough(SharingActions.FOLDER);
     }
     run.network.settle();
@@ -48,8 +49,12 @@ final class FinalChecks {
     if (run.has(Feature.RETENTION)) {
       PurgeActions.finishRetention(run);
     }
-    if (run.hasAccounts()) {
+    if (run.hasAccounts() || run.checksJoins()) {
       run.accounts.checkMemberList();
+    }
+    if (run.checksJoins()) {
+      run.joins.checkExpiredInvites();
+      JoinActions.inviteLateDevicesAgain(run);
     }
     List<Peer> writers = writers();
     if (writers.size() < run.peers.size()) {
@@ -63,6 +68,9 @@ final class FinalChecks {
 
     run.log("a fresh device joins");
     Peer fresh = run.join(FRESH, Role.WRITE, "*");
+    if (run.has(Feature.FOLDER_JOINS)) {
+      joinThroughFolder(fresh);
+    }
     run.network.settle();
     if (run.isPrivate() && run.hasHost() && run.has(Feature.ATTACHMENTS)) {
       checkHostedAttachments(fresh);
@@ -75,6 +83,17 @@ final class FinalChecks {
     if (run.has(Feature.RECOVERY) && !run.has(Feature.BANDWIDTH)) {
       run.accounts.checkRecovery(fresh); // The traffic check needs the founder's device.
     }
+  }
+
+  /** Checks that a device can join through the folder at the final age of the database. */
+  private void joinThroughFolder(Peer fresh) {
+    run.log(fresh + " syncs only through the folder");
+    run.network.disconnectAll();
+    StorageSync sync = fresh.device.pleach().syncThrough(SharingActions.FOLDER);
+    run.network.settle();
+    run.joins.checkJoined(fresh, run.owner());
+    sync.close();
+    run.network.heal();
   }
 
   /**

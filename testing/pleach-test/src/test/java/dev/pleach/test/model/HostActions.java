@@ -89,8 +89,6 @@ final class HostActions {
 
   /** Returns true if the application writes without a call, or a device has another source. */
   private static boolean writesInBackground(Run run) {
-    return run.has(Feature.RETENTION)
-        || run.has(Feature.CONFLICT_HANDLER)
-        || run.has(Feature.FOLDER);
+    return run.has(Feature.RETENTION) || run.has(Feature.CONFLICT_HANDLER) || run.usesFolder();
   }
 }

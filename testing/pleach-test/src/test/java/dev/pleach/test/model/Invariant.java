@@ -32,6 +32,12 @@ enum Invariant {
   RIGHTS,
   /** A device belongs to the member of its sign-in, and joins only when its user asks. */
   IDENTITY,
+  /** A device that uses a valid invite in time joins, at any age of the database. */
+  VALID_INVITE_ADMITS,
+  /** An invite that had expired before its use makes no device a member. */
+  EXPIRED_INVITE_ADMITS_NOBODY,
+  /** A device whose join the members refuse as late reports a join failure. */
+  REFUSAL_REPORTED,
   /** An admin device reports each member whose writes are revoked. */
   REVOCATIONS_REPORTED,
   /** After a complete sync, staying online changes nothing. */

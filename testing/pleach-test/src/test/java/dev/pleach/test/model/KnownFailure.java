@@ -14,12 +14,14 @@ import java.util.stream.Stream;
 /**
  * Describes one line of {@code known-failures.txt}.
  *
+ * @param id the id of the fault in docs/reference/known-faults.md, such as {@code KF-1}
  * @param cause the fault, which may violate the invariants
  * @param exampleFeatures the features of a scenario that violates the first invariant
  * @param exampleSeed the seed of that scenario, or empty if {@link KnownFailureScripts} has its
  *     steps
  */
 record KnownFailure(
+    String id,
     Cause cause,
     List<Invariant> invariants,
     Set<Feature> exampleFeatures,
@@ -41,12 +43,22 @@ record KnownFailure(
   private static KnownFailure parse(String line) {
     String[] words = line.split("\\s+", -1);
     return new KnownFailure(
+        words[1],
         Cause.valueOf(words[0]),
-        Stream.of(words[1].split(",", -1)).map(Invariant::valueOf).toList(),
-        Feature.parse(words[2]),
-        words[3].equals("script")
+        Stream.of(words[2].split(",", -1)).map(Invariant::valueOf).toList(),
+        Feature.parse(words[3]),
+        words[4].equals("script")
             ? OptionalLong.empty()
-            : OptionalLong.of(Long.parseLong(words[3])));
+            : OptionalLong.of(Long.parseLong(words[4])));
+  }
+
+  /** Returns the id and the name of a cause. */
+  static String describe(Cause cause) {
+    return ALL.stream()
+        .filter(known -> known.cause == cause)
+        .map(known -> known.id + " " + cause)
+        .findFirst()
+        .orElse(cause.name());
   }
 
   Outcome executeScript() {

@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.InviteTerms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,9 @@ final class KnownFailureScripts {
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
       case REPLACED_JOIN -> replaceReceivedJoin(script);
+      case LATE_SIGN_IN -> signInOfflineUntilExpiry(script);
+      case UNSEEN_TIMELY_JOIN -> meetMemberWhoHasOnlyTheInvite(script);
+      case INHERITED_LATE_JOIN -> joinAfterMeetingRefusedDevice(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -81,6 +85,42 @@ final class KnownFailureScripts {
     run.log("phone signs in as user with an invite from " + script.admin);
     AccountActions.signIn(run, phone, second);
     script.meet(phone, script.admin);
+  }
+
+  private static void signInOfflineUntilExpiry(Script script) {
+    Run run = script.run;
+    SignIns.Invitation invitation = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
+    AccountActions.signOut(run, script.writer);
+    script.meet(script.writer, script.owner);
+    script.meet(script.owner, script.admin);
+    run.log(script.writer + " uses the invite offline");
+    AccountActions.signIn(run, script.writer, invitation);
+    run.network.settle();
+    DeviceActions.pause(run, 8);
+  }
+
+  private static void meetMemberWhoHasOnlyTheInvite(Script script) {
+    Run run = script.run;
+    SignIns.Invitation invitation = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
+    script.meet(script.owner, script.writer);
+    Peer guest = JoinActions.join(run, invitation);
+    script.meet(guest, script.owner);
+    DeviceActions.pause(run, 8);
+    script.meet(guest, script.writer);
+  }
+
+  private static void joinAfterMeetingRefusedDevice(Script script) {
+    Run run = script.run;
+    SignIns.Invitation expired = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
+    script.meet(script.owner, script.admin);
+    script.meet(script.owner, script.writer);
+    DeviceActions.pause(run, 8);
+    SignIns.Invitation valid = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
+    Peer refused = JoinActions.join(run, expired);
+    script.meet(refused, script.owner);
+    Peer guest = JoinActions.join(run, valid);
+    script.meet(guest, refused);
+    script.meet(guest, script.owner);
   }
 
   /** Ends the connection as soon as the inviter has the join, before any answer can arrive. */

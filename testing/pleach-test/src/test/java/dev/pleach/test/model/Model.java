@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.test.DeviceSnapshot;
 import java.math.BigDecimal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -60,6 +62,12 @@ final class Model {
   final Set<SignIn> signedOut = new HashSet<>();
 
   Optional<Invite> recoveryLink = Optional.empty();
+
+  /** The invites that a later step may use, the oldest first. */
+  final Queue<SignIns.Invitation> unusedInvites = new ArrayDeque<>();
+
+  /** The number of members that {@link JoinActions} has invited. */
+  int guests;
 
   /** The names of the collections that a device has dropped everywhere or erased. */
   final Set<String> dropped = new HashSet<>();

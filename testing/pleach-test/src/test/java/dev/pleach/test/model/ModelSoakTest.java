@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class ModelSoakTest {
   private static final int PROGRESS_INTERVAL = 100;
 
   private final List<Long> failed = new ArrayList<>();
-  private final Map<Cause, Integer> known = new EnumMap<>(Cause.class);
+  private final Map<String, Integer> known = new TreeMap<>();
 
   private static Optional<Long> number(String name) {
     Optional<String> text = Optional.ofNullable(System.getProperty("pleach.soak." + name));
@@ -80,7 +80,7 @@ class ModelSoakTest {
     Set<Violation> violations = messages.keySet();
     violations.stream()
         .filter(KnownFailure::isKnown)
-        .map(one -> one.cause().orElseThrow())
+        .map(one -> KnownFailure.describe(one.cause().orElseThrow()))
         .distinct()
         .forEach(cause -> known.merge(cause, 1, Integer::sum));
     violations.stream()

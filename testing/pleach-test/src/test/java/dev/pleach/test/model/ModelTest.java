@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_HOST_LOSS + 3_000;
+  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_JOINS + 3_000;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   /** Selects few seeds whose scenarios together contain every compatible pair of features. */
@@ -38,6 +38,7 @@ class ModelTest {
             Scenario.FIRST_SEED_WITH_RULES,
             Scenario.FIRST_SEED_WITH_ACCOUNTS,
             Scenario.FIRST_SEED_WITH_HOST_LOSS,
+            Scenario.FIRST_SEED_WITH_JOINS,
             CANDIDATE_SEEDS)) {
       List<Set<Set<Feature>>> candidates = uncovered.subList(0, end);
       while (!candidates.stream().allMatch(Set::isEmpty)) {
@@ -85,6 +86,11 @@ class ModelTest {
   @Test
   void everyCause_hasOneExample() {
     assertThat(KnownFailure.ALL).map(KnownFailure::cause).containsExactlyInAnyOrder(Cause.values());
+  }
+
+  @Test
+  void everyKnownFailure_hasAnId() {
+    assertThat(KnownFailure.ALL).map(KnownFailure::id).allMatch(id -> id.matches("KF-\\d+"));
   }
 
   @Tag("long")

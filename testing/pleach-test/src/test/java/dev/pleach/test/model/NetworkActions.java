@@ -18,6 +18,7 @@ final class NetworkActions {
   static void meet(Run run, Peer one, Peer other) {
     run.log(one + " meets " + other);
     run.network.meet(one.device, other.device);
+    run.joins.checkMeeting(one, other);
     run.checkSettled();
   }
 

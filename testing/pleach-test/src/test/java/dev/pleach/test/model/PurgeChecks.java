@@ -205,7 +205,7 @@ final class PurgeChecks {
           secret -> text.contains(secret) || device.diskContains(secret),
           "the disk of " + device);
     }
-    if (run.has(Feature.FOLDER)) {
+    if (run.usesFolder()) {
       List<Block> blocks =
           FolderReader.blocksOf(
               NetworkInspector.files(run.network, SharingActions.FOLDER),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests the single scenario that {@code -Dpleach.model.seed} and {@code -Dpleach.model.features}
  * specify, and reports each unknown violation. {@code -Dpleach.model.cause} instead reports the
- * example of a known failure. The default scenario is a smoke test.
+ * example of a known failure, given its cause or its id. The default scenario is a smoke test.
  */
 @Tag("long")
 class ReplayTest {
@@ -32,7 +32,9 @@ class ReplayTest {
   private static Stream<String> replayKnownFailure(String cause) {
     KnownFailure known =
         KnownFailure.ALL.stream()
-            .filter(one -> one.cause().name().equalsIgnoreCase(cause))
+            .filter(
+                one ->
+                    one.cause().name().equalsIgnoreCase(cause) || one.id().equalsIgnoreCase(cause))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -43,7 +45,9 @@ class ReplayTest {
       return Stream.ofNullable(outcome.violations().get(known.example()))
           .map(
               message ->
-                  Checks.abbreviate(message)
+                  known.example()
+                      + " is violated: "
+                      + Checks.abbreviate(message)
                       + "\nSteps:\n  "
                       + String.join("\n  ", outcome.steps()));
     }

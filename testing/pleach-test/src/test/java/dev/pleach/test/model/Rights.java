@@ -294,9 +294,14 @@ final class Rights {
                                 && !grant.received().contains(one.entry())));
   }
 
-  /** Returns true if some call may have ended the membership of a device. */
+  /** Returns true if some call may have ended the membership of a device, or its join is late. */
   boolean mayBeOut(Peer peer) {
     SignIn signIn = run.signIns.current(peer);
+    return mayBeRemoved(signIn) || run.expiries.mayBeLate(signIn);
+  }
+
+  /** Returns true if some call may have ended a sign-in, or may have voided its invite. */
+  boolean mayBeRemoved(SignIn signIn) {
     return mayLoseInvite(signIn)
         || mayHaveCancelledInvite(signIn)
         || about(signIn).anyMatch(one -> one.role() == Role.RELAY);
@@ -387,11 +392,11 @@ final class Rights {
   }
 
   /**
-   * Returns true if a change of a role or of the rules, which replaces the key, explains why a
-   * device cannot decrypt a commit.
+   * Returns true if a change of a role or of the rules, or an expired invite, has replaced the key,
+   * and explains why a device cannot decrypt a commit.
    */
   boolean mayLackKey(Peer peer) {
-    return (hasDecisions() || run.has(Feature.STORED_RULES))
+    return (hasDecisions() || run.has(Feature.STORED_RULES) || run.expiries.mayAnyHaveExpired())
         && (wasDemoted(peer.name()) || peer.hasJoinedLate);
   }
 

@@ -52,6 +52,8 @@ final class Run {
   final Rights rights = new Rights(this);
   final SignIns signIns = new SignIns(this);
   final AccountChecks accounts = new AccountChecks(this);
+  final InviteExpiries expiries = new InviteExpiries(this);
+  final JoinChecks joins = new JoinChecks(this);
   final RevocationProblems problems = new RevocationProblems(this);
   final Erasures erasures = new Erasures(this);
   final Visibility visibility = new Visibility(this);
@@ -198,13 +200,23 @@ final class Run {
                 Feature.RELAY,
                 Feature.OWN_DEVICES,
                 Feature.WRITE_RULES,
-                Feature.STORED_RULES)
+                Feature.STORED_RULES,
+                Feature.DELAYED_JOINS,
+                Feature.FOLDER_JOINS)
             .anyMatch(this::has)
         || hasAccounts();
   }
 
   boolean hasAccounts() {
     return Feature.ACCOUNTS.stream().anyMatch(this::has);
+  }
+
+  boolean checksJoins() {
+    return Feature.JOINS.stream().anyMatch(this::has) && isPrivate();
+  }
+
+  boolean usesFolder() {
+    return has(Feature.FOLDER) || has(Feature.FOLDER_JOINS);
   }
 
   boolean hasHost() {
@@ -346,8 +358,10 @@ final class Run {
 
   private void observeAll() {
     peers.forEach(peer -> peer.closed.addAll(model.dropped));
+    expiries.observe();
     conservation.check();
     accounts.checkJoins();
+    attempt(joins::checkExpiredInvites);
     for (Peer peer : peers) {
       attempt(() -> observe(peer));
     }

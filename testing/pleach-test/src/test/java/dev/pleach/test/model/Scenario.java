@@ -24,7 +24,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw {@link Feature#HOST_LOSS}. */
   static final int FIRST_SEED_WITH_HOST_LOSS = 12_000;
 
+  /** Lower seeds never draw {@link Feature#JOINS}. */
+  static final int FIRST_SEED_WITH_JOINS = 15_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
+  private static final double JOINS_SHARE = 0.2;
 
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
@@ -62,7 +66,8 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
                 one ->
                     one != Feature.STORED_RULES
                         && one != Feature.HOST_LOSS
-                        && !Feature.ACCOUNTS.contains(one))
+                        && !Feature.ACCOUNTS.contains(one)
+                        && !Feature.JOINS.contains(one))
             .toList();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     if (random.chance(SEQUENTIAL_SHARE)) {
@@ -86,6 +91,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
         && features.contains(Feature.PRIVATE_HOST)
         && random.chance(0.5)) {
       features.addAll(List.of(Feature.HOST_LOSS, Feature.ATTACHMENTS));
+    }
+    if (seed >= FIRST_SEED_WITH_JOINS
+        && !features.contains(Feature.SEQUENTIAL)
+        && random.chance(JOINS_SHARE)) {
+      Feature.JOINS.stream().filter(any -> random.chance(0.8)).forEach(features::add);
     }
     return features;
   }

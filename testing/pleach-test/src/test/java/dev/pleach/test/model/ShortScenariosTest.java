@@ -24,7 +24,8 @@ class ShortScenariosTest {
         draw(5, "ONLINE+HOSTING+FRAME_LOSS+BANDWIDTH+WAITS"),
         draw(11, "LARGE_CALLS+FULL_DISK+CLOCKS+REPLICATORS"),
         draw(2, "ADDED_DEVICES+SIGN_OUTS+DEVICE_REMOVALS+LEAVING+RECOVERY+PRIVATE_HOST"),
-        draw(3, "PRIVATE_HOST+HOST_LOSS+ATTACHMENTS"));
+        draw(3, "PRIVATE_HOST+HOST_LOSS+ATTACHMENTS"),
+        draw(3, "LONG_PAUSES+DELAYED_JOINS+FOLDER_JOINS"));
   }
 
   private static Scenario draw(long seed, String features) {

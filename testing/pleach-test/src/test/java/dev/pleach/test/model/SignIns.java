@@ -4,6 +4,9 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -55,7 +58,14 @@ final class SignIns {
   }
 
   Invitation inviteMember(Peer inviter, String member, Role role, Supplier<Invite> call) {
+    return inviteMember(inviter, member, role, InviteTerms.USUAL, call);
+  }
+
+  Invitation inviteMember(
+      Peer inviter, String member, Role role, Duration validity, Supplier<Invite> call) {
+    Instant expiry = inviter.device.now().plus(validity);
     Invitation invitation = invite(inviter, member, SignIn.Kind.NEW_MEMBER, call);
+    invitation.entry.ifPresent(entry -> run.expiries.add(entry, expiry));
     invitation.entry.ifPresent(entry -> accounts.put(member, new Account(entry, role)));
     return invitation;
   }
@@ -77,6 +87,17 @@ final class SignIns {
             invitation.inviter,
             invitation.entry,
             position));
+    run.expiries.observe();
+  }
+
+  List<SignIn> all() {
+    return List.copyOf(calls);
+  }
+
+  /** Returns true if a device has presented no invite after a sign-in. */
+  boolean isLastCall(SignIn signIn) {
+    List<SignIn> own = ofDevice(signIn.peer().name());
+    return own.get(own.size() - 1).equals(signIn);
   }
 
   /** Returns the sign-in of each join entry, the oldest first. */

@@ -61,7 +61,7 @@ final class SyncStateChecks {
 
   /** The tester cannot read the attachments in a folder. */
   private static long countUnsentPhotos(Run run, Peer peer) {
-    if (!run.has(Feature.ATTACHMENTS) || run.has(Feature.FOLDER)) {
+    if (!run.has(Feature.ATTACHMENTS) || run.usesFolder()) {
       return 0;
     }
     return DocumentLocation.ALL.stream()

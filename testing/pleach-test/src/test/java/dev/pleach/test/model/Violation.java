@@ -6,6 +6,6 @@ import java.util.Optional;
 record Violation(Invariant invariant, Optional<Cause> cause) {
   @Override
   public String toString() {
-    return invariant + cause.map(one -> " (" + one + ")").orElse("");
+    return invariant + cause.map(one -> " (" + KnownFailure.describe(one) + ")").orElse("");
   }
 }
