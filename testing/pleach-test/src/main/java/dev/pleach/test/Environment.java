@@ -15,6 +15,7 @@ import dev.pleach.simulator.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,7 @@ final class Environment {
   private final Links links;
   private final Broadcasts broadcasts;
   private final Map<String, SharedFolder> folders = new HashMap<>();
+  private final Map<String, CloudFolder> cloudFolders = new LinkedHashMap<>();
   private final StepLog steps = new StepLog();
   private final List<ScenarioFailure> uncaught = new ArrayList<>();
   private BiConsumer<SimulatedDisk, Batch> commitListener = (disk, batch) -> {};
@@ -117,18 +119,44 @@ final class Environment {
   }
 
   SharedFolder folder(String address) {
+    requireKind(address);
+    return folders.computeIfAbsent(address, SharedFolder::new);
+  }
+
+  /** Returns a device's copy of a cloud folder, or else the folder that all devices share. */
+  SharedFolder folder(String address, TestDevice device) {
+    CloudFolder cloud = cloudFolders.get(address);
+    return cloud != null ? cloud.localFolder(device) : folder(address);
+  }
+
+  CloudFolder cloudFolder(String address) {
+    requireKind(address);
+    if (folders.containsKey(address)) {
+      throw new IllegalStateException(
+          "a device has already opened '"
+              + address
+              + "' as a shared folder; call cloudFolder before syncThrough");
+    }
+    return cloudFolders.computeIfAbsent(
+        address, key -> new CloudFolder(this, key, random.split("cloud").split(key)));
+  }
+
+  List<CloudFolder> cloudFolders() {
+    return List.copyOf(cloudFolders.values());
+  }
+
+  private static void requireKind(String address) {
     if (address.indexOf(':') < 2) {
       throw new IllegalArgumentException(
           "'" + address + "' does not name a kind of storage; write folder:" + address);
     }
-    return folders.computeIfAbsent(address, SharedFolder::new);
   }
 
   /**
    * Describes the sync folders that a device has opened since its start, if any device uses one.
    */
   Optional<String> describeFolders(Set<String> opened) {
-    return folders.isEmpty()
+    return folders.isEmpty() && cloudFolders.isEmpty()
         ? Optional.empty()
         : Optional.of(
             opened.isEmpty()
@@ -242,7 +270,9 @@ final class Environment {
 
   private boolean hasBeenQuietFor(Duration duration) {
     Duration start = timeline.elapsed().minus(duration);
-    return lastWriteTime.compareTo(start) <= 0 && !hasTransferredSince(start);
+    return lastWriteTime.compareTo(start) <= 0
+        && !hasTransferredSince(start)
+        && cloudFolders.values().stream().noneMatch(cloud -> cloud.hasCopiedSince(start));
   }
 
   /** Returns true if a slow link was busy. A transfer to a full disk is repeated without end. */

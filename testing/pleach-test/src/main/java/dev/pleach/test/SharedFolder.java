@@ -6,22 +6,41 @@ import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/** Stores a sync folder in memory for all devices that use the same address. Not thread-safe. */
+/**
+ * Stores a sync folder in memory. Either several devices share the folder, or one device shares the
+ * folder with the sync tool of a {@link CloudFolder}. A file's path is {@code contents/} and a
+ * hash, or {@code records/} and the name of a record. Not thread-safe.
+ */
 final class SharedFolder {
-  private final String address;
-  private final Map<Digest, byte[]> contents = new HashMap<>();
-  private final SortedMap<String, NameSystem.Named> records = new TreeMap<>();
+  private static final String CONTENTS = "contents/";
+  private static final String RECORDS = "records/";
 
+  private final String address;
+  private final SortedMap<String, NameSystem.Named> files = new TreeMap<>();
+  private final Optional<Consumer<String>> syncTool;
+  private final List<Runnable> watchers = new ArrayList<>();
+
+  /** Creates a folder that devices poll, as on a file server. */
   SharedFolder(String address) {
     this.address = address;
+    syncTool = Optional.empty();
+  }
+
+  /**
+   * Creates a folder that a device watches, as on a local disk.
+   *
+   * @param syncTool receives the path of each file that the device has written or deleted
+   */
+  SharedFolder(String address, Consumer<String> syncTool) {
+    this.address = address;
+    this.syncTool = Optional.of(syncTool);
   }
 
   /**
@@ -36,9 +55,24 @@ final class SharedFolder {
   }
 
   List<byte[]> files() {
-    List<byte[]> files = new ArrayList<>(contents.values());
-    records.values().forEach(record -> files.add(record.bytes()));
-    return files;
+    return files.values().stream().map(NameSystem.Named::bytes).toList();
+  }
+
+  /** Returns the file with a path. The caller must not change the bytes. */
+  Optional<NameSystem.Named> file(String path) {
+    return Optional.ofNullable(files.get(path));
+  }
+
+  /** Stores or deletes a file for the sync tool, and notifies the watchers of a changed record. */
+  void replace(String path, Optional<NameSystem.Named> file) {
+    store(path, file);
+    if (path.startsWith(RECORDS)) {
+      List.copyOf(watchers).forEach(Runnable::run);
+    }
+  }
+
+  private void store(String path, Optional<NameSystem.Named> file) {
+    file.ifPresentOrElse(present -> files.put(path, present), () -> files.remove(path));
   }
 
   private final class Handle implements ContentStore, NameSystem {
@@ -57,9 +91,11 @@ final class SharedFolder {
       }
     }
 
-    private void beginWrite() {
+    private void change(String path, Optional<Named> file) {
       requireOpen();
       onWrite.run();
+      store(path, file);
+      syncTool.ifPresent(tool -> tool.accept(path));
     }
 
     @Override
@@ -68,45 +104,43 @@ final class SharedFolder {
         throw new IllegalArgumentException(
             "stored content may have at most " + BYTES_MAX + " bytes, not " + content.length);
       }
-      beginWrite();
       Digest name = Digest.sha256(content);
-      contents.put(name, content.clone());
+      change(CONTENTS + name.hex(), Optional.of(new Named(content.clone(), name.hex())));
       return name;
     }
 
     @Override
     public Optional<byte[]> get(Digest name) {
       requireOpen();
-      return Optional.ofNullable(contents.get(name)).map(byte[]::clone);
+      return file(CONTENTS + name.hex()).map(file -> file.bytes().clone());
     }
 
     @Override
     public boolean has(Digest name, int length) {
       requireOpen();
-      byte[] content = contents.get(name);
-      return content != null && content.length == length;
+      return file(CONTENTS + name.hex()).filter(file -> file.bytes().length == length).isPresent();
     }
 
     @Override
     public void drop(Digest name) {
-      beginWrite();
-      contents.remove(name);
+      change(CONTENTS + name.hex(), Optional.empty());
     }
 
     @Override
     public SortedMap<String, String> list(String folder) {
       requireOpen();
       SortedMap<String, String> versions = new TreeMap<>();
-      records
-          .subMap(folder + "/", folder + "0") // The digit zero follows the slash in ASCII.
-          .forEach((name, record) -> versions.put(name, record.version()));
+      // The digit zero follows the slash in ASCII.
+      files
+          .subMap(RECORDS + folder + "/", RECORDS + folder + "0")
+          .forEach((path, file) -> versions.put(path.substring(RECORDS.length()), file.version()));
       return versions;
     }
 
     @Override
     public Optional<Named> read(String name) {
       requireOpen();
-      return Optional.ofNullable(records.get(name))
+      return file(RECORDS + name)
           .map(record -> new Named(record.bytes().clone(), record.version()));
     }
 
@@ -116,16 +150,29 @@ final class SharedFolder {
       if (!read(name).map(Named::version).equals(last)) {
         return Optional.empty();
       }
-      beginWrite();
       String version = Digest.sha256(bytes).hex();
-      records.put(name, new Named(bytes.clone(), version));
+      change(RECORDS + name, Optional.of(new Named(bytes.clone(), version)));
       return Optional.of(version);
     }
 
     @Override
     public void delete(String name) {
-      beginWrite();
-      records.remove(name);
+      change(RECORDS + name, Optional.empty());
+    }
+
+    @Override
+    public Optional<AutoCloseable> watch(Runnable changed) {
+      if (syncTool.isEmpty()) {
+        return Optional.empty();
+      }
+      Runnable watcher =
+          () -> {
+            if (!isClosed && isAlive.getAsBoolean()) {
+              changed.run();
+            }
+          };
+      watchers.add(watcher);
+      return Optional.of(() -> watchers.remove(watcher));
     }
 
     @Override

@@ -196,7 +196,7 @@ public final class TestDevice {
                 new DeviceTransport(started.transport(), environment.broadcasts().of(started)))
             .storages(
                 address -> {
-                  SharedFolder folder = environment.folder(address);
+                  SharedFolder folder = environment.folder(address, this);
                   openedFolders.add(address);
                   return folder.open(started::isAlive, onWrite);
                 });

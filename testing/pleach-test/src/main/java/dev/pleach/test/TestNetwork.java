@@ -206,6 +206,19 @@ public final class TestNetwork implements AutoCloseable {
     environment.log("pause the connections for " + StepLog.format(duration));
   }
 
+  /**
+   * Returns the cloud drive that has an address. After the first call, {@code
+   * pleach.syncThrough(address)} opens the device's own copy of that drive, instead of one folder
+   * that all devices share.
+   *
+   * @throws IllegalArgumentException if the address names no kind of storage, such as {@code
+   *     folder:}
+   * @throws IllegalStateException if a device has already opened the address as a shared folder
+   */
+  public CloudFolder cloudFolder(String address) {
+    return environment.cloudFolder(address);
+  }
+
   /** Returns the bytes of all frames that the devices have sent, including lost frames. */
   public long bytesSent() {
     return environment.network().traffic().bytes();
@@ -225,8 +238,8 @@ public final class TestNetwork implements AutoCloseable {
    * Advances virtual time until the devices have nothing left to do: all listeners have run, and
    * all connected devices are in sync, or no device has changed a document or a sync folder for
    * longer than any retry interval. This takes between 15 virtual seconds and about 17 virtual
-   * minutes after the last change, or after the end of a transfer that {@link #limitBandwidth}
-   * delays.
+   * minutes after the last change, or after the end of a transfer that {@link #limitBandwidth} or a
+   * {@link CloudFolder} delays.
    *
    * @throws ScenarioFailure if the devices still write after one virtual day or 10,000 writes
    */
@@ -358,14 +371,15 @@ public final class TestNetwork implements AutoCloseable {
 
   /**
    * Ends all faults, so that the devices can converge: heals the network, resets frame loss, delay
-   * and bandwidth, cancels scheduled crashes, frees full disks, corrects the clocks, and starts or
-   * restarts the devices that need it.
+   * and bandwidth, connects the cloud folders with their default delay, cancels scheduled crashes,
+   * frees full disks, corrects the clocks, and starts or restarts the devices that need it.
    */
   public void recover() {
     environment.logStep(
         "end all faults",
         () -> {
           environment.links().resetConditions();
+          environment.cloudFolders().forEach(CloudFolder::recover);
           devices().forEach(TestDevice::recover);
           environment.links().heal();
         });
