@@ -65,7 +65,7 @@ class DamagedFolderProperties {
     for (TestDevice device : devices) {
       assertThat(notes(device).countDocuments()).as("%s: %s", device, steps).isEqualTo(documents);
     }
-    // A lost or corrupt file of an abandoned log keeps the status partial; see guarantees.md.
+    // A lost or corrupt file of an abandoned log keeps the status partial (KF-68).
     removedContents.forEach(files.contents()::put);
     deleteCorruptRecords(ann);
     syncRepeatedly(devices);

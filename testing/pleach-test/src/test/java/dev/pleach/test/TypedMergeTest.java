@@ -135,7 +135,7 @@ class TypedMergeTest {
         .isEqualTo(new Flags(false, false));
   }
 
-  /** Reproduces a known fault of docs/explanation/guarantees.md: the change should be visible. */
+  /** Reproduces the known fault KF-13: the change should be visible. */
   @Example
   void updateOne_defaultIsStoredAfterALaterEdit_keepsTheEarlierChangeOnlyAsAConflict() {
     TypedCollection<Settings> typed = settings("flags", new Flags(true, true));

@@ -1,0 +1,25 @@
+package dev.pleach.test.year;
+
+import java.util.function.Function;
+
+/** The applications of the year test. */
+enum Application {
+  NOTES(2, NotesYear::new),
+  FIELD(1 + Rates.Field.TECHNICIANS, FieldYear::new),
+  TILLS(3, TillYear::new),
+  CLUB(5, ClubYear::new);
+
+  /** The usual number of devices, without a host. */
+  final int devices;
+
+  private final Function<World, Year<?>> routine;
+
+  Application(int devices, Function<World, Year<?>> routine) {
+    this.devices = devices;
+    this.routine = routine;
+  }
+
+  Year<?> routine(World world) {
+    return routine.apply(world);
+  }
+}

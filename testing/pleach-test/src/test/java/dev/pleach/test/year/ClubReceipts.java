@@ -1,0 +1,150 @@
+package dev.pleach.test.year;
+
+import dev.pleach.docdb.Attachment;
+import dev.pleach.test.TestDevice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tracks which disks contain the club's receipts. Without a host, a receipt is on few devices, so
+ * the class checks that Pleach never deletes the last copy, and that "saved" means a second copy.
+ */
+final class ClubReceipts {
+  /** The photo of one expense. */
+  private static final class Receipt {
+    final String book;
+    final Attachment attachment;
+    final Device<ClubApp> author;
+    List<TestDevice> holders;
+    boolean hasLostHolder;
+
+    /** True if the author has synced with the host, whose encrypted copies cannot be inspected. */
+    boolean isHosted;
+
+    Receipt(String book, Attachment attachment, Device<ClubApp> author) {
+      this.book = book;
+      this.attachment = attachment;
+      this.author = author;
+      holders = List.of(author.simulated);
+    }
+
+    @Override
+    public String toString() {
+      return Photo.of(attachment).field();
+    }
+  }
+
+  private final Findings findings;
+  private final Devices<ClubApp> devices;
+
+  /** The receipts that had a copy at the last inspection. */
+  private final List<Receipt> receipts = new ArrayList<>();
+
+  ClubReceipts(Findings findings, Devices<ClubApp> devices) {
+    this.findings = findings;
+    this.devices = devices;
+  }
+
+  void add(String book, Attachment attachment, Device<ClubApp> author) {
+    receipts.add(new Receipt(book, attachment, author));
+  }
+
+  /** Looks at all disks, and reports the receipts whose last copy has vanished. */
+  void inspect() {
+    List<TestDevice> disks = devices.all().stream().map(device -> device.simulated).toList();
+    for (Receipt receipt : List.copyOf(receipts)) {
+      List<TestDevice> holders = disks.stream().filter(disk -> stores(disk, receipt)).toList();
+      if (holders.isEmpty() && !receipt.isHosted) {
+        findings.add(Symptom.PHOTO_DESTROYED, receipt, describeDeletion(receipt));
+        receipts.remove(receipt);
+      }
+      receipt.holders = holders;
+    }
+  }
+
+  private static boolean stores(TestDevice disk, Receipt receipt) {
+    return disk.isRunning()
+        ? disk.pleach().attachments().isLocal(receipt.attachment)
+        : receipt.holders.contains(disk);
+  }
+
+  private String describeDeletion(Receipt receipt) {
+    List<Device<ClubApp>> lastHolders =
+        devices.all().stream().filter(one -> receipt.holders.contains(one.simulated)).toList();
+    boolean isEvicted = lastHolders.stream().anyMatch(one -> hasEvicted(one, receipt));
+    String cause = isEvicted ? "by an eviction" : "by the storage limit";
+    boolean wasOnAuthor = lastHolders.contains(receipt.author);
+    return String.format(
+        "%s, %s: %s of %s was on %s",
+        cause,
+        wasOnAuthor ? "on the author's device" : "which the author's device no longer had",
+        receipt.book,
+        receipt.author,
+        receipt.holders);
+  }
+
+  private static boolean hasEvicted(Device<ClubApp> device, Receipt receipt) {
+    return device.copy.evictedCollections.contains(receipt.book);
+  }
+
+  /**
+   * Removes a device from the holders, before the device is reset or restored.
+   *
+   * @param isSaved true if the device has last shown "saved"
+   */
+  void beforeDataLoss(Device<ClubApp> device, boolean isSaved) {
+    inspect();
+    for (Receipt receipt : List.copyOf(receipts)) {
+      if (receipt.holders.equals(List.of(device.simulated)) && !receipt.isHosted) {
+        receipts.remove(receipt);
+        if (isSaved && receipt.author.equals(device) && !receipt.hasLostHolder) {
+          findings.add(
+              Symptom.SAVED_WORK_LOST,
+              receipt,
+              "a peer has deleted its copy of the photo of " + device);
+        } else {
+          findings.add(Symptom.UNSAVED_WORK_LOST, device, "the only copy of " + receipt);
+        }
+      } else if (receipt.holders.contains(device.simulated)) {
+        receipt.hasLostHolder = true;
+        receipt.holders =
+            receipt.holders.stream().filter(one -> !one.equals(device.simulated)).toList();
+      }
+    }
+  }
+
+  /** Records that a device has had time to upload its receipts to the host. */
+  void markHosted(Device<ClubApp> author) {
+    receipts.stream().filter(one -> one.author.equals(author)).forEach(one -> one.isHosted = true);
+  }
+
+  /** The devices that are connected, and whether they reach the host. */
+  record Sources(List<TestDevice> devices, boolean hasHost) {
+    private boolean have(Receipt receipt) {
+      return (hasHost && receipt.isHosted)
+          || devices.stream().anyMatch(disk -> disk.isRunning() && stores(disk, receipt));
+    }
+  }
+
+  boolean canBeRead(Attachment attachment, Sources sources) {
+    return receipts.stream()
+        .anyMatch(one -> one.attachment.equals(attachment) && sources.have(one));
+  }
+
+  /** Returns true if the host or a keeper who syncs their books has all receipts of a device. */
+  boolean areKept(Device<ClubApp> author, Optional<Device<ClubApp>> keeper, boolean hasHost) {
+    return receipts.stream()
+        .filter(one -> one.author.equals(author) && !(hasHost && one.isHosted))
+        .allMatch(
+            one ->
+                keeper
+                    .filter(peer -> !hasEvicted(peer, one) && stores(peer.simulated, one))
+                    .isPresent());
+  }
+
+  /** Returns true if some sources have every receipt that still exists. */
+  boolean haveAll(Sources sources) {
+    return receipts.stream().allMatch(sources::have);
+  }
+}

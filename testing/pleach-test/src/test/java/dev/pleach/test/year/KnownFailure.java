@@ -1,0 +1,80 @@
+package dev.pleach.test.year;
+
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The findings that do not fail the test, because {@code docs/reference/known-faults.md} lists
+ * their fault. {@link YearTest} must find each constant, so remove the constant when you fix the
+ * fault.
+ */
+enum KnownFailure {
+  JOIN_THROUGH_FOLDER(
+      "KF-76",
+      Symptom.JOIN_FAILS,
+      "^through the folder, after an earlier invite has expired",
+      Application.NOTES),
+  SAVED_BEFORE_UPLOAD(
+      "KF-77", Symptom.FALSE_SAVED, "^the write cannot have left the device", Application.NOTES),
+  LOST_BEFORE_UPLOAD(
+      "KF-77",
+      Symptom.SAVED_WORK_LOST,
+      "^the write cannot have left the device",
+      Application.NOTES),
+  HALF_THROUGH_SUBSCRIBER("KF-78", Symptom.HALF_TRANSACTION, "", Application.FIELD),
+  NO_SOURCE_WITH_HOST(
+      "KF-79", Symptom.NEEDLESS_REASON, "^NO_SOURCE with the host alone", Application.FIELD),
+  PARTIAL_WITH_HOST(
+      "KF-79", Symptom.SYNC_INCOMPLETE, "^PARTIAL with the host alone", Application.FIELD),
+  FULL_DISK_REPORTS("KF-80", Symptom.REPEATED_PROBLEM, "", Application.values()),
+  BUSY_PEER(
+      "KF-81",
+      Symptom.NEEDLESS_PROBLEM,
+      "^EXCHANGE_FAILED: an exchange ended with BUSY",
+      Application.values()),
+  STALLING_PEER("KF-81", Symptom.NEEDLESS_PROBLEM, "^RULE_BROKEN: STALLING", Application.values()),
+  EVICTION_DELETES_PHOTOS(
+      "KF-82",
+      Symptom.PHOTO_DESTROYED,
+      "^by an eviction, which the author's device no longer had",
+      Application.CLUB),
+  LIMIT_DELETES_PHOTOS(
+      "KF-83",
+      Symptom.PHOTO_DESTROYED,
+      "^by the storage limit, which the author's device no longer had",
+      Application.CLUB),
+  DELETION_AFTER_SIGN_OUT("KF-84", Symptom.REMOVAL_PENDING, "^after a sign-out", Application.CLUB),
+  LOADING_WITHOUT_PHOTOS(
+      "KF-124",
+      Symptom.NOT_COMPLETE,
+      "missingAttachments=[1-9]\\d*, incompleteCollections=\\[]",
+      Application.CLUB),
+  KEPT_PHOTO_COUNTS_AS_UNSENT(
+      "KF-127",
+      Symptom.NOT_SAVED,
+      "^without a server.*unsentDocuments=0, unsentAttachments=[1-9]",
+      Application.CLUB);
+
+  final String id;
+  private final Symptom symptom;
+  private final Pattern detail;
+  private final Set<Application> applications;
+
+  /** Describes the findings with a symptom whose detail contains a regular expression. */
+  KnownFailure(String id, Symptom symptom, String detail, Application... applications) {
+    this.id = id;
+    this.symptom = symptom;
+    this.detail = Pattern.compile(detail);
+    this.applications = Set.of(applications);
+  }
+
+  static Optional<KnownFailure> of(Application application, Finding finding) {
+    return Arrays.stream(values())
+        .filter(known -> known.symptom == finding.symptom())
+        .filter(known -> known.applications.contains(application))
+        .filter(known -> known.detail.matcher(finding.detail()).find())
+        .findFirst();
+  }
+}

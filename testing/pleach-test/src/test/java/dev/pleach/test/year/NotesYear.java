@@ -1,0 +1,255 @@
+package dev.pleach.test.year;
+
+import static dev.pleach.test.year.Operation.ABSENT;
+import static dev.pleach.test.year.Operation.EXISTS;
+import static dev.pleach.test.year.Operation.ONCE;
+
+import dev.pleach.test.CloudFolder;
+import dev.pleach.test.year.NotesApp.Note;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One person uses a phone and a laptop each morning and evening. The devices sync through a cloud
+ * drive, and on some evenings also in one network.
+ */
+class NotesYear extends Year<NotesApp> {
+  private static final int MORNING = 9;
+  private static final int EVENING = 20;
+  private static final int SECONDS_TO_SYNC = 40;
+
+  private record Replacement(Device<NotesApp> old, boolean isLost) {}
+
+  private final CloudFolder drive;
+  private final Copy cloud = new Copy("cloud");
+  private final NotesWork work = new NotesWork(this);
+  private final Accounts<NotesApp> accounts = new Accounts<>(this);
+  private List<Device<NotesApp>> online = List.of();
+  private Optional<Replacement> replacement = Optional.empty();
+
+  NotesYear(World world) {
+    super(world);
+    drive = world.network.cloudFolder(NotesApp.FOLDER);
+  }
+
+  @Override
+  void setUp() {
+    Device<NotesApp> phone = install("phone", new AtomicBoolean(true));
+    phone.app.create();
+    addDevice(phone, "laptop");
+  }
+
+  private Device<NotesApp> install(String kind, AtomicBoolean usesFolder) {
+    Rates.OfDevice rates = kind.equals("phone") ? Rates.PHONE : Rates.LAPTOP;
+    return devices.install(
+        kind, rates, options -> {}, pleach -> new NotesApp(pleach, usesFolder.get()));
+  }
+
+  /** Connects devices to the cloud drive, and possibly to each other. */
+  private void goOnline(List<Device<NotesApp>> group, boolean isSameNetwork) {
+    online = group;
+    devices.connect(isSameNetwork ? group : List.of(), Optional.empty());
+    for (Device<NotesApp> device : devices.all()) {
+      // An application cannot tell whether the sync tool reaches the cloud.
+      devices.setOnline(device, true);
+      drive.setOnline(device.simulated, group.contains(device));
+    }
+  }
+
+  private void stayOnline(int seconds) {
+    devices.withoutCrash(() -> devices.passSeconds(seconds));
+    for (Device<NotesApp> device : online) {
+      if (!device.hasFullDisk && drive.isUploaded(device.simulated)) {
+        device.copy.unsent.forEach(operation -> operation.couldHaveLeft = true);
+      }
+    }
+  }
+
+  @Override
+  void spendDay() {
+    visit(MORNING);
+    visit(EVENING);
+  }
+
+  private void visit(int hour) {
+    goOnline(List.of(), false);
+    devices.suspendUntil(hour);
+    if (hour == EVENING) {
+      continueReplacement();
+    }
+    List<Device<NotesApp>> group = devices.all().stream().filter(this::isOnlineNow).toList();
+    boolean isSameNetwork = hour == EVENING && world.chance(Rates.Notes.SAME_NETWORK_PROBABILITY);
+    goOnline(group, isSameNetwork);
+    devices.passSeconds(10);
+    for (Device<NotesApp> device : devices.all()) {
+      for (int i = world.between(0, Rates.Notes.ACTIONS_PER_VISIT_MAX); i > 0; i--) {
+        work.act(device);
+        devices.pass(Duration.ofMillis(500));
+      }
+    }
+    stayOnline(hour == EVENING ? SECONDS_TO_SYNC : SECONDS_TO_SYNC / 2);
+    devices.all().forEach(status::glance);
+    if (hour == EVENING) {
+      check();
+      if (!working(group).isEmpty()) {
+        browse(world.pick(working(group)), isSameNetwork && group.size() > 1);
+      }
+    }
+  }
+
+  private boolean isOnlineNow(Device<NotesApp> device) {
+    double probability =
+        device.rates.equals(Rates.PHONE)
+            ? Rates.Notes.PHONE_ONLINE_PROBABILITY
+            : Rates.Notes.LAPTOP_ONLINE_PROBABILITY;
+    return !device.isAway(world.day()) && world.chance(probability);
+  }
+
+  private void check() {
+    checkAfterSync(online, List.of(cloud), working(online).containsAll(devices.withAccess()));
+  }
+
+  /**
+   * Reads a note. Once a week the user presses the sync button, and once a month empties the bin.
+   */
+  private void browse(Device<NotesApp> device, boolean isSameNetwork) {
+    if (world.day() % 7 == 0 && !devices.isAnyDiskFull()) {
+      status.sync(device, isSameNetwork ? "in one network" : "through the folder");
+    }
+    work.pickId().ifPresent(id -> read(device, id));
+    if (world.day() % 30 == 29 && devices.isReady(device)) {
+      work.emptyBin(device);
+    }
+  }
+
+  private void read(Device<NotesApp> device, String id) {
+    Optional<Note> shown = devices.isReady(device) ? device.app.find(id) : Optional.empty();
+    shown.ifPresent(
+        note -> {
+          String word = world.pick(List.of((note.title() + " " + note.body()).split(" +")));
+          if (!device.app.search(word).equals(List.of(note))) {
+            findings.add(Symptom.WRONG_QUERY_RESULT, id, device + " does not find " + word);
+          }
+          data.openPhotos(device, id, note.photos());
+        });
+  }
+
+  @Override
+  void replace(Device<NotesApp> device, boolean isLost) {
+    if (replacement.isEmpty() && devices.all().stream().allMatch(one -> one.hasSynced)) {
+      findings.countEvent(isLost ? "lost devices" : "replaced devices", device);
+      replacement = Optional.of(new Replacement(device, isLost));
+      if (isLost) {
+        discardWithFolder(device);
+      }
+    }
+  }
+
+  private void discardWithFolder(Device<NotesApp> device) {
+    drive.setOnline(device.simulated, false);
+    discard(device);
+  }
+
+  private void continueReplacement() {
+    if (replacement.isEmpty() || !devices.areAllAvailable()) {
+      return;
+    }
+    Device<NotesApp> old = replacement.orElseThrow().old();
+    boolean isLost = replacement.orElseThrow().isLost();
+    Device<NotesApp> other =
+        devices.all().stream().filter(device -> !device.equals(old)).findFirst().orElseThrow();
+    goOnline(devices.all(), true);
+    stayOnline(SECONDS_TO_SYNC);
+    check();
+    if (isLost ? accounts.removeDevice(other, old) : accounts.signOut(old)) {
+      stayOnline(SECONDS_TO_SYNC);
+      if (!isLost) {
+        discardWithFolder(old);
+      }
+      replacement = Optional.empty();
+      addDevice(other, old.user);
+    }
+  }
+
+  /** Lets a new device join. If the join fails, the user resets the device, and joins directly. */
+  private void addDevice(Device<NotesApp> inviter, String kind) {
+    if (!join(inviter, kind, true) && !join(inviter, kind, false)) {
+      throw new IllegalStateException("the " + kind + " cannot join in any way");
+    }
+    check();
+  }
+
+  private boolean join(Device<NotesApp> inviter, String kind, boolean opensFolderFirst) {
+    String link = devices.callUntilDone(inviter, "invite", () -> inviter.app.inviteDevice());
+    AtomicBoolean usesFolder = new AtomicBoolean(opensFolderFirst);
+    Device<NotesApp> device = install(kind, usesFolder);
+    goOnline(List.of(inviter, device), false);
+    stayOnline(SECONDS_TO_SYNC);
+    device.app.join(link, kind);
+    status.checkBeforeFirstContact(device);
+    goOnline(online, !opensFolderFirst || world.chance(Rates.Notes.SAME_NETWORK_PROBABILITY));
+    stayOnline(2 * SECONDS_TO_SYNC);
+    // The laptop has joined on day 0.
+    boolean hasInviteExpired = world.day() >= NotesApp.INVITE_LIFETIME.toDays();
+    String situation =
+        (opensFolderFirst ? "through the folder" : "directly")
+            + (hasInviteExpired ? ", after an earlier invite has expired" : "");
+    if (!accounts.checkJoined(device, situation)) {
+      device.hasLostAccess = true;
+      discardWithFolder(device);
+      return false;
+    }
+    if (!usesFolder.getAndSet(true)) {
+      device.simulated.restart();
+      stayOnline(SECONDS_TO_SYNC);
+    }
+    return true;
+  }
+
+  @Override
+  void finish() {
+    continueReplacement();
+    goOnline(devices.all(), false);
+    stayOnline(2 * SECONDS_TO_SYNC);
+    check();
+    for (Device<NotesApp> device : devices.all()) {
+      work.ids().forEach(id -> read(device, id));
+    }
+  }
+
+  @Override
+  public Map<String, String> facts(NotesApp app, String id) {
+    Map<String, String> facts = new HashMap<>();
+    app.find(id)
+        .ifPresent(
+            note -> {
+              facts.putAll(Map.of(EXISTS, ONCE, "title", note.title()));
+              NotesWork.words(note.body()).forEach(word -> Screens.countCopy(facts, word.group(1)));
+              note.photos().forEach(photo -> Screens.countCopy(facts, Photo.of(photo).field()));
+            });
+    return facts;
+  }
+
+  @Override
+  public long countDocuments(NotesApp app) {
+    return app.count();
+  }
+
+  @Override
+  public Set<String> allowedPresence(Ledger ledger, Device<NotesApp> device, String id) {
+    Set<String> erasure = ledger.allowed(device.copy, id, NotesWork.ERASED);
+    if (!erasure.contains(ABSENT)) {
+      return Set.of(ABSENT);
+    }
+    Set<String> allowed = ledger.allowed(device.copy, id, EXISTS);
+    if (erasure.contains(ONCE)) {
+      allowed.add(ABSENT);
+    }
+    return allowed;
+  }
+}

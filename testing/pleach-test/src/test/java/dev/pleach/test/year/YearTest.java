@@ -1,0 +1,73 @@
+package dev.pleach.test.year;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs each application for some weeks, with twenty times the usual number of rare events. */
+@Tag("long")
+class YearTest {
+  private static final int FACTOR = 20;
+
+  /** The club has a host if its seed is even. */
+  private static final List<Plan> PLANS =
+      List.of(
+          new Plan(Application.NOTES, 13, 42, FACTOR),
+          new Plan(Application.NOTES, 14, 42, FACTOR),
+          new Plan(Application.FIELD, 6, 35, FACTOR),
+          new Plan(Application.TILLS, 2, 35, FACTOR),
+          new Plan(Application.CLUB, 9, 28, FACTOR),
+          new Plan(Application.CLUB, 2, 14, FACTOR));
+
+  /** No short run is known to meet these failures. The list of known faults names a longer run. */
+  private static final EnumSet<KnownFailure> ONLY_IN_WHOLE_YEARS =
+      EnumSet.of(KnownFailure.KEPT_PHOTO_COUNTS_AS_UNSENT);
+
+  private static Report report;
+
+  @BeforeAll
+  static void runPlans() {
+    report = new Report(PLANS.stream().map(Plan::run).toList());
+    System.out.println(report.table());
+  }
+
+  @Test
+  void applications_haveNoUnknownFailure() {
+    assertThat(report.unknownFailures()).as("the runs with unknown failures").isEmpty();
+  }
+
+  @Test
+  void knownFailures_stillOccur() {
+    assertThat(report.knownFailures())
+        .as(
+            "the known failures; remove a fixed one from KnownFailure and from known-faults.md,"
+                + " or else add a plan that meets the fault, which YearSoakTest can find")
+        .containsAll(EnumSet.complementOf(ONLY_IN_WHOLE_YEARS));
+  }
+
+  @Test
+  void plans_includeEveryKindOfEvent() {
+    assertThat(report.counts())
+        .containsKeys(
+            "absences",
+            "borrowed tablets",
+            "clock changes",
+            "crashes",
+            "evictions",
+            "full disks",
+            "host outages",
+            "kills",
+            "lost devices",
+            "opened photos",
+            "removals",
+            "replaced devices",
+            "restores",
+            "sign-outs",
+            "staff changes",
+            "upgrades");
+  }
+}
