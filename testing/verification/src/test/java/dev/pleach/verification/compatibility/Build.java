@@ -15,8 +15,8 @@ enum Build {
   /** A build without the revocation of erasures, stored rules and the current merge rules. */
   EARLIER("c572e09d"),
 
-  /** A build in which an admin's device decides about the writes of a device that signs out. */
-  RECENT("09f75c87");
+  /** The build whose stores, files, tests and examples must work with the code under test. */
+  RECENT("63308449");
 
   /** The name of the folder that {@code .ci/earlier-build} creates. */
   private final String commit;

@@ -12,6 +12,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Exchanges the files of a local document with other processes. */
 @Tag("integration")
@@ -32,7 +34,7 @@ class LocalDocumentFilesTest {
         public static void main(String[] files) throws Exception {
           var document = LocalDocument.load(Files.readAllBytes(Paths.get(files[0])), bytes -> {});
           document.apply(Files.readAllBytes(Paths.get(files[1])));
-          int length = document.read().string(Path.of("text")).orElseThrow().length();
+          int length = document.read().text(Path.of("text")).orElseThrow().length();
           byte[] version = document.version();
           document.edit(editor -> editor.insertText(Path.of("text"), length, "!" + length));
           Files.write(Paths.get(files[1]), document.updatesSince(version));
@@ -42,13 +44,16 @@ class LocalDocumentFilesTest {
 
   @TempDir private Path folder;
 
-  @Test
-  void saveAndUpdates_afterACheckpoint_areReadByAnEarlierBuild() throws Exception {
-    assertExchange(Build.RECENT, 6_000, "-Xmx256m");
+  /** {@link Build#EARLIER} has no checkpoints. */
+  @ParameterizedTest
+  @EnumSource(names = {"EARLIER", "RECENT"})
+  void saveAndUpdates_afterACheckpoint_areReadByAnEarlierBuild(Build build) throws Exception {
+    assertExchange(build, 6_000, "-Xmx256m");
   }
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void load_longStreamedText_fitsInto48Megabytes() throws Exception {
     assertExchange(Build.CURRENT, 260_000, "-Xmx48m");
   }
