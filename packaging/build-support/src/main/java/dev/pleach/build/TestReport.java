@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Summarizes the Surefire reports of one run, and finds the tests that were skipped although they
- * must run.
+ * Summarizes the Surefire reports of one run, and finds the tests that failed, or that were skipped
+ * although they must run.
  */
 public final class TestReport {
   private static final int SLOWEST_LISTED = 10;
@@ -25,15 +25,19 @@ public final class TestReport {
 
   /**
    * Prints the summary of the reports below the folder in the first argument. The second argument
-   * is the file of allowed skips. Exits with status 1 if no test ran or another test was skipped.
+   * is the file of allowed skips. Prints the failed tests and the other problems to the standard
+   * error, and exits with status 1, if a test failed, no test ran or another test was skipped.
    */
   public static void main(String[] arguments) throws IOException {
     TestReport report = read(Path.of(arguments[0]));
     report.summary().forEach(System.out::println);
     List<String> problems = report.problems(Files.readAllLines(Path.of(arguments[1])));
+    report.failures().forEach(test -> System.err.println("Failed: " + test));
     if (!problems.isEmpty()) {
       problems.forEach(System.err::println);
       System.err.println("Make these tests run, or add them with a reason to " + arguments[1]);
+    }
+    if (!problems.isEmpty() || report.failed() > 0) {
       System.exit(1);
     }
   }
@@ -63,6 +67,11 @@ public final class TestReport {
         .forEach(lines::add);
     lines.add(passed() + " passed, " + failed() + " failed, " + skips().size() + " skipped");
     return lines;
+  }
+
+  /** Returns {@code class#method} for each test that failed or threw an exception. */
+  public List<String> failures() {
+    return results.stream().flatMap(result -> result.failures().stream()).toList();
   }
 
   /**
@@ -95,7 +104,7 @@ public final class TestReport {
   }
 
   private int failed() {
-    return results.stream().mapToInt(TestResult::failed).sum();
+    return failures().size();
   }
 
   private List<String> skips() {

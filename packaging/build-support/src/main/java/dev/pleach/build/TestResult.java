@@ -19,28 +19,29 @@ import org.xml.sax.SAXException;
  * @param className the qualified name of the test class
  * @param seconds the elapsed time of the class
  * @param tests the number of tests, including skipped and failed tests
- * @param failed the number of tests that failed or threw an exception
+ * @param failures one line {@code class#method} for each test that failed or threw an exception
  * @param skips one line {@code class#method: reason} for each skipped test
  */
-record TestResult(String className, double seconds, int tests, int failed, List<String> skips) {
+record TestResult(
+    String className, double seconds, int tests, List<String> failures, List<String> skips) {
   /** Reads a report; throws {@link IOException} if the file is not well-formed XML. */
   static TestResult read(Path report) throws IOException {
     Element suite = parse(report);
     NodeList cases = suite.getElementsByTagName("testcase");
     List<String> skips = new ArrayList<>();
-    int failed = 0;
+    List<String> failures = new ArrayList<>();
     for (int i = 0; i < cases.getLength(); i++) {
       Element test = (Element) cases.item(i);
+      String name = suite.getAttribute("name") + "#" + test.getAttribute("name");
       if (test.getElementsByTagName("skipped").item(0) instanceof Element skipped) {
-        String name = suite.getAttribute("name") + "#" + test.getAttribute("name");
         skips.add(name + ": " + reason(skipped));
       }
       if (hasChild(test, "failure") || hasChild(test, "error")) {
-        failed++;
+        failures.add(name);
       }
     }
     double seconds = Double.parseDouble(suite.getAttribute("time"));
-    return new TestResult(suite.getAttribute("name"), seconds, cases.getLength(), failed, skips);
+    return new TestResult(suite.getAttribute("name"), seconds, cases.getLength(), failures, skips);
   }
 
   /**

@@ -36,6 +36,14 @@ class TestReportTest {
   }
 
   @Test
+  void failures_failedTestAndException_namesBoth() throws IOException {
+    write("a.A", 1, CASES);
+    write("a.B", 1, "<testcase name=\"throws\"><error message=\"closed\"/></testcase>");
+
+    assertThat(TestReport.read(folder).failures()).containsExactly("a.A#fails", "a.B#throws");
+  }
+
+  @Test
   void problems_skipThatIsNotListed_isReported() throws IOException {
     write("a.A", 1, CASES);
 
