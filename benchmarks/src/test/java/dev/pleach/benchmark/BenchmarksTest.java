@@ -103,6 +103,7 @@ class BenchmarksTest {
   @ParameterizedTest
   @MethodSource("runs")
   @Timeout(300)
+  @Tag("extended")
   void run_tinySize_printsTheLastFigure(Run run) throws Exception {
     Output output = execute(run.line());
     assumeFalse(output.err().contains("needs Linux and root"), output.err());

@@ -14,6 +14,7 @@ import org.xml.sax.InputSource;
 class ConvergenceFiguresTest {
   @Test
   @Tag("long")
+  @Tag("extended")
   void row_withoutLoss_takesOneToThreeRoundTrips() {
     ConvergenceFigures.Row row = new ConvergenceFigures(3).row(200, 100);
     assertThat(row.cells()).hasSize(3);

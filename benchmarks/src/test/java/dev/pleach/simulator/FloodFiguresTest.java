@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a round of {@link FloodFigures} completes within its memory bound. */
 @Tag("long")
+@Tag("extended")
 class FloodFiguresTest {
   @Test
   void sync_withFlooders_completesWithBoundedPendingBytes() {

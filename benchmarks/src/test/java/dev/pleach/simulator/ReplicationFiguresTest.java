@@ -22,6 +22,7 @@ class ReplicationFiguresTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void measure_returnsARowWithAllFigures() {
     assertThat(ReplicationFigures.measure(200, CaseConditions.DEFAULT, 1))
         .matches("\\| 200 \\| 100 ms \\| 0 % (\\| [1-9][0-9,.]* ){7}\\|");

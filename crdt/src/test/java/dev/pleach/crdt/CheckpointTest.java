@@ -12,6 +12,7 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Tests that a restored state with later blocks equals a replay. */
 class CheckpointTest {
@@ -62,6 +63,7 @@ class CheckpointTest {
   }
 
   @Property(tries = 150)
+  @Tag("long")
   void restoredState_withLateSkippedAndPurgedBlocks_equalsAReplay(@ForAll long seed) {
     Random random = new Random(seed);
     Replica history = randomHistory(random);

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that cleared content returns only through a concurrent author who has seen the content. */
@@ -15,6 +16,7 @@ class ClearedContentTest {
   private static final Path OTHER = Path.of("other");
 
   @Property(tries = 500)
+  @Tag("long")
   void replicaThatNeverEdited_changesNothing(@ForAll long seed) {
     Random random = new Random(seed);
     LocalDocument first = create(random);

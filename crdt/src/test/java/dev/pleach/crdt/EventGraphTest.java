@@ -137,6 +137,7 @@ class EventGraphTest {
 
   /** The chain is ten times longer than any call stack is deep. */
   @Test
+  @Tag("long")
   void replay_hundredThousandBlocks_doesNotOverflowTheStack() {
     walkChain(100_000);
   }

@@ -32,12 +32,14 @@ class LocalCheckpointTest {
   }
 
   @Property(tries = 60)
+  @Tag("long")
   void trustedAndVerifiedLoad_giveEqualDocumentsHistoriesAndMerges(@ForAll long seed) {
     assertEqualRuns(seed, 3);
   }
 
   @Property(tries = 3)
   @Tag("long")
+  @Tag("extended")
   void trustedAndVerifiedLoad_withManySegmentsAndPages_areEqual(@ForAll long seed) {
     assertEqualRuns(seed, 4_000);
   }

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Checks the laws of local documents in random histories with containers of all types. */
+@Tag("long")
 class LocalDocumentLawsTest {
 
   static void edit(LocalDocument document, Random random) {

@@ -68,6 +68,7 @@ class LocalDocumentTest {
   }
 
   @Property(tries = 300)
+  @Tag("long")
   void replicas_withReorderingRestoresAndSharedKeys_countEachEditOnce(@ForAll long seed) {
     Random steps = new Random(seed);
     LocalDocument first = LocalDocument.create("note", steps::nextBytes);
@@ -185,6 +186,7 @@ class LocalDocumentTest {
 
   @Example
   @Tag("long")
+  @Tag("extended")
   void apply_tooManyEarlyUpdates_isRefused() {
     LocalDocument bob = ann.fork();
     increment(ann);

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which marks a removal affects while other authors type and mark. */
@@ -21,6 +22,7 @@ class MarkRemovalTest {
   private final Random keys = new Random(1);
 
   @Property(tries = 2_000)
+  @Tag("long")
   void removal_keepsTheMarksOfOtherCharacters(@ForAll long seed) {
     Random random = new Random(seed);
     String name = List.of("bold", "list", "link").get(random.nextInt(3));

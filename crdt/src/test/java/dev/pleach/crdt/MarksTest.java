@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -341,6 +342,7 @@ class MarksTest {
   }
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
+  @Tag("long")
   void randomConcurrentMarks_matchTheIntentAndConverge(@ForAll long seed) {
     Scenario scenario = new Scenario(seed);
     for (int i = 0; i < 40; i++) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ class MergeRulesTest {
   }
 
   @Property(tries = 2_000)
+  @net.jqwik.api.Tag("long")
   void firstEditByTheCurrentRules_keepsTheStoredValues(@ForAll long seed) {
     Random steps = new Random(seed);
     List<Replica> replicas = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
@@ -109,6 +111,7 @@ class MergeRulesTest {
   }
 
   @Test
+  @Tag("long")
   void link_removedInTwoParts_leavesNoLinkOnTextTypedBetweenThem() {
     LocalDocument one = create();
     one.edit(

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that purges do not change how a document merges. A purged history is compared with its
@@ -27,6 +28,7 @@ import net.jqwik.api.Property;
  */
 class PurgeLawTest {
   @Property(tries = 500)
+  @Tag("long")
   void merge_ofConcurrentHistory_equalsTwinUnlessContentIsMissing(@ForAll long seed) {
     checkAgainstTwin(new PurgeHistory(seed, false));
   }
@@ -269,6 +271,7 @@ class PurgeLawTest {
   }
 
   @Property(tries = 200)
+  @Tag("long")
   void purge_ofAnyState_leavesNoDeadItem(@ForAll long seed) {
     checkCompleteness(new PurgeHistory(seed, false));
   }

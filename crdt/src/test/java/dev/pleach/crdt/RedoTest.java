@@ -18,6 +18,7 @@ import net.jqwik.api.Assume;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that {@link Transcript#redo} reapplies the edits of an original document to a copy of its
@@ -106,6 +107,7 @@ class RedoTest {
   }
 
   @Property(tries = 250)
+  @Tag("long")
   void redo_anyThreeStates_succeeds(@ForAll long seed, @ForAll ContainerType root) {
     RandomEdits edits = new RandomEdits(new Random(seed));
     ContainerType other = edits.pick(List.of(ContainerType.values()));

@@ -15,8 +15,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests that a redone push counts exactly when a redone increment counts. */
+@Tag("long")
 class RedoneInsertionTest {
   private static final Path LOG = Path.of("log");
   private static final Path SUM = Path.of("sum");

@@ -8,6 +8,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
 /** Compares the real merge with {@link ReferenceMerge}. */
+@Tag("long")
 class ReferenceMergeTest {
   @Property(tries = 5_000, shrinking = ShrinkingMode.OFF)
   void merge_randomCalls_equalsTheReference(@ForAll long seed) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Tests the element order of texts and lists against the reference implementation, on random
@@ -66,6 +67,7 @@ class SequenceTest {
   }
 
   @Property(tries = 400)
+  @Tag("long")
   void text_randomHistory_matchesTheReference(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> replicas = randomHistory(random, ContainerType.TEXT, 30);
@@ -139,6 +141,7 @@ class SequenceTest {
    * occasionally.
    */
   @Property(tries = 15)
+  @Tag("long")
   void interleavedBranches_incrementalMergeEqualsReplay(@ForAll long seed) {
     Random random = new Random(seed);
     ContainerType type = random.nextBoolean() ? ContainerType.TEXT : ContainerType.LIST;

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -161,6 +162,7 @@ class SkippedBlocksTest {
    * full state.
    */
   @Property(tries = 100)
+  @Tag("long")
   void randomEdits_withSkippedBlocks_applyToTheAuthorsVersion(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> all = new ArrayList<>();

@@ -147,6 +147,7 @@ class TranscriptTest {
   }
 
   @Example
+  @Tag("long")
   void write_multiBlockListsMapsAndTreesTwice_doesNotDuplicateContent() {
     Replica original = Replica.map(1);
     Value text = Value.of("t".repeat(300));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests adding, moving and removing the nodes of a tree, including concurrent edits. */
@@ -189,6 +190,7 @@ class TreeTest {
    * overflow the stack.
    */
   @Test
+  @Tag("long")
   void treeDeeperThanTheLevelLimit_losesNoNodes() {
     List<Op> ops = new ArrayList<>();
     ContainerRef tree = ContainerRef.ROOT.child("t", ContainerType.TREE);
@@ -217,6 +219,7 @@ class TreeTest {
   }
 
   @Property(tries = 200)
+  @net.jqwik.api.Tag("long")
   void randomHistory_convergesToOneTreeWithoutLosingNodes(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> replicas = IntStream.rangeClosed(1, 3).mapToObj(Replica::map).toList();

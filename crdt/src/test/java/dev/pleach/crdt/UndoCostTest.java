@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ class UndoCostTest {
   private static final Path TEXT = Path.of("text");
 
   @Test
+  @Tag("long")
   void undo_ofABackspace_doesNotGrowWithTheHistory() {
     assertNoGrowth(UndoCostTest::typed, e -> e.deleteText(TEXT, 3, 1));
   }
@@ -30,11 +32,13 @@ class UndoCostTest {
   }
 
   @Test
+  @Tag("long")
   void undo_ofACell_doesNotGrowWithTheRows() {
     assertNoGrowth(UndoCostTest::rows, e -> e.set(Path.parse("rows.7.x"), Value.of(2)));
   }
 
   @Test
+  @Tag("long")
   void undo_ofAPush_doesNotGrowWithRedoneRows() {
     Consumer<DocumentEditor> push = e -> e.push(Path.of("rows"), List.of(Value.of(1)));
     assertNoGrowth(

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +110,7 @@ class UndoIncrementTest {
   }
 
   @Property(tries = 1_000)
+  @Tag("long")
   void undoAndRedo_betweenIncrementsOfAPeer_preserveTheSum(@ForAll long seed) {
     Random random = new Random(seed);
     SharedNumber number = new SharedNumber(random.nextBoolean() ? "tips" : "till.tips");

@@ -24,9 +24,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests the laws of undo and redo with random scripts of one to three authors. */
 @PropertyDefaults(tries = 60, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+@Tag("long")
 class UndoLawsTest {
   @Property(tries = 300)
   void undoAndRedo_ofOneAuthor_equalAStackOfStates(@ForAll long seed) {

@@ -13,12 +13,14 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Checks that a document whose deletes were undone equals a twin that nobody deleted. */
 class UndoneDeleteLawTest {
   private static final Path TEXT = Path.of("text");
 
   @Property(tries = 60)
+  @Tag("long")
   void undoneDeletes_amongRandomEditsAndUndos_leaveNoTrace(@ForAll long seed) {
     List<Value> twin = statesOf(seed, false);
     List<Value> states = statesOf(seed, true);
@@ -164,6 +166,7 @@ class UndoneDeleteLawTest {
 
   /** A load merges all blocks at once, so a load neither defers a delete nor reuses a state. */
   @Property(tries = 40)
+  @Tag("long")
   void deletesAndUndos_mergedOneByOne_equalALoad(@ForAll long seed) {
     Random random = new Random(seed);
     LocalDocument first = create();

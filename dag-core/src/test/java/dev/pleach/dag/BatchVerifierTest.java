@@ -13,6 +13,7 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
@@ -21,6 +22,7 @@ class BatchVerifierTest {
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
 
   @Example
+  @Tag("long")
   void verifyAll_craftedCase_givesTheResultOfSingleVerification() {
     List<Case> cases =
         CraftedSignatures.all().stream()
@@ -46,6 +48,7 @@ class BatchVerifierTest {
   }
 
   @Property(tries = 200)
+  @Tag("long")
   void verifyAll_oneFlippedBit_fails(
       @ForAll @Size(32) byte[] seed,
       @ForAll @IntRange(min = 1, max = 150) int count,

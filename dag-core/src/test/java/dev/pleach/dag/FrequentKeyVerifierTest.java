@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 
 /**
@@ -43,6 +44,7 @@ class FrequentKeyVerifierTest {
   }
 
   @Example
+  @Tag("long")
   void tryVerify_frequentKey_acceptsOnlyHonestSignatures() {
     List<Case> crafted = CraftedSignatures.all();
     Case honest = crafted.get(0);
@@ -66,6 +68,7 @@ class FrequentKeyVerifierTest {
 
   /** Uses more keys than the cache can store. */
   @Example
+  @Tag("long")
   void verify_keysEvictEachOther_resultsStayCorrect() {
     List<SigningKey> keys =
         IntStream.range(0, 140)

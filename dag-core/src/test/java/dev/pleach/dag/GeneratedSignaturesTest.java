@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Compares single and batch verification with Bouncy Castle behind the prechecks of {@link
@@ -24,6 +25,7 @@ class GeneratedSignaturesTest {
   }
 
   @Property(tries = 60)
+  @Tag("long")
   void verify_invalidCase_isRejectedByEveryVerifier(@ForAll Random random) {
     SignatureGenerator generator = new SignatureGenerator(random);
 

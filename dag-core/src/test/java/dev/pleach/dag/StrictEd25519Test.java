@@ -12,6 +12,7 @@ import java.util.List;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 
 /** Tests {@link StrictEd25519} with crafted edge cases, and tests signing keys and signatures. */
@@ -44,6 +45,7 @@ class StrictEd25519Test {
 
   /** Verifies with each key often enough that its multiples are eventually precomputed. */
   @Example
+  @Tag("long")
   void verify_repeatedWithSameKey_givesSameResult() {
     for (Case crafted : CraftedSignatures.all()) {
       boolean first = verify(crafted.key(), crafted.message(), crafted.signature());

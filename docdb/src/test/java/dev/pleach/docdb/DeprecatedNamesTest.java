@@ -20,11 +20,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the deprecated names of renamed methods still have their original effect. */
 @SuppressWarnings("deprecation")
+@Tag("long")
 class DeprecatedNamesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Document NOTE = Document.of("_id", "a", "n", 1);

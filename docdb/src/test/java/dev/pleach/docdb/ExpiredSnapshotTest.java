@@ -14,11 +14,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the events that end or override a snapshot. A dropped index stands for the memory limit.
  */
+@Tag("long")
 class ExpiredSnapshotTest {
   private static final Index BY_RANK = Index.ascending("rank");
   private static final Index BY_KIND = Index.ascending("kind");

@@ -342,6 +342,7 @@ class MongoStyleApiTest {
    * the stack grew with each write.
    */
   @Test
+  @Tag("extended")
   void bulkWrite_veryManyWrites_executesAllWrites() {
     insert("{'_id':1,'n':0}");
     List<WriteModel> writes =

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that {@link Value#NULL} is stored like any other value, and that a Java null is rejected.
  */
 @NullUnmarked
+@Tag("long")
 class NullTest {
   @Test
   void valueNull_isStoredAndFound() {

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests invites, roles, revocation and write rules in a private database that Alice owns and that
  * contains one collection.
  */
+@Tag("long")
 class PrivateDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ class RemoteStorageSyncTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void privateDatabase_peersNeverConnect_canBeJoinedAndWritten(boolean usesFolderFromStart)
       throws IOException {
     if (usesFolderFromStart) {

@@ -13,6 +13,7 @@ import dev.pleach.replica.StoreCheck;
 import java.security.Provider;
 import java.security.Security;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link PleachOptions.Builder#signatureProvider} with the providers of the JDK. */
@@ -27,6 +28,7 @@ class SignatureProviderTest {
   }
 
   @Test
+  @Tag("long")
   void insertMany_signedOnSeveralThreads_storesValidSignatures() {
     try (Pleach pleach = open(WITH_ED25519)) {
       Collection notes = pleach.createDatabase().createCollection("notes");

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -153,6 +154,7 @@ class TransactionTest {
   }
 
   @Test
+  @Tag("long")
   void queries_neverSeePartialTransaction() throws InterruptedException {
     stock.insertMany(IntStream.range(0, 600).mapToObj(i -> Document.of("_id", i, "n", 0)).toList());
     AtomicBoolean shouldStop = new AtomicBoolean();

@@ -19,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading and writing records and plain classes through {@link TypedCollection}. */
@@ -266,6 +267,7 @@ class TypedCollectionTest {
   record Job(int id, Priority priority) {}
 
   @Test
+  @Tag("long")
   void skipLimitAndCount_unmappableDocuments_applyToTheOthers() throws InterruptedException {
     Collection documents = pair.aliceCollection();
     TypedCollection<Job> jobs = new TypedCollection<>(documents, Job.class);

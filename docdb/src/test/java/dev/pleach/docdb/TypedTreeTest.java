@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests typed collections whose mapping stores a nested list of objects as a tree. */
@@ -117,6 +118,7 @@ class TypedTreeTest {
   }
 
   @Test
+  @Tag("long")
   void updateOne_randomTrees_reachesTarget_andKeepsNodesAddedFromStaleCopy() {
     Random random = new Random(1);
     aliceLists.insertOne(randomChecklist(random));

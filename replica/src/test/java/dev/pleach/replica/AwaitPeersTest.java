@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link Replica#awaitPeers}, which waits until peers have stored a write. */
+@Tag("long")
 class AwaitPeersTest {
   private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
   private static final Duration SYNC_TIME = Duration.ofSeconds(30);

@@ -8,11 +8,13 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.CorruptDataException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cause that subscribers receive with each kind of change. */
+@Tag("long")
 class ChangeCauseTest {
   private final SubscribedReplica sender = new SubscribedReplica(1);
   private final SubscribedReplica device = new SubscribedReplica(2);

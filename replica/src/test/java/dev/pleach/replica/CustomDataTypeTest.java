@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -176,6 +177,7 @@ class CustomDataTypeTest {
   }
 
   @Test
+  @Tag("long")
   void edit_moreHeadsThanLinkLimit_mergesHeadsFirst() {
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < Block.LINKS_MAX + 3; i++) {

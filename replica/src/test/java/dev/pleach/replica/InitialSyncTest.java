@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ class InitialSyncTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void awaitInSync_peerReportedTheScopeEmptyBeforeTheJoin_waitsForTheDocuments(boolean allScopes) {
     for (int tasks = 0; tasks < TASKS_PER_SYNC_MAX; tasks++) {
       assertThat(countDocumentsWhenInSync(tasks, allScopes))

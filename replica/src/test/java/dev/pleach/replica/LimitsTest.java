@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,6 +51,7 @@ class LimitsTest {
   }
 
   @Test
+  @Tag("long")
   void peerAgreements_overLimit_evictsOldest() {
     LastAgreements agreements = new LastAgreements();
     for (int peer = 0; peer <= LastAgreements.REMEMBERED_MAX; peer++) {

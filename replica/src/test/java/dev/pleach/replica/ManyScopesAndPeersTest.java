@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 @net.jqwik.api.Tag("long")
+@Tag("extended")
+@net.jqwik.api.Tag("extended")
 class ManyScopesAndPeersTest {
   /**
    * With {@link #PEER_COUNT} peers, this many scopes exceed the limit for advertising. The replica

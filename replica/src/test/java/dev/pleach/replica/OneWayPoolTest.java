@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ class OneWayPoolTest {
 
   @ParameterizedTest
   @CsvSource({"PULL,false", "PULL,true", "PUSH,false", "PUSH,true"})
+  @Tag("long")
   void oneWayPool_whicheverSideDials_sendsNoPackTheOtherWay(
       Direction direction, boolean isDialler) {
     InstrumentedDevice sender = direction == Direction.PUSH ? alice : bob;

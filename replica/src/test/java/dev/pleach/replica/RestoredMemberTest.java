@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * has the same rights as the first key. {@link RestoredDeviceTest} covers the same case for public
  * scopes.
  */
+@Tag("long")
 class RestoredMemberTest {
   private static final Duration SYNC_TIME = Duration.ofSeconds(20);
 

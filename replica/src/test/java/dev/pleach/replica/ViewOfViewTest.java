@@ -17,8 +17,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests {@link ViewOfView}, a view that is populated from the rows of another view. */
+@Tag("long")
 class ViewOfViewTest {
   private static final int DOCUMENTS = 400;
 

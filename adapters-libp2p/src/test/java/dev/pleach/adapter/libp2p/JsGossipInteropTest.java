@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests gossip with js-libp2p, where each side verifies the other's signatures. */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class JsGossipInteropTest {
   private static final Topic TOPIC = new Topic("hedges");
   private static final String QUOTED_TOPIC = JsPeer.quoted(TOPIC);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("extended")
 class JsLocalNetworkInteropTest {
   @Test
   void mdnsAnnouncements_areReadByBothImplementations() throws IOException {

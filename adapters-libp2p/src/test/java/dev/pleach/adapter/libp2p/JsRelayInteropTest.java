@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class JsRelayInteropTest {
   private static final Libp2pOptions DEFAULTS = Libp2pOptions.defaults();
   private static final String CIRCUIT = "/p2p-circuit";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class JsWebSocketInteropTest {
   private static final String LISTEN = "/ip4/127.0.0.1/tcp/0/ws";
   private static final int BULK = 16 * 1024 * 1024;

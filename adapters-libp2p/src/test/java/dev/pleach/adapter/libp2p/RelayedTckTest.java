@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests the transport contract between peers that reach each other only through a relay. */
 @Tag("long")
+@Tag("extended")
 class RelayedTckTest extends TransportTck {
   private static TestNode relay;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the transport contract with WebSockets over TLS, on loopback. */
 @Tag("long")
+@Tag("extended")
 class SecureWebSocketTckTest extends TransportTck {
   @TempDir private static Path folder;
   private static Libp2pOptions.TlsFiles files;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests the transport contract with WebSockets, on loopback. */
 @Tag("integration")
+@Tag("extended")
 class WebSocketTckTest extends TransportTck {
   @Override
   protected Transport create(SigningKey key) {

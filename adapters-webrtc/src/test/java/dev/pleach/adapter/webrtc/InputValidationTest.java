@@ -23,6 +23,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the validation of room addresses, session descriptions and settings, and the error message
  * for a native library that cannot load.
  */
+@Tag("long")
 class InputValidationTest {
   private static final String HEX = "00:" + "AB:".repeat(30) + "CD";
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(600)
 @Tag("integration")
+@Tag("extended")
 class ResourceLeakTest {
   private static final int ROUNDS = 100;
   private static final List<String> KINDS = List.of("unused", "bare", "port");

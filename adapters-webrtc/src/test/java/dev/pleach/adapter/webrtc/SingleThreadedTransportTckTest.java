@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
  * run on one thread, without the native library or a network.
  */
 @Tag("integration")
+@Tag("extended")
 class SingleThreadedTransportTckTest extends TransportTck {
   private final InMemSignallingServer server = new InMemSignallingServer();
 

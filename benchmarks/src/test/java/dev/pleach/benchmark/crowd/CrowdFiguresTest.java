@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdFiguresTest {
   @Test
   @Tag("long")
+  @Tag("extended")
   void run_withChurnAndRestart_losesNoWrite(@TempDir Path folder) throws Exception {
     List<String> arguments = new ArrayList<>(List.of("--folder", folder.toString(), "--restart"));
     arguments.addAll(

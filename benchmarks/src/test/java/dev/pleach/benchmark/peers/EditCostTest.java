@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests that an edit allocates less than twice as much in a container that is 30 times as large.
  */
+@Tag("long")
 class EditCostTest {
   private static final Path AT = Path.of("at");
   private static final Path CARDS = Path.parse("at.0.cards");

@@ -75,6 +75,7 @@ class PeersRunTest {
    */
   @Test
   @Tag("long")
+  @Tag("extended")
   void run_pleachOnly_printsAndWritesResults() throws IOException {
     Path trace = folder.resolve("trace.json");
     TypingHistoryGenerator.liveCollaboration(200).write(trace);

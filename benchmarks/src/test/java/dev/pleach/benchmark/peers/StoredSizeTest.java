@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * table of the store. Each bound is a tenth above the usual value.
  */
 @Tag("long")
+@Tag("extended")
 class StoredSizeTest {
   private static final DocumentName DOCUMENT = BenchmarkReplica.document("stored");
   private static final Path TEXT = Path.of("text");

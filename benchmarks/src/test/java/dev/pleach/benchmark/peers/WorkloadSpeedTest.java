@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * expected ratios are those of the C1 compiler, which the tests use.
  */
 @Tag("long")
+@Tag("extended")
 class WorkloadSpeedTest {
   private static final String C1 = "-XX:TieredStopAtLevel=1";
   private static final int EDITS = 10_000;

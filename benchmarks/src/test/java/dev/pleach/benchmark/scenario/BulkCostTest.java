@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and a public database.
  */
 @Tag("long")
+@Tag("extended")
 class BulkCostTest {
   private static final int COUNT = 5_000;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

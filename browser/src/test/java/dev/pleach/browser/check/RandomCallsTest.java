@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that {@link RandomCalls} is deterministic, and that most of its calls succeed. */
 @Tag("long")
+@Tag("extended")
 class RandomCallsTest {
   private static String generate(int seed) {
     PleachOptions options =

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that {@link RandomDocuments} is deterministic. */
 @Tag("long")
+@Tag("extended")
 class RandomDocumentsTest {
   @Test
   void generate_sameSeed_returnsSameDocumentsUnlikeOtherSeed() {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * a JVM.
  */
 @Tag("interop")
+@Tag("extended")
 class WasmJvmEquivalenceTest {
   private static final int SEEDS = 40;
   private static final int EDITS = 60;

@@ -7,9 +7,11 @@ import dev.pleach.docdb.Document;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how web pages share documents, members, attachments, messages and ephemeral values. */
+@Tag("long")
 class SharingTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final SimulatedPage alice = new SimulatedPage(network);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the calls with which a web page edits and observes a collaborative text. */
+@Tag("long")
 class TextCallsTest {
   private static final String TEXT = "'id': 'list', 'path': 'text'";
   private final SimulatedPage page = new SimulatedPage(InMemNetwork.create());

@@ -14,6 +14,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that the replacements for Jackson accept, reject and write the same data as Jackson does on
@@ -196,6 +197,7 @@ class JacksonReplacementsTest {
   }
 
   @Property(tries = 5_000)
+  @Tag("long")
   void cbor_randomInput_isHandledLikeJackson(@ForAll("cbor") byte[] bytes)
       throws ReflectiveOperationException {
     assertThat(decoded(REPLACEMENT_LOADER, bytes))

@@ -10,6 +10,7 @@ import dev.pleach.port.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a store handles corrupt files, missing files and files of later versions. */
@@ -57,6 +58,7 @@ class PageStoreCorruptionTest {
   }
 
   @Test
+  @Tag("long")
   void read_anyByteCorrupt_reportsCorruptionOrReturnsAllRows() {
     SimulatedDisk intact = populatedDisk();
     int rejected = 0;

@@ -29,6 +29,7 @@ class PageStoreSizeTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void commit_moreRowsThanFitInMemory_resourceUseStaysBounded() {
     assertBoundedWhileGrowingAndShrinking(300_000, Limits.DEFAULTS);
   }

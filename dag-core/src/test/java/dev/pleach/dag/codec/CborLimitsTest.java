@@ -8,9 +8,11 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that CBOR input crafted to consume time or memory is handled within limits. */
+@Tag("long")
 class CborLimitsTest {
   private static final int ANY_LENGTH = 1 << 26;
 

@@ -6,6 +6,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -330,6 +331,7 @@ class CborStrictnessTest {
   }
 
   @Test
+  @Tag("long")
   void checkHex_lengthAtLimit_isAcceptedAndOneMoreIsRejected() {
     int max = DagCbor.CHECKED_BYTES_MAX;
     String head = "5a" + HexFormat.of().toHexDigits(max - 5);

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class CborWriterTest {
   @Test
+  @Tag("long")
   void string_ofAnyLength_hasDefiniteLengthHeader() {
     for (int length :
         new int[] {0, 23, 24, 255, 256, 3_996, 3_997, 9_000, 65_535, 65_536, 200_000}) {
@@ -122,6 +124,7 @@ class CborWriterTest {
   }
 
   @Test
+  @Tag("long")
   void encode_valueNestedBeyondTheReadLimit_throws() {
     Value atLimit = nested(DagCbor.NESTING_MAX);
     byte[] bytes = DagCbor.encode(atLimit);

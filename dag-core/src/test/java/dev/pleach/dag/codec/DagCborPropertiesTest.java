@@ -15,11 +15,13 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 /** Tests the properties of {@link DagCbor} with random values and random bytes. */
+@Tag("long")
 class DagCborPropertiesTest {
   private static final int ANY_LENGTH = 1 << 20;
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,6 +76,7 @@ class BlockColumnsTest {
   }
 
   @Test
+  @Tag("long")
   void blocksThatCompressBeyondTheMaximumRatio_roundTrip() {
     List<SignedBlock> run = chain(20_000);
     byte[] bytes = BlockColumns.write(run);

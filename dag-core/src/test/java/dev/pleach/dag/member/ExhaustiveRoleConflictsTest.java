@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * members, in every causal order. An owner, two admins and a writer remove each other and promote
  * the writer to admin.
  */
+@Tag("long")
 class ExhaustiveRoleConflictsTest {
   private static final Comparator<Block> ORDER =
       Comparator.comparingLong(Block::height).thenComparing(Block::cid);
@@ -67,7 +68,7 @@ class ExhaustiveRoleConflictsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void allHistoriesOfFourRoleChanges_satisfyTheInvariants() {
     extend(List.of(), 4);
     assertThat(histories).isGreaterThan(80_000);

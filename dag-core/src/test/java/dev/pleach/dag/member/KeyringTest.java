@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which devices can decrypt which content keys, and when the content key is rotated. */
@@ -230,6 +231,7 @@ class KeyringTest {
   }
 
   @Test
+  @Tag("long")
   void newKeyForAThousandReaders_takesLessThan100Kilobytes() {
     for (int i = 0; i < 1_000; i++) {
       byte[] seed = TestDevice.digest("reader " + i);

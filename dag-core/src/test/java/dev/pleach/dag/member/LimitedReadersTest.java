@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Tests members who may read only some collections, in a database with a key per collection. */
 class LimitedReadersTest {
@@ -225,6 +226,7 @@ class LimitedReadersTest {
    * received grants the permission.
    */
   @Property(tries = 40)
+  @Tag("long")
   void concurrentRoleChanges_eachReaderDecryptsOnlyWhatItMayRead(@ForAll long seed) {
     Random random = new Random(seed);
     TestDevice ann = founder();

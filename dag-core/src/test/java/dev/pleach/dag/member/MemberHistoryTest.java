@@ -20,6 +20,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
@@ -104,6 +105,7 @@ class MemberHistoryTest {
   }
 
   @Property
+  @Tag("long")
   void sameEntries_inAnyOrder_giveTheSameState(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int steps) {
     History history = new History(seed, steps);

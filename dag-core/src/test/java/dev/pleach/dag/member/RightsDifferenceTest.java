@@ -66,6 +66,7 @@ class RightsDifferenceTest {
   @Tag("long")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("extended")
   void findAuthors_randomHistory_containsEveryAuthorWithOtherRights(long seed) {
     Random random = new Random(seed);
     List<MemberState> states = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ class SketchStatisticsTest {
     "256, 1000, true, 0.21",
     "256, 5000, false, 0.21"
   })
+  @Tag("long")
   void estimate_errorIsWithinExpectedSpread(
       int symbols, int difference, boolean isOneSided, double spread) {
     int runs = 200;
@@ -79,6 +81,7 @@ class SketchStatisticsTest {
   }
 
   @Test
+  @Tag("long")
   void mapping_itemIsInAboutSixteenOfTheFirst4096Symbols() {
     Random random = new Random(3);
     long touched = 0;

@@ -9,9 +9,11 @@ import dev.pleach.dag.sync.TestReplica.TestScope;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the cost in bytes and round trips of one document exchange over an open connection. */
+@Tag("long")
 class ExchangeCostTest {
   private static final int[] DOCUMENT_MESSAGE_TYPES = {16, 17, 19, 20, 21, 22, 23, 24};
   private static final long RTT = 100 * SyncSimulation.MILLI;

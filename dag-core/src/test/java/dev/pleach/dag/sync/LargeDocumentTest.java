@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * tests show that a transfer retains no block bodies and that a hundred thousand heads cause no
  * problems.
  */
+@Tag("long")
 class LargeDocumentTest {
   private static final ScopeSecret SECRET = TestReplica.secretOf("large");
   private static final ScopeId SCOPE = SECRET.scopeId(TestReplica.POLICY);

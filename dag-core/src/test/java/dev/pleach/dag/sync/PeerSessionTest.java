@@ -148,6 +148,7 @@ class PeerSessionTest {
   }
 
   @Test
+  @Tag("long")
   void docOpen_stillQueuedAtSlowPeer_isNotRepeated() {
     for (int d = 0; d < 200; d++) {
       DocumentName name = atAlice.name("doc" + d);
@@ -286,6 +287,7 @@ class PeerSessionTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void largeScope_isListedInGroups() {
     List<DocumentName> names = new ArrayList<>();
     for (int i = 0; i < 66_000; i++) {

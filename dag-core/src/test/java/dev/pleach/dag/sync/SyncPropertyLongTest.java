@@ -10,4 +10,5 @@ import net.jqwik.api.Tag;
  */
 @Tag("long")
 @PropertyDefaults(tries = 300, shrinking = ShrinkingMode.OFF)
+@Tag("extended")
 class SyncPropertyLongTest extends SyncPropertyTest {}

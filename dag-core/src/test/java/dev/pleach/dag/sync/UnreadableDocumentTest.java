@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that a document whose blocks are unreadable on one side is excluded from sync without
  * affecting other documents.
  */
+@Tag("long")
 class UnreadableDocumentTest {
   private static final long HOUR = 3_600 * SyncSimulation.SECOND;
 
@@ -67,7 +68,6 @@ class UnreadableDocumentTest {
 
   @ParameterizedTest
   @ValueSource(ints = {6, 120})
-  @Tag("long")
   void sync_documentCannotBeRepaired_throttlesRetries(int documents) {
     diverge(documents);
     atAlice.corrupt(name(documents / 2).documentId());

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests random histories with forks, in which one side has stubs and the other accepts none. */
 @Tag("long")
+@Tag("extended")
 class WithheldStubsLongTest {
   static IntStream seeds() {
     return IntStream.range(

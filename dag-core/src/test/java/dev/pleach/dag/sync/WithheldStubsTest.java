@@ -139,6 +139,7 @@ class WithheldStubsTest {
     "5, 1, 2, 2"
   })
   @Tag("long")
+  @Tag("extended")
   void sync_peerLacksStub_withholdsStubAndDescendants(int blocks, int common, int stub, int ofBob) {
     List<SignedBlock> written = new ArrayList<>(writeAtAlice(blocks));
     copyToBob(written.subList(0, common));
@@ -192,6 +193,7 @@ class WithheldStubsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void sync_senderAcceptsNoBlocks_endsExchangeWithoutFailure() {
     alice.flow = Optional.of(Flow.OUT);
     purge(writeAtAlice(5).get(2));
@@ -247,6 +249,7 @@ class WithheldStubsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void withheldDocuments_moreThan1024_areLimited() {
     for (int i = 0; i < 1_030; i++) {
       DocumentName one = atAlice.name("d" + i);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * stack, so that recursion over the depth of a graph would fail.
  */
 @Tag("long")
+@Tag("extended")
 class WalkScaleTest {
   @Test
   void chainOfFiftyThousandBlocks_isTraversed() throws Exception {

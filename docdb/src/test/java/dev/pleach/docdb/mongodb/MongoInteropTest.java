@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * If micromamba exists, .ci/interop-setup installs MongoDB.
  */
 @Tag("interop")
+@Tag("extended")
 class MongoInteropTest {
   private static final String SKIP_MESSAGE =
       "MongoDB is not installed. Set PLEACH_MONGOD, or run .ci/interop-setup with micromamba.";

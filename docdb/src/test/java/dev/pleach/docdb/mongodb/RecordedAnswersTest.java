@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.bson.BsonArray;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the answers of Pleach with answers that were recorded from MongoDB 8.3.7. */
+@Tag("long")
 class RecordedAnswersTest {
   @Test
   void cases_onPleach_haveTheRecordedAnswers() throws IOException {

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class AndroidBuildTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root"));
 

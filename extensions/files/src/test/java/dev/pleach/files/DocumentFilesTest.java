@@ -15,10 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests importing and exporting files through {@link DocumentFiles}. */
+@Tag("long")
 class DocumentFilesTest {
   @TempDir private Path folder;
   private final Pleach pleach =

@@ -17,6 +17,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that every peer eventually receives every message exactly once and that all traffic then
@@ -24,6 +25,7 @@ import net.jqwik.api.ShrinkingMode;
  * remove members.
  */
 @PropertyDefaults(tries = 150, shrinking = ShrinkingMode.OFF)
+@Tag("long")
 class DeliveryPropertyTest {
   private static final int STEPS = 60;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the public API of {@link Messenger} and {@link Group} on a simulated network. */
+@Tag("long")
 class MessengerTest {
   private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
@@ -220,7 +221,7 @@ class MessengerTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void send_maximumBodyAndParents_isDelivered() {
     PeerId[] all = new PeerId[70];
     List<VirtualPeer> writers = new ArrayList<>();

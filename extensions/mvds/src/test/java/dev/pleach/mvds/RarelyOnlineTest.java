@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * message once to each peer, plus one acknowledgement.
  */
 @Tag("long")
+@Tag("extended")
 class RarelyOnlineTest {
   private static final double ONLINE_MINUTES = 3;
   private static final double OFFLINE_MINUTES = 27;

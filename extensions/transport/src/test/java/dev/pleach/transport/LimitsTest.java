@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits on the input of peers and on the arguments of the application. */
+@Tag("long")
 class LimitsTest {
   private static final SigningKey KEY = SimulatedBroker.key(0);
 
@@ -92,7 +93,6 @@ class LimitsTest {
   }
 
   @Test
-  @Tag("long")
   void handshakes_aboveTheLimits_areIgnoredOrEvicted() throws NoiseException {
     Handshake oldest = sendHello();
     for (int second = 1; second <= 6; second++) {
@@ -105,7 +105,6 @@ class LimitsTest {
   }
 
   @Test
-  @Tag("long")
   void connections_aboveTheLimit_areNotAccepted() {
     for (int i = 0; i <= Endpoint.CONNECTIONS_MAX; i++) {
       var unused = broker.start(2 + i).dial(server);

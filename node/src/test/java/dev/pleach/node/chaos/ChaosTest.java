@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class ChaosTest {
   @Test
   void cluster_eachKindOfFailure_appliesAcknowledgedWritesExactlyOnce(

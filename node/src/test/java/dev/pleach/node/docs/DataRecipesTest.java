@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the shell recipes that remove, restore or move data. */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class DataRecipesTest {
   private static final String[] LOOPBACK = {"--listen", "/ip4/127.0.0.1/tcp/0"};
 

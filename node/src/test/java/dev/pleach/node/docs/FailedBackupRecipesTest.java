@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the backup scripts of the manual with a program that fails after writing its output. */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class FailedBackupRecipesTest {
   /** An operator's shell continues after a failure, unlike the shell of the tests. */
   private static final String FUNCTIONS =

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class HostRecipesTest {
   /** Replaces the commands that need root, and adds the settings as the guide says. */
   private static final String FUNCTIONS =

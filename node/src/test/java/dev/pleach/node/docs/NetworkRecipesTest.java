@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class NetworkRecipesTest {
   private static final String TUTORIAL = "tutorial/run-a-node.md";
   private static final String HOSTING = "how-to/operate/hosting.md";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+@Tag("extended")
 class PostgresRecipesTest {
   private static final String PAGE = "how-to/operate/stores.md";
 

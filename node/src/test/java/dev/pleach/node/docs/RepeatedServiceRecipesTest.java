@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fails each step of the restore, update and rollback scripts, and then repeats the script. */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class RepeatedServiceRecipesTest {
   /** A store is a file with one line per change. A step fails before or after its effect. */
   private static final String FUNCTIONS =

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class ServiceRecipesTest {
   /** Replaces the commands that need root. The test starts and stops the node itself. */
   private static final String FUNCTIONS =

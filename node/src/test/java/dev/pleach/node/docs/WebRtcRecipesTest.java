@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the printed commands need a POSIX shell")
+@Tag("extended")
 class WebRtcRecipesTest {
   private static final String PAGE = "how-to/operate/webrtc.md";
   private static final String FREE_PORT = "127.0.0.1:0";

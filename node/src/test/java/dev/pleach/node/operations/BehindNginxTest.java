@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("extended")
 class BehindNginxTest {
   private static final String TOKEN = "YOUR-TOKEN";
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Queries each durable store while another thread moves money, and thereby the keys of an index.
  */
 @Tag("integration")
+@Tag("extended")
 class ConcurrentQueriesTest {
   private static final int ACCOUNTS = 12;
   private static final int TRANSFERS = 80;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests two node processes, one of which has a corrupt byte in the middle of a stored block. */
 @Tag("integration")
+@Tag("extended")
 class CorruptBlockTest {
   private static final int DOCUMENTS = 80;
   private static final String THINGS = "things";

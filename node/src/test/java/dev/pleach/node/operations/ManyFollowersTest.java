@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class ManyFollowersTest {
   private static final int FOLLOWERS = 1_000;
 

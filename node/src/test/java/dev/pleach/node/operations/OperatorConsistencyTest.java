@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that is queried from the command line.
  */
 @Tag("integration")
+@Tag("extended")
 class OperatorConsistencyTest {
   private static final List<String> BASES =
       List.of(

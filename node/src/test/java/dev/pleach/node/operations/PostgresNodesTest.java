@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that uses RocksDB.
  */
 @Tag("integration")
+@Tag("extended")
 class PostgresNodesTest {
   private static final List<String> NAMES = List.of("alice", "bob", "carol");
   private static final int ROUNDS = 2;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose PostgreSQL server is stopped and restarted. */
 @Tag("integration")
+@Tag("extended")
 class PostgresOutageTest {
   @TempDir private Path folder;
   private int port;

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests failover between active and standby nodes for shards on one PostgreSQL server. */
 @Tag("long")
+@Tag("extended")
 class PostgresStandbyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String STANDBY_MESSAGE = "waiting as its standby";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class SmallHeapTest {
   private static final int CI_PIPELINES = 12;
   private static final String HUGE_RANGE = "{'$project':{'x':{'$size':{'$range':[0,3000000]}}}}";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The test needs {@code promtool} (Debian: prometheus).
  */
 @Tag("integration")
+@Tag("extended")
 class StandbyAlertTest {
   /** All three nodes report "starting". The node "standby" takes over after 30 minutes. */
   private static final String RULE_TEST =

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+@Tag("extended")
 class StoreCommandsTest {
   private static EmbeddedPostgres server;
 

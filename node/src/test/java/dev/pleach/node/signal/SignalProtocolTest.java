@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the signalling protocol without sockets. */
+@Tag("long")
 class SignalProtocolTest {
   private static final InetSocketAddress LOOPBACK = new InetSocketAddress("127.0.0.1", 0);
   private static final TokenKey KEY = TokenKey.of(new byte[32]);

@@ -426,6 +426,7 @@ class SignalServerTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void selfSignedCertificate_isAcceptedOnlyByPeersThatTrustIt(@TempDir Path folder)
       throws Exception {
     needsWebRtc();
@@ -447,6 +448,7 @@ class SignalServerTest {
   /** The peer has more join messages than the server accepts per second. */
   @Test
   @Tag("long")
+  @Tag("extended")
   void peer_joinsManyRooms_isNotRateLimited() throws Exception {
     needsWebRtc();
     try (SignalServer server = start(WITH_METRICS)) {
@@ -484,6 +486,7 @@ class SignalServerTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void dial_withoutToken_reportsReason() {
     needsWebRtc();
     try (SignalServer server = start(SignalOptions.on(ANY, KEY));

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("interop")
 @Timeout(400)
+@Tag("extended")
 class WebRtcInteropTest implements ConnectionListener {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
   private static final Path FIXTURE = ROOT.resolve("adapters-webrtc/src/test/js");

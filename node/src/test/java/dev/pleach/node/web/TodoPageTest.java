@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("interop")
 @Timeout(180)
+@Tag("extended")
 class TodoPageTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
 

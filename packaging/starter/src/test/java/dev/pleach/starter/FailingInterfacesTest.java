@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class FailingInterfacesTest {
   @TempDir private Path folder;
 

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples in the class comments of the entry classes. */
+@Tag("long")
 class JavadocExamplesTest {
   @TempDir private Path folder;
   private final List<String> shown = new ArrayList<>();

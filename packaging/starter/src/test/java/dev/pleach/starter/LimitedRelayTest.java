@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a relay on loopback that closes each connection after 128 KiB. */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class LimitedRelayTest {
   @TempDir private Path folder;
 

@@ -19,10 +19,12 @@ import dev.pleach.replica.SyncReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the sync state of a device that reaches no address of its invite. */
+@Tag("long")
 class RelayNeededTest {
   @ParameterizedTest
   @CsvSource({

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills a process with SIGKILL while the process writes documents and copies them into SQLite. */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class SqliteFollowerTest {
   private static final int STEPS = 400;
   private static final int DOCUMENTS = 30;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 @Tag("interop")
+@Tag("extended")
 class VirtualThreadsTest {
   private static final int THREADS = 32;
   private static final int REQUESTS = 10;

@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the shutdown of {@link CallbackThreads}. */
@@ -17,6 +18,7 @@ class CallbackThreadsTest {
 
   /** The test is repeated because only a few runs would observe a thread that is still exiting. */
   @RepeatedTest(200)
+  @Tag("long")
   void close_leavesNoThread() {
     try (CallbackThreads threads = new CallbackThreads("callback-test")) {
       for (int i = 0; i < 8; i++) {

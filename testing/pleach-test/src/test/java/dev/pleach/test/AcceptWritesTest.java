@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AcceptWritesTest extends MemberFixture {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void acceptWrites_devicesAddedInEveryWay_restoresAllWrites(boolean removesMember) {
     fill(owner.pleach().createPrivateDatabase("owner"));
     TestDevice carol = add("carol", Role.WRITE);

@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the answers to "may I delete my copy?", and what a deletion removes. */
+@Tag("long")
 class AcceptanceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

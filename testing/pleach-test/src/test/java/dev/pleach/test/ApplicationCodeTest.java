@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that ordinary blocking application code runs on one thread in virtual time. */
@@ -133,6 +134,7 @@ class ApplicationCodeTest {
   }
 
   @Test
+  @Tag("long")
   void blockingCall_thatNeverReturns_failsAfterAVirtualDay() {
     UpdateResult write = add(ann, 1);
 

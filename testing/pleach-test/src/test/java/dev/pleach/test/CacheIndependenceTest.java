@@ -114,6 +114,7 @@ class CacheIndependenceTest extends MemberFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void watch_writeIsRevokedAndAccepted_reportsBothChanges(boolean isCold) {
     approveAndRemoveBob(1, 1);
     Map<Value, Document> copy = follow(owner);
@@ -154,6 +155,7 @@ class CacheIndependenceTest extends MemberFixture {
   @Tag("long")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("extended")
   void watch_editsAndErasuresDuringTheReevaluation_startFromTheReportedStates(boolean isCold) {
     approveAndRemoveBob(MANY, 12);
     Map<Value, Document> copy = follow(owner);
@@ -176,6 +178,7 @@ class CacheIndependenceTest extends MemberFixture {
   @Tag("long")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("extended")
   void watch_rightReturnsDuringTheReevaluation_endsWithAllWrites(boolean isCold) {
     approveAndRemoveBob(MANY, 12);
     Map<Value, Document> copy = follow(owner);
@@ -192,6 +195,7 @@ class CacheIndependenceTest extends MemberFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void watch_missingKeyArrives_reportsTheDecryptedEdit(boolean restarts) {
     fill(owner.pleach().createPrivateDatabase("owner"));
     notes(owner).insertOne(Document.of("_id", 0, "text", "x".repeat(70_000)));

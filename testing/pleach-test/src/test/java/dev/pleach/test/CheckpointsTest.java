@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * result.
  */
 @Tag("long")
+@Tag("extended")
 class CheckpointsTest {
   private static final String TABLE = "checkpoint";
   private static final int EDITS = 270;

@@ -30,12 +30,14 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks each cell of the tables in docs/explanation/conflicts.md, and each operation beside a
  * delete.
  */
+@Tag("long")
 class ConflictTableTest {
   private static final Path FIELD = Path.of("f");
   private static final String DELETE = "delete the document";

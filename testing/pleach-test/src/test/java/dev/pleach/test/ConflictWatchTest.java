@@ -10,9 +10,11 @@ import dev.pleach.docdb.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code Collection.watchConflicts}. */
+@Tag("long")
 class ConflictWatchTest {
   private final Team team = new Team(false);
   private final Collection ofAnn = team.collection(team.ann, "till");

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that devices repair a folder whose files are randomly late, lost, corrupt or outdated. */
 @Tag("long")
+@Tag("extended")
 class DamagedFolderProperties {
   private static final String ADDRESS = "folder:shared";
   private static final byte[] CORRUPT = new byte[100];

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests devices that sync only through a folder whose files are late, lost or corrupt. */
+@Tag("long")
 class DamagedFolderTest {
   private static final String ADDRESS = "folder:shared";
 

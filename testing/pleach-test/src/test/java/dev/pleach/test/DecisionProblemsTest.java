@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that admins learn what a decision has voided, and that the named remedies work. */
+@Tag("long")
 class DecisionProblemsTest {
   private static final CollectionRules RULES = CollectionRules.NONE.withField("paid", Role.ADMIN);
 

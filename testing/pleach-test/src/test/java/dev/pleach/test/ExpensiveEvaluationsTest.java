@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * ticker takes virtual time, so the cost of an evaluation is the number of its check points.
  * Simulated workers run only while the engine is idle.
  */
+@Tag("long")
 class ExpensiveEvaluationsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long READING_NANOS = 100_000;
@@ -338,7 +339,7 @@ class ExpensiveEvaluationsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void subscription_moreUndecidedDocumentsThanTheQueueHolds_missesNone() {
     Database phone = subscriber(slowEquals(1, 1));
     assertThat(awaitComplete(phone)).isEqualTo(Coverage.COMPLETE);

@@ -10,10 +10,12 @@ import dev.pleach.docdb.WatchStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests watches while the disk becomes full during a revocation. */
+@Tag("long")
 class FailedRefreshTest {
   /** Returns a copy that keeps an outdated document if an event has a wrong earlier state. */
   private static List<Document> follow(Collection collection) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * not affect the calls that follow the failure.
  */
 @Tag("long")
+@Tag("extended")
 class FailedRemovalTest {
   private static final Retention RETENTION = Retention.of(Duration.ofDays(1));
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.Assume;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
@@ -166,6 +167,7 @@ class FailureReportTest {
   }
 
   @Test
+  @Tag("long")
   void settle_withAnApplicationThatNeverStops_fails() {
     assertFails(
         "the network does not settle: ann still writes after one virtual day",

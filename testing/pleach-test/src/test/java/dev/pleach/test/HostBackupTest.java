@@ -18,9 +18,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the archive of a host contains everything that the host has confirmed. */
+@Tag("long")
 class HostBackupTest extends HostFixture {
   private byte[] backUp() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -17,11 +17,13 @@ import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions of which a part is lost or revoked. */
+@Tag("long")
 class IncompleteTransactionTest {
   @Test
   void demotion_whileACollectionIsDropped_losesNoPartOfATransaction() {

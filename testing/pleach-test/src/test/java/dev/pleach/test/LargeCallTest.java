@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the calls and changes that happen while a large call creates its blocks. */
 @Tag("long")
+@Tag("extended")
 class LargeCallTest {
   private static final int DOCUMENTS = 600;
   private static final Filter FIRST = Filter.eq("_id", "000");

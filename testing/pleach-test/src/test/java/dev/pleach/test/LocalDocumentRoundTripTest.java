@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the core and a database each read and edit what the other has written. */
 @Tag("long")
+@Tag("extended")
 class LocalDocumentRoundTripTest {
   private static final Filter ID = Filter.eq("_id", "x");
   private static final Path FIELD = Path.of("f");

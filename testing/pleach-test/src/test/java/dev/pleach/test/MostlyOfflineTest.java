@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a device that is rarely online. */
 @Tag("long")
+@Tag("extended")
 class MostlyOfflineTest {
   private static final int UPDATES_PER_DAY = 1_000;
   private static final int DOCUMENTS = 200;

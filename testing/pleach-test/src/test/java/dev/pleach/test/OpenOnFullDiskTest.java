@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills the disk at each write that opening a database makes. */
 @Tag("long")
+@Tag("extended")
 class OpenOnFullDiskTest {
   private int writesLeft;
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,7 @@ class PrivateDatabaseOptionsTest {
 
   @ParameterizedTest
   @EnumSource(CrashPoint.class)
+  @Tag("long")
   void privateDatabase_crashAtEachWrite_lastLinkRecoversTheDatabase(CrashPoint point) {
     TestDevice sample = network.device("sample");
     long before = sample.writeCount();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests combinations of purges that the model-based tester reaches only rarely. */
 @Tag("long")
+@Tag("extended")
 class PurgeRegressionTest {
   private static final Filter NOTE = Filter.eq("_id", "note");
 

@@ -19,11 +19,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the removals by a device that has used the recovery link are final. */
+@Tag("long")
 class RecoveryLinkTest extends MemberFixture {
   private final Invite recovery = Invite.parse(create(owner.pleach()));
   private final TestDevice reader = add("reader", Role.READ);

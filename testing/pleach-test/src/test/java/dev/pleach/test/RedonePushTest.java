@@ -9,10 +9,12 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.WriteResult;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a write with an increment and a push counts once after concurrent redos. */
+@Tag("long")
 class RedonePushTest {
   private static final Filter ACCOUNT = Filter.eq("_id", "a");
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.member.Role;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the device of a removed member signs out and joins again. */
+@Tag("long")
 class RemovedMemberDeviceTest extends MemberFixture {
   @Test
   void join_whileSeveralAdminsAreConnected_takesEffect() {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ class RestoreWithKeysTest extends MemberFixture {
   @ParameterizedTest
   @ValueSource(
       strings = {"restore", "restore new used", "used restore new", "restore used restart new"})
+  @Tag("long")
   void restore_writerWithAnyLink_keepsMemberLog(String steps) throws IOException {
     Invite used = invite("bob", Role.WRITE);
     join(node, used);

@@ -26,9 +26,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests the laws of undo and revert with random scripts of writes to a collection. */
 @PropertyDefaults(tries = 20, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+@Tag("long")
 class RevertLawsTest {
   private static final List<String> WHOLE_FIELDS = List.of("p", "o.p", "l.0");
 

@@ -30,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the removal of a member does not cost other members their edits. */
+@Tag("long")
+@Tag("extended")
 class RevertedErasureTest {
   private final Team team = new Team(true);
   private final TestDevice bob = team.join("bob", Role.ADMIN, "*");
@@ -132,7 +134,6 @@ class RevertedErasureTest {
   }
 
   @Test
-  @Tag("long")
   void revert_afterASubscriberHasEvictedItsEdit_mergesTheEdit() {
     TestDevice dan = team.network.device("dan");
     dan.pleach().setStoragePeers(Set.of(bob.peerId()));

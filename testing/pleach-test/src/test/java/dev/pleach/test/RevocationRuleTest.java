@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * lists the act.
  */
 @Tag("long")
+@Tag("extended")
 class RevocationRuleTest {
   private static final String NOTES = "notes";
   private static final Filter A = Filter.eq("_id", "a");

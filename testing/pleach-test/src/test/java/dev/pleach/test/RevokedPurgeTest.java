@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a revoked purge keeps valid writes whose originals no device has any more. */
 @Tag("long")
+@Tag("extended")
 class RevokedPurgeTest extends MemberFixture {
   private static final Filter ORDER = Filter.eq("_id", "order");
   private static final Document EXPECTED =

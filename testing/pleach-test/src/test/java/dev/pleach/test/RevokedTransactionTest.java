@@ -25,6 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that decisions keep or revoke a transaction of Bob as a whole. */
+@Tag("long")
+@Tag("extended")
 class RevokedTransactionTest {
   private static final Filter X = Filter.eq("_id", "x");
 
@@ -141,7 +143,6 @@ class RevokedTransactionTest {
   }
 
   @Test
-  @Tag("long")
   void largeTransaction_isAcceptedOverAnInterruptedLink() {
     TestDevice office = addOffice("bank");
     String text = "a".repeat(150_000);

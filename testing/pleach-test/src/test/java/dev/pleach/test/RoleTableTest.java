@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks each cell of the role table in docs/explanation/security.md. */
+@Tag("long")
 class RoleTableTest extends MemberFixture {
   private static List<List<String>> table() throws IOException {
     Path page = Path.of(System.getProperty("pleach.root", "../.."), "docs/explanation/security.md");

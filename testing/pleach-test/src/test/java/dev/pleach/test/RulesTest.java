@@ -27,9 +27,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests stored rules, and the comparison of write rules. */
+@Tag("long")
 class RulesTest {
   private static final CollectionRules PRICE = CollectionRules.NONE.withField("price", Role.ADMIN);
   private static final CollectionRules CREATOR = CollectionRules.NONE.withCreatorOnly();

@@ -17,11 +17,13 @@ import dev.pleach.simulator.CrashPoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which attachments a device needs, and when an attachment counts as saved. */
+@Tag("long")
 class SavedAttachmentsTest extends HostFixture {
   private static long unsent(TestDevice device) {
     return database(device).syncState().unsentAttachments();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Measures the allocation of all devices, which the network runs on the thread of the test. */
 @Tag("long")
+@Tag("extended")
 class SharedDeviceCostTest extends MemberFixture {
   private final ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final TestDevice tablet = network.device("tablet");

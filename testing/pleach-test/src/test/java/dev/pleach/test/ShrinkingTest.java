@@ -19,6 +19,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Tests the failure message that a user reads after jqwik has shrunk a false property. */
 @Tag("long")
+@Tag("extended")
 class ShrinkingTest {
   @Test
   void falseProperty_withAllFaults_shrinksToTheTwoStepsThatMatter() {

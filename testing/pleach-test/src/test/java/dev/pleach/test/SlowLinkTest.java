@@ -169,6 +169,7 @@ class SlowLinkTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PHOTO", "HISTORY"})
+  @Tag("long")
   void transfer_slowLinkWithPauses_sendsEachByteOnce(Load load) {
     assertTraffic(load, BYTES, 100, 300);
   }
@@ -176,6 +177,7 @@ class SlowLinkTest {
   @Tag("long")
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void transfer_anyBandwidthAndDelay_sendsEachByteOnce(Load load) {
     for (int kbit : List.of(32, 500, 10_000)) {
       assertTraffic(load, BYTES, kbit, kbit == 500 ? 20 : 1_000);
@@ -185,12 +187,14 @@ class SlowLinkTest {
   @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"LARGE_DOCUMENTS", "HISTORY", "BOTH_DIRECTIONS", "LIVE_WRITES"})
+  @Tag("extended")
   void transfer_moreThanTheCredit_sendsEachByteOnce(Load load) {
     assertTraffic(load, 4 * BYTES, 32, 1_000);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {20, 1_000})
+  @Tag("long")
   void write_duringPhoto_arrivesWithinTenSeconds(int roundTripMillis) {
     TestNetwork.run(
         1,
@@ -216,6 +220,7 @@ class SlowLinkTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void download_interrupted_repeatsAtMostOneChunk(boolean usesStream) {
     TestNetwork.run(
         1,
@@ -252,6 +257,7 @@ class SlowLinkTest {
    */
   @Tag("long")
   @Test
+  @Tag("extended")
   void transfer_shortDocuments_costsLittleMoreThanOnAFastLink() {
     double traffic = bytesOfShortDocuments(32) / (double) bytesOfShortDocuments(1_000_000);
     System.out.printf("short documents: %.3f%n", traffic);

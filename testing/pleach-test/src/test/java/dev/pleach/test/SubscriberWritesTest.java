@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the writes of a subscriber have the same results as those of a full device. */
 @Tag("long")
+@Tag("extended")
 class SubscriberWritesTest {
   private static final String JOBS = "jobs";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -138,6 +138,7 @@ class SubscriptionsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void documents_startAndStopMatching_arriveAndAreReportedAsRemoved(boolean isConnected) {
     TestDevice phone = subscriber("phone", region(1));
     phone.restart();
@@ -182,6 +183,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void subscribe_onTheOnlyTwoFullDevicesAtOnce_evictsNothing() {
     TestDevice bob = team.join("bob");
     connectAll();
@@ -194,6 +196,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void evictCollection_onlyAPartialPeerIsConnected_isDeferred() {
     TestDevice phone = subscriber("phone", Filter.all());
     connectAll();
@@ -205,6 +208,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void initialSync_fromAPartialPeer_isNotComplete() {
     TestDevice phone = subscriber("phone", region(7));
     TestDevice bob = team.join("bob", Role.WRITE, "none");
@@ -218,6 +222,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void fetch_moreThanTheCacheSize_evictsTheLeastRecentlyUsed() {
     TestDevice phone = team.join("phone", Role.WRITE, "none");
     connectAll();
@@ -241,6 +246,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void upsert_repeatedAfterEachEviction_countsEachTime() {
     TestDevice phone = subscriber("phone", region(1));
     connectAll();
@@ -257,6 +263,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void transaction_partlyOutsideTheSubscription_becomesVisible() {
     TestDevice phone = subscriber("phone", region(1));
     connectAll();
@@ -270,6 +277,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void eraseAndPurge_reachAPartialDevice() {
     TestDevice phone = subscriber("phone", Filter.in("_id", 1, 4));
     orders(ann).eraseById(1);
@@ -286,6 +294,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void revoke_onAPartialDevice_keepsTheMembersOtherWrites() {
     TestDevice bob = team.join("bob");
     TestDevice phone = subscriber("phone", region(1));
@@ -306,6 +315,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void sync_withSubscriptions_isCompleteOnlyWithAFullPeer() {
     TestDevice phone = subscriber("phone", region(1));
     connectAll();
@@ -326,6 +336,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void stopHostingAt_onAPartialDevice_isRefused() {
     TestDevice phone = subscriber("phone", Filter.all());
     connectAll();
@@ -338,6 +349,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void syncAll_whileTheMemberIsRemoved_takesEffectWithTheNextGrant() {
     TestDevice bob = team.join("bob");
     connectAll();
@@ -353,6 +365,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void relay_servesOnlyIds() {
     TestDevice relay = team.join("relay", Role.RELAY, "*");
     TestDevice phone = team.join("phone", Role.WRITE, "none");
@@ -369,6 +382,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void query_byAMemberThatBecameARelay_isNotEvaluated() {
     TestDevice phone = subscriber("phone", region(7));
     connectAll();
@@ -381,6 +395,7 @@ class SubscriptionsTest {
   @ParameterizedTest
   @EnumSource(names = {"BOTH", "PUSH"})
   @Tag("long")
+  @Tag("extended")
   void peerFilter_sendsOnlyTheChosenDocuments(Direction direction) {
     TestDevice office = team.join("office", Role.WRITE, "none");
     subscriptions(ann).setPeerFilter(office.peerId(), region(1));
@@ -400,6 +415,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void pullOnly_documentStopsMatchingOffline_isEvictedUnlessEdited() {
     TestDevice phone = team.join("phone", Role.WRITE, "none");
     subscriptions(phone).subscribe("mine", region(1));
@@ -415,6 +431,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void traffic_dependsOnlyOnTheMatchingDocuments() {
     orders(ann).insertMany(IntStream.range(6, 900).mapToObj(id -> order(id, id % 3)).toList());
     TestDevice phone = team.join("phone", Role.WRITE, "none");
@@ -437,6 +454,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void query_repeatedAfterEachEviction_isAnsweredPromptly() {
     TestDevice phone = subscriber("phone", region(1));
     connectAll();
@@ -450,6 +468,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void filters_aboveTheRate_areServedLater() {
     TestDevice phone = subscriber("phone", region(1));
     connectAll();
@@ -463,6 +482,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void filter_exceedsThePeersMemory_isRefusedWithTheReason() {
     System.setProperty("pleach.subscriptions.documentsMax", "4");
     try {
@@ -479,6 +499,7 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void subscribe_aboveALimit_isRefusedAndChangesNothing() {
     Subscriptions all = subscriptions(ann);
     assertThatThrownBy(

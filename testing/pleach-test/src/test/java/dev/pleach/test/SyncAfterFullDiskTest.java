@@ -8,8 +8,10 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class SyncAfterFullDiskTest {
   @Test
   void newDocuments_afterTheDiskWasFullForLong_arriveWithinHalfAMinute() {

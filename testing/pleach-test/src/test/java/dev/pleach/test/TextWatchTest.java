@@ -23,6 +23,7 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterProperty;
 
 /** Tests the patches and the edits of {@link Collection#watchText}. */
@@ -88,6 +89,7 @@ class TextWatchTest {
   }
 
   @Property(tries = 60)
+  @Tag("long")
   void patches_concurrentEditsOfAnyKind_rebuildTheStoredText(@ForAll long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     int id = nextId++;

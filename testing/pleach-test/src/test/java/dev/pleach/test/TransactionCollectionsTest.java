@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for which collections the received part of a transaction waits. */
+@Tag("long")
 class TransactionCollectionsTest {
   /** Moves 1 from the till into a collection, which is created if necessary. */
   private static void moveInto(Team team, String collection) {
@@ -116,9 +117,9 @@ class TransactionCollectionsTest {
   }
 
   /** A relay never reports a document as visible, so only the catalogue can end the wait. */
-  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"unselected", "dropped", "erased"})
+  @Tag("extended")
   void collectionThatWillNotBeSynced_behindARelay_isNotAwaited(String reason) {
     try (Team team = new Team(true)) {
       TestDevice relay = team.join("relay", Role.RELAY, "*");

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterProperty;
 
 /** Compares concurrent typed updates with the equivalent untyped updates of a stored default. */
@@ -69,6 +70,7 @@ class TypedMergeTest {
   }
 
   @Property(tries = 400)
+  @Tag("long")
   void updateOne_anyDepthAndDefault_mergesLikeTheUntypedUpdate(@ForAll long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     boolean isEmpty = random.nextBoolean();

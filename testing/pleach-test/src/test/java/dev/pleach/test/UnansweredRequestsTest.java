@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a late or missing answer never counts as an absent document. Times are virtual. */
+@Tag("long")
 class UnansweredRequestsTest {
   private static final Filter REMOTE = Filter.eq("_id", "remote");
   private static final Update INCREMENT = Update.inc("n", 1);
@@ -110,9 +111,9 @@ class UnansweredRequestsTest {
         .hasMessageContainingAll("\"remote\"", "did not answer", "when a peer is connected");
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void update_duringTransfer_overtakesTheTransfer(Load load) throws IOException {
     start(load);
     Duration time =
@@ -121,8 +122,8 @@ class UnansweredRequestsTest {
     assertThat(time).isLessThan(Duration.ofMinutes(1));
   }
 
-  @Tag("long")
   @Test
+  @Tag("extended")
   void update_subscribedDocumentsStillQueued_overtakeTheFirstSync() throws IOException {
     start(Load.FIRST_SYNC);
     assertThat(here.updateMany(Filter.in("_id", 0, 7, 15, 29), INCREMENT).matchedCount())
@@ -130,9 +131,9 @@ class UnansweredRequestsTest {
     assertThat(here.countDocuments()).isLessThan(16);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void update_linkDiesDuringTransfer_throwsAfterSeconds(Load load) throws IOException {
     start(load);
     network.pauseConnections(Duration.ofMinutes(1));
@@ -140,8 +141,8 @@ class UnansweredRequestsTest {
         .isLessThan(FEW_SECONDS);
   }
 
-  @Tag("long")
   @Test
+  @Tag("extended")
   void close_insertWaitsBehindATransfer_storesTheInsert() throws IOException {
     start(Load.FIRST_SYNC);
     var insert = here.insertOneAsync(Document.of("_id", "new", "mine", true));

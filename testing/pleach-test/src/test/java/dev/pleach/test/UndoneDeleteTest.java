@@ -25,11 +25,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the undo or revert of a delete restores the original document. */
+@Tag("long")
 class UndoneDeleteTest {
   private static final Filter X = Filter.eq("_id", "x");
   private static final Filter TWINS = Filter.in("_id", "deleted", "twin");

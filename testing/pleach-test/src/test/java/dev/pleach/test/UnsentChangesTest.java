@@ -13,12 +13,14 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that evicting and leaving keep the changes that exist only on one device. */
+@Tag("long")
 class UnsentChangesTest {
   private static Document visit(String id) {
     return Document.of("_id", id, "note", "visit of " + id);

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ class UpgradeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
+  @Tag("long")
   void start_killedDuringTheReevaluation_restoresTheDocument(int write) {
     cat.crashAtWrite(write, CrashPoint.AFTER_COMMIT);
     cat.start();

@@ -100,6 +100,7 @@ class WaitsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void wait_withoutPeer_endsAtTheVirtualTimeoutOrAtClose(Wait wait) {
     network.settle();
     if (wait.atTimeout != NO_TIMEOUT) {
@@ -191,6 +192,7 @@ class WaitsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 8})
+  @Tag("long")
   void awaitInSync_peersKeepConnecting_waitsOnlyForTheFirstEight(int localJoins) {
     team.connect();
     CompletableFuture<Void> join = beginJoin(bob);
@@ -250,6 +252,7 @@ class WaitsTest {
 
   @Tag("long")
   @Test
+  @Tag("extended")
   void awaitInSync_peerWithAnInterruptedJoin_waitsForItsCollections() {
     for (int frames = 5; frames < 30; frames++) {
       try (Team team = new Team(true)) {

@@ -22,10 +22,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares random unawaited writes with a map that receives the same writes one at a time. */
+@Tag("long")
 class WriteOrderModelTest {
   private static final List<String> NAMES = List.of("a", "b");
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * <p>The comparison between JDK versions needs a JDK 25 in JAVA25_HOME.
  */
 @Tag("long")
+@Tag("extended")
 class CrossJvmDeterminismTest {
   private static final int SEEDS = 8;
   private static final int PEERS_MAX = 4;

@@ -46,6 +46,7 @@ class EngineSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void manyScenarios_convergeUnderAllFaults() {
     assertConverged(
         runSeeds(Seeds.scaled(400), Seeds.scaled(100)),
@@ -54,6 +55,7 @@ class EngineSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void regressionSeeds_pass() {
     ScenarioTotals totals = new ScenarioTotals();
     RandomScenarios.runAll(LongStream.of(REGRESSION_SEEDS), seed -> 2, totals::add);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * who requested the work. No call therefore waits long for the work of another call.
  */
 @Tag("long")
+@Tag("extended")
 class EngineTaskDurationTest {
   private static final long MAX_TASK_NANOS = 10_000_000L;
   private static final int DOCUMENTS = 40;

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
  * converge, no erased data remains or reappears, and no other data is lost.
  */
 @Tag("long")
+@Tag("extended")
 class ErasureProperties {
   @Test
   void randomScenarios_eraseEverywhereAndLoseNoOtherData() {

@@ -29,12 +29,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that a private database withstands devices whose software ignores the rules. Alice is the
  * owner. Every device that she invites is honest until the device is compromised.
  */
+@Tag("long")
 class HostileMembersTest {
   private static final Duration SYNC_TIME = Duration.ofSeconds(30);
 

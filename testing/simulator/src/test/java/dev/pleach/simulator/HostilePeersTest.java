@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dpleach.simulator.seed=SEED}.
  */
 @Tag("long")
+@Tag("extended")
 class HostilePeersTest {
   private static final int DOCUMENTS = 4;
   private static final int HONEST = 4;

@@ -47,6 +47,7 @@ class MultiPeerRegressionTest {
    * and crosses each link once.
    */
   @Test
+  @Tag("long")
   void defra4010_chainRelays() {
     List<SimulatedHost> line = startHosts(10);
     for (int i = 1; i < line.size(); i++) {
@@ -64,6 +65,7 @@ class MultiPeerRegressionTest {
 
   /** The writers have stopped before the new peer connects. */
   @Test
+  @Tag("long")
   void orbit1163_relayedEntriesAreKept() {
     List<SimulatedHost> all = startHosts(3);
     all.get(1).follow(all.get(0));
@@ -104,6 +106,7 @@ class MultiPeerRegressionTest {
 
   /** All peers run overlapping exchanges with each other, and some peers restart in between. */
   @Test
+  @Tag("long")
   void amrepo17_overlappingSyncs() {
     List<SimulatedHost> all = startHosts(5);
     for (SimulatedHost one : all) {
@@ -130,6 +133,7 @@ class MultiPeerRegressionTest {
   /** Ten writers are connected to a hub, and each makes a hundred writes per second. */
   @Test
   @Tag("long")
+  @Tag("extended")
   void amclassic367_simultaneousWriters() {
     List<SimulatedHost> all = startHosts(11);
     all.subList(1, 11).forEach(writer -> writer.follow(all.get(0)));

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that a replication pool waits for every honest member, and does not wait for a hostile
  * member.
  */
+@Tag("long")
 class PoolMembersTest {
   private static final EnginePeer.Setting SETTING = EnginePeer.Setting.of(4);
 
@@ -40,7 +41,7 @@ class PoolMembersTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STRANGERS") // violates no rule
-  @Tag("long")
+  @Tag("extended")
   void awaitInSync_withHostileMember_completes(HostileScript script) {
     SimulatedHost alice = world.host("alice", SETTING.engine());
     SimulatedHost bob = world.host("bob", SETTING.engine());

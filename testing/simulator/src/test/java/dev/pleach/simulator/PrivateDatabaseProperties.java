@@ -18,6 +18,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @org.junit.jupiter.api.Tag("long")
 @Tag("long")
+@org.junit.jupiter.api.Tag("extended")
+@Tag("extended")
 class PrivateDatabaseProperties {
   @Provide("scenarios")
   Arbitrary<List<Integer>> scenarios() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Tests that two peers converge after their connection is closed and reopened many times, with an
  * edit each time.
  */
+@Tag("long")
 class ReconnectTest {
   /**
    * The time to converge, measured from when both ends are connected. The next anti-entropy round
@@ -157,7 +158,7 @@ class ReconnectTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void manyBrokenConnections_manySeeds_lastEditArrives() {
     for (long seed = 0; seed < Seeds.scaled(100); seed++) {
       breakRepeatedly(seed, 100);
@@ -165,7 +166,7 @@ class ReconnectTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void manyExplicitReconnects_manySeeds_lastEditArrives() {
     for (long seed = 0; seed < Seeds.scaled(500); seed++) {
       disconnectAndRedialRepeatedly(seed, 20);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * guarantees.
  */
 @Tag("long")
+@Tag("extended")
 class SyncCostTest {
   private static final CaseConditions COLD = CaseConditions.DEFAULT;
   private static final Digest NO_TRACE = Digest.sha256(new byte[0]);

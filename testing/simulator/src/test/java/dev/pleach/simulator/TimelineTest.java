@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the event ordering, cancellation and error detection of {@link Timeline}. */
@@ -56,6 +57,7 @@ class TimelineTest {
   }
 
   @Test
+  @Tag("long")
   void runFor_livelock_throws() {
     Runnable[] again = new Runnable[1];
     again[0] = () -> timeline.after(Duration.ZERO, again[0]);

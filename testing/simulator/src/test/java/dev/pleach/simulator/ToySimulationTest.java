@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * deterministic, and injected bugs are detected.
  */
 @Tag("long")
+@Tag("extended")
 class ToySimulationTest {
   private static final int SEEDS = 200;
 

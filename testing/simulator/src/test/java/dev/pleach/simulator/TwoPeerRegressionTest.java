@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * names come from the list of these bugs and must never change.
  */
 @Tag("long")
+@Tag("extended")
 class TwoPeerRegressionTest {
   private static final Duration RTT = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that {@link TArrayDeque} behaves like the JDK's {@link ArrayDeque}. */
+@Tag("long")
 class TArrayDequeTest {
   private static Object step(Deque<Integer> deque, int kind, int number) {
     switch (kind) {

@@ -27,6 +27,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.From;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.assertj.core.data.Offset;
@@ -147,6 +148,7 @@ class AggregationProperties {
   }
 
   @Property
+  @Tag("long")
   void lookup_anyFields_equalsOneQueryPerDocument(
       @ForAll("fields") String local, @ForAll("fields") String foreign) {
     List<Document> expected = new ArrayList<>();

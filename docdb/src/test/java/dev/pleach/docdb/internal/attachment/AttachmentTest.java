@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests storing and reading attachments, and fetching attachments from peers. */
+@Tag("long")
 class AttachmentTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int CHUNK_BYTES = AttachmentLayout.PIECE_BYTES;
@@ -103,7 +104,7 @@ class AttachmentTest {
 
   /** Above this length, the list of chunk hashes needs more than one chunk. */
   @Test
-  @Tag("long")
+  @Tag("extended")
   void put_largeAttachment_usesTwoLevelsOfChunkHashes() throws IOException {
     byte[] bytes = bytes(AttachmentLayout.HASHES_PER_PIECE * CHUNK_BYTES + 1);
     assertThat(AttachmentLayout.rootLevel(bytes.length)).isEqualTo(2);
@@ -191,7 +192,7 @@ class AttachmentTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void fetchAsync_fetchesAllChunksOrReportsTheMissingAttachment() throws IOException {
     byte[] bytes = bytes(40 * CHUNK_BYTES + 5);
     Collection bobTodos = share(put(alice, bytes));

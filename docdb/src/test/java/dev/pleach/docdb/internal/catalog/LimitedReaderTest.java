@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members that may read only some collections of a private database. */
+@Tag("long")
 class LimitedReaderTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -203,7 +204,7 @@ class LimitedReaderTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void write_withConcurrentlyCreatedKey_isVisibleOnceKeyArrivesAfterRestart() {
     Node bob = newNode();
     Node relay = newNode();

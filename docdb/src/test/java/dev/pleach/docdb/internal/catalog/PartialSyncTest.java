@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a phone that syncs only some collections of a database, while a server stores all
  * collections.
  */
+@Tag("long")
 class PartialSyncTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final List<String> ALL_NAMES =

@@ -12,6 +12,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Tests filter matching and value ordering against {@link FilterOracle}, and JSON round trips, with
@@ -34,6 +35,7 @@ class FilterProperties {
   }
 
   @Property(tries = 5_000, edgeCases = EdgeCasesMode.NONE)
+  @Tag("long")
   void matches_anyFilter_agreesWithTheOracle(
       @ForAll("filters") Value filter, @ForAll("documents") Document document) {
     Document filterDocument = Document.of(((Value.MapValue) filter).entries());

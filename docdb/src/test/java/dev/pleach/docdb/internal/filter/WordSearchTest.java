@@ -96,6 +96,7 @@ class WordSearchTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void text_everyCodePoint_separatesWordsOrMatchesItsPlainForm() {
     WordSearch neighbours = WordSearch.parse("left right 47 11");
     for (int codePoint = 0; codePoint <= Character.MAX_CODE_POINT; codePoint++) {
@@ -149,6 +150,7 @@ class WordSearchTest {
   }
 
   @Test
+  @Tag("long")
   void find_randomNotesAndSearches_equalsFullScan() {
     Random random = new Random(1);
     try (Node node = Node.isolated()) {
@@ -186,6 +188,7 @@ class WordSearchTest {
   }
 
   @Test
+  @Tag("long")
   void stream_anotherThreadEditsOtherWords_returnsTheSnapshot() {
     try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");

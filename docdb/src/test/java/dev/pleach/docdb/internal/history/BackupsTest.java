@@ -48,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests backups and exported documents, using two nodes that never connect to each other. */
+@Tag("long")
 class BackupsTest {
   @TempDir private Path folder;
   private final Node one = Node.isolated();
@@ -107,7 +108,6 @@ class BackupsTest {
    * from one document to another.
    */
   @Test
-  @Tag("long")
   void backup_duringWrites_isAConsistentSnapshot() throws IOException {
     Database database = pleach.createDatabase();
     Collection accounts = database.createCollection("accounts");
@@ -150,7 +150,6 @@ class BackupsTest {
 
   /** A purge writes its record as a new document, whose id the backup may already have passed. */
   @Test
-  @Tag("long")
   void backup_duringHistoryPurges_containsAllDocumentsAndACompleteLongHistory() throws IOException {
     Database database = create(true);
     Collection todos = database.collection("todos");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * members.
  */
 @Tag("long")
+@Tag("extended")
 class ConcurrentPurgeTest {
   private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
   private final InMemNetwork network = InMemNetwork.on(networkExecutor);

@@ -26,6 +26,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests field histories and diffs, using {@link Collection#at} as the oracle. */
@@ -55,6 +56,7 @@ class HistoryTest {
   }
 
   @Property(tries = 6, shrinking = ShrinkingMode.OFF)
+  @Tag("long")
   void fieldHistoryAndDiff_randomEdits_agreeWithThePastStates(@ForAll long seed) {
     try (NodePair pair = new NodePair()) {
       Random random = new Random(seed);

@@ -29,9 +29,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the memory budget, the time limit and the interruption of queries. */
+@Tag("long")
 class QueryLimitsTest {
   private static final String UNWOUND = "{'$set':{'r':{'$range':[0,100]}}},{'$unwind':'$r'},";
   private static final Duration SHORT = Duration.ofMillis(20);

@@ -19,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -126,6 +127,7 @@ class MessagesTest {
   }
 
   @Test
+  @Tag("long")
   void ephemeralValues_peerDisconnected_expireAfterTheirLifetime() throws InterruptedException {
     EphemeralValues atBob = bob.pleach().topic("here").shareValues(LONG_LIFETIME);
     EphemeralValues atAlice = alice.pleach().topic("here").shareValues(Duration.ofSeconds(1));

@@ -33,9 +33,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests creating, using, updating and dropping the indexes of a collection. */
+@Tag("long")
 class IndexTest {
   private static final List<String> CITIES = List.of("Graz", "Linz", "Wien");
 

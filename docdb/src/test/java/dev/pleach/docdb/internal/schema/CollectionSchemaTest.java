@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -241,6 +242,7 @@ class CollectionSchemaTest {
   }
 
   @Test
+  @Tag("long")
   void schema_onRocksDb_survivesARestart(@TempDir Path directory) {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
     try (Store store = RocksStores.open(RocksStoreOptions.of(directory));

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -169,6 +170,7 @@ class SchemaEvolutionTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @Tag("long")
   void randomConcurrentWrites_loseNoData(int seed) {
     Random random = new Random(seed);
     Map<String, Integer> counts = new HashMap<>(Map.of("first", 0));

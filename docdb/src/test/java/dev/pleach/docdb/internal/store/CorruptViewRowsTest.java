@@ -36,9 +36,11 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that view rows that are corrupt on disk are rebuilt from the documents. */
+@Tag("long")
 class CorruptViewRowsTest {
   private static final int DOCUMENT_COUNT = 300;
   private static final byte[] EMPTY_KEY = {};

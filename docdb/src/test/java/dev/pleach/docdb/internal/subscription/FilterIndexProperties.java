@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Tests that the index of filters finds every matching filter, and few others. */
 class FilterIndexProperties {
@@ -51,6 +52,7 @@ class FilterIndexProperties {
   }
 
   @Property(tries = 1_000)
+  @Tag("long")
   void candidates_containEveryMatchingFilter(@ForAll long seed) {
     Random random = new Random(seed);
     FilterIndex<Filter> index = new FilterIndex<>();

@@ -24,6 +24,7 @@ import net.jqwik.api.Tag;
 
 /** Tests the properties of undo and redo with random writes. */
 @Tag("long")
+@Tag("extended")
 class UndoProperties {
   private static final Filter DOCUMENT_A = Filter.eq("_id", "a");
 

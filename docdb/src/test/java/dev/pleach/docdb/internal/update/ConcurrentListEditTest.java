@@ -19,9 +19,11 @@ import dev.pleach.docdb.internal.write.CollectionWriter;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how concurrent edits of one list are merged. */
+@Tag("long")
 class ConcurrentListEditTest {
   private final NodePair pair = new NodePair();
   private final Collection aliceCollection = pair.aliceCollection();

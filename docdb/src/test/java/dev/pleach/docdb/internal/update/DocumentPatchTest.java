@@ -16,6 +16,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -125,6 +126,7 @@ class DocumentPatchTest {
   }
 
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
+  @Tag("long")
   void apply_patchFromCurrentState_producesChangedDocument(
       @ForAll("documents") Document before, @ForAll("documents") Document after) {
     SimulatedReplica copy = new SimulatedReplica(1);

@@ -93,6 +93,7 @@ class OperatorPairsTest {
 
   @Tag("long")
   @Test
+  @Tag("extended")
   void everyOperatorPair_onEveryFieldType_converges() {
     List<Document> documents = new ArrayList<>();
     forEveryPair((base, i, j) -> documents.add(json(base).with("_id", base + i + "-" + j)));

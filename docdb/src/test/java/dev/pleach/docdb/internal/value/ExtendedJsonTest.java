@@ -15,6 +15,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,7 @@ class ExtendedJsonTest {
         "9223372036854775807.0 | 9223372036854775807",
         "922337203685477580.7e1 | 9223372036854775807",
       })
+  @Tag("long")
   void parse_validValue_isWrittenInRelaxedFormAndRoundTripsThroughTheStore(
       String input, String expected) {
     Document document = json("{'_id':1,'x':" + input + "}");

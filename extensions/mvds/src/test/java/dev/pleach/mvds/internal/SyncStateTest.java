@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +158,7 @@ class SyncStateTest {
   }
 
   @Test
+  @Tag("long")
   void next_manyRecords_boundsPayloadsAndSendsEveryRecord() {
     state.online(PEER, now);
     for (int i = 0; i < 5_000; i++) {
@@ -189,6 +191,7 @@ class SyncStateTest {
   }
 
   @Test
+  @Tag("long")
   void offer_beyondRequestLimit_isRequestedWhenOfferedAgain() {
     state.online(PEER, now);
     for (int i = 0; i < SyncState.REQUESTS_MAX; i++) {

@@ -10,10 +10,12 @@ import java.util.Optional;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 
 /** Tests that random messages survive encoding and parsing by {@link WireMessage}. */
 @PropertyDefaults(tries = 100)
+@Tag("long")
 class WirePropertyTest {
   @Property
   void parse_encodedMessage_returnsEqualMessage(

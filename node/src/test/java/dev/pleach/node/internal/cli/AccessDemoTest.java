@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessDemoTest {
   @Test
   @Tag("long")
+  @Tag("extended")
   void accessDemo_allSteps_succeed(@TempDir Path folder) {
     CommandRun run = CommandRun.of("demo", "--access", "--data", folder.toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();

@@ -145,6 +145,7 @@ class EncryptedDirectoryTest {
 
   @Tag("long")
   @Test
+  @Tag("extended")
   void encrypt_existingData_keepsAllDocuments() throws IOException {
     byte[] address;
     List<JsonNode> written;
@@ -170,6 +171,7 @@ class EncryptedDirectoryTest {
 
   @Tag("long")
   @Test
+  @Tag("extended")
   void killDuringWrites_thenPasswordChange_keepsAcknowledgedWrites() throws IOException {
     Set<String> acknowledged = new HashSet<>();
     try (NodeProcess node = startEncrypted("--encrypt")) {

@@ -98,6 +98,7 @@ class HostingTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void server_printedAddress_relaysAndHostsAfterRestart() {
     List<String> options =
         List.of("--server", "127.0.0.1", "--listen", "/ip4/127.0.0.1/tcp/0", "--host-quota", "5MB");

@@ -133,6 +133,7 @@ class NonAsciiWithoutLocaleTest {
    */
   @Tag("long")
   @Test
+  @Tag("extended")
   void dataDirectory_misplacedByEarlierRelease_isFound() throws IOException, InterruptedException {
     Path misplaced = Files.createDirectories(folder.resolve("old/Zo??"));
     Store store = RocksStores.open(RocksStoreOptions.of(misplaced.resolve("x")));

@@ -14,6 +14,7 @@ class OfflineDemoTest {
 
   @Tag("long")
   @Test
+  @Tag("extended")
   void offlineDemo_nodesNeverOnlineTogether_converge() {
     CommandRun run =
         CommandRun.of("demo", "--offline", "--data", folder.resolve("demo").toString());

@@ -73,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The folder of format 7 adds a collection "diaries" to each database. Its document "long" has a
  * checkpoint and pack summaries.
  */
+@Tag("long")
 class OldFormatsTest {
   @TempDir private Path folder;
 
@@ -159,7 +160,6 @@ class OldFormatsTest {
   }
 
   @Test
-  @Tag("long")
   void format2_longDocument_isUnchangedAndPackedAfterFirstRead() {
     Document diary = Document.of("_id", "diary").with("last", "entry 199");
     for (int start = 0; start < 3; start++) {
@@ -219,7 +219,6 @@ class OldFormatsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"generations", "format-5", "format-6"})
-  @Tag("long")
   void purgedDocuments_areCompleteAndEditableAndSyncToNewDevice(String data) {
     assertVerifies(data);
     for (int start = 0; start < 2; start++) {
@@ -290,7 +289,6 @@ class OldFormatsTest {
 
   /** The stores are open together, because each conversion starts after a delay. */
   @Test
-  @Tag("long")
   void earlierFormats_conversion_keepsAllDocuments() throws IOException {
     List<String> folders =
         List.of("alice", "dave", "format-3", "format-4", "generations", "format-5");

@@ -39,6 +39,7 @@ class OutOfMemoryWatchdogTest {
 
   @Tag("long")
   @Test
+  @Tag("extended")
   void sort_largerThanHeap_isRefusedAndLosesNoData() throws IOException {
     Path data = folder.resolve("data");
     Path log = folder.resolve("node.log");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * address of one node.
  */
 @Tag("integration")
+@Tag("extended")
 class PeerDiscoveryTest {
   @TempDir private Path folder;
   private final List<NodeProcess> nodes = new ArrayList<>();

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code pleach replay} with traces whose edits are too large for one block. */
 @Tag("integration")
+@Tag("extended")
 class ReplayCommandTest {
   @TempDir private Path folder;
 

@@ -127,6 +127,7 @@ class SignallingRoomTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void joinRoom_requiredTokenMissing_isLogged() throws Exception {
     Path key = Files.write(folder.resolve("signal.key"), new byte[32]);
     SignalProcess signal = startSignal("--key", key.toString());
@@ -163,6 +164,7 @@ class SignallingRoomTest {
    */
   @Tag("long")
   @Test
+  @Tag("extended")
   void threeNodes_convergeBecomeIdleAndSurviveServerRestart() throws Exception {
     SignalProcess first = startSignal();
     NodeProcess alice = inRoom("alice", first.url());
@@ -200,6 +202,7 @@ class SignallingRoomTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void ywebrtc43_severalSignallingServers_anyOneIsEnough() throws Exception {
     SignalProcess dead = startSignal();
     dead.kill();

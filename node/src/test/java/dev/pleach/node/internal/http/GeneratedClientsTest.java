@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * installs.
  */
 @Tag("interop")
+@Tag("extended")
 class GeneratedClientsTest {
   private static final Path ROOT = ReferenceFile.ROOT.toAbsolutePath();
   private static final Path NODE = ROOT.resolve("target/interop/bin/node");

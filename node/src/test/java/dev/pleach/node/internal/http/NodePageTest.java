@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the web page of a node in headless Chromium. */
 @Tag("interop")
 @Timeout(180)
+@Tag("extended")
 class NodePageTest {
   private static final Path SCREENSHOTS =
       Path.of(System.getProperty("pleach.root", "..")).resolve("node/target");

@@ -50,6 +50,7 @@ class MonitorTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void health_engineHangs_isReportedWithoutBlocking() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     try (Monitor monitor = new Monitor(new Counters(), nanos::get);

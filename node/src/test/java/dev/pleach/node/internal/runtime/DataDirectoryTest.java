@@ -76,6 +76,7 @@ class DataDirectoryTest {
   }
 
   @Test
+  @Tag("long")
   void sqliteDirectory_opensWithDocumentsAndCannotBeEncrypted(@TempDir Path folder) {
     try (Store store = SqliteStore.open(folder.resolve("pleach.db"));
         Pleach program =

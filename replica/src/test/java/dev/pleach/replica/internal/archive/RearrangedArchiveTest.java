@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * moved or changed. Such an archive is either rejected or imported. In both cases the store stays
  * consistent and can still import the original archive.
  */
+@Tag("long")
 class RearrangedArchiveTest {
   /** A list and the sections that follow it. */
   private record Run(ArchiveFormat.BlockList list, List<CarBlock> sections) {}

@@ -39,12 +39,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that an exported archive is imported completely and with verification, and that an invalid
  * archive is rejected.
  */
+@Tag("long")
 class StoreExportTest {
   private static final PeerId SELF = new PeerId(Histories.key(900).publicKey());
   private static final DatabaseId DATABASE = DatabaseId.of(new byte[32]);

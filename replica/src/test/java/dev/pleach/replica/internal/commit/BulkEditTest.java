@@ -27,6 +27,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests requests with so many edits that their new documents are not cached. */
 class BulkEditTest {
@@ -46,6 +47,7 @@ class BulkEditTest {
   }
 
   @Example
+  @Tag("long")
   void editMany_newDocuments_signsEachAndEvictsNoCachedDocument() {
     device.set("in use", "title", "x");
 
@@ -68,6 +70,7 @@ class BulkEditTest {
   }
 
   @Property(tries = 10, shrinking = ShrinkingMode.OFF)
+  @Tag("long")
   void editMany_batchEditsSameNewDocuments_listenersViewsAndReadsAgree(@ForAll long seed) {
     new BulkEditTest().runScenario(new Random(seed));
   }

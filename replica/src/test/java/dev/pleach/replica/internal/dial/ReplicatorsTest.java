@@ -21,6 +21,7 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when {@link Replicators} redials peers that are absent or whose connections end. */
@@ -164,6 +165,7 @@ class ReplicatorsTest {
   }
 
   @Test
+  @Tag("long")
   void redial_manyWrites_happensAtMostFourTimesPerMinute() {
     LongOutage outage = new LongOutage();
     int before = outage.dials.dials;
@@ -183,6 +185,7 @@ class ReplicatorsTest {
    * connections.
    */
   @Test
+  @Tag("long")
   void redial_shortConnections_waitsSecondsUntilOneIsStable() {
     KeyStore keys = keys(1);
     DialCountingTransport dials = new DialCountingTransport(transport(keys), true);

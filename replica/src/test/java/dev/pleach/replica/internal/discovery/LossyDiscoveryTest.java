@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * Tests discovery and sync among many peers that initially know only one peer, on a network that
  * loses three in ten broadcast messages.
  */
+@Tag("extended")
 class LossyDiscoveryTest {
   private static final Topic TOPIC = new Topic("a secret of the hedge");
   private static final double LOSS = 0.3;

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -140,6 +141,7 @@ class BlockForwardingTest {
    * them.
    */
   @Test
+  @Tag("long")
   void deliver_longChain_retainsSignaturesAtIntervals() {
     List<SignedBlock> chain = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
@@ -155,6 +157,7 @@ class BlockForwardingTest {
 
   /** A signed descendant may arrive early, and then waits for the blocks that it depends on. */
   @Test
+  @Tag("long")
   void deliver_signedDescendantsSentEarly_isNotReportedAsFlood() {
     SignedBlock first = histories.next(1);
     SignedBlock missingParent = histories.next(2);

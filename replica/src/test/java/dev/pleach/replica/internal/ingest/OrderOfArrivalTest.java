@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * several peers, repeatedly, and partly without signatures, while peers disconnect, engines restart
  * and memory is short. In the end, all replicas that were offered every block are equal.
  */
+@Tag("long")
 class OrderOfArrivalTest {
   private static final int SEEDS = 40;
 

@@ -10,6 +10,7 @@ import dev.pleach.replica.ReplicaOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -113,6 +114,7 @@ class OrphanBufferTest {
   }
 
   @Test
+  @Tag("long")
   void deliver_evictedOrphan_reportsMissingParentAgain() {
     ReceiverFixture side = new ReceiverFixture();
     SignedBlock orphan = orphan();

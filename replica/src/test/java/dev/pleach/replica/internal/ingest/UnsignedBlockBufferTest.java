@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the release order and the capacity limits of {@link UnsignedBlockBuffer}. */
@@ -110,6 +111,7 @@ class UnsignedBlockBufferTest {
   }
 
   @Test
+  @Tag("long")
   void offer_manyDocumentsAndPeers_countsBytesPerPeer() {
     for (long seed = 0; seed < 20; seed++) {
       Random random = new Random(seed);

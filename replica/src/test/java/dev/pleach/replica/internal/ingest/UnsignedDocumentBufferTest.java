@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the limit on the length of a chain that one signature releases from {@link
  * UnsignedDocumentBuffer}.
  */
+@Tag("long")
 class UnsignedDocumentBufferTest {
   private static final SigningKey KEY = Histories.key(1);
   private static final int PAYLOAD = 262_144;

@@ -56,6 +56,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests purges with invalid input, corrupt data and failing writes. */
+@Tag("long")
 class PurgeGuardsTest {
   private static final DocumentName NAME = Histories.NAME;
   private static final DocumentName OTHER = Histories.name("other");
@@ -182,7 +183,7 @@ class PurgeGuardsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void record_ofNonAdmin_isDeletedAndAdmitsNoStub() {
     ManualScheduler scheduler = new ManualScheduler();
     InMemNetwork network = InMemNetwork.on(scheduler::run);
@@ -251,7 +252,7 @@ class PurgeGuardsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void consolidation_outdatedRecordListsUnknownBlock_ends() {
     Block dead = writeHistory(device).get(1).block();
     Block unknown = new Histories(NAME).next(3).block();
@@ -503,7 +504,7 @@ class PurgeGuardsTest {
   /** The second purge also deletes the record of the first purge. */
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-  @Tag("long")
+  @Tag("extended")
   void purge_failsAtEveryWrite_completesLater(boolean isWritten, boolean crashes) {
     for (int write = 0; ; write++) {
       SubscribedReplica replica = new SubscribedReplica(3);
@@ -537,7 +538,7 @@ class PurgeGuardsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void purge_remainingContentIsTooLarge_reportsTheDocumentAsSkipped() {
     byte[] noise = new byte[Block.PAYLOAD_BYTES_MAX - 100];
     new Random(1).nextBytes(noise);
@@ -561,7 +562,7 @@ class PurgeGuardsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void purge_moreCommitsThanOneRecordLists_purgesAllOnEveryDevice() {
     int commits = PurgeRecord.ROWS_MAX + 100;
     source.await(
@@ -583,7 +584,7 @@ class PurgeGuardsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void purge_longHistoryThatIsNotPackedYet_packsTheHistoryFirst() {
     int commits = PurgeRecord.ROWS_MAX + 100;
     source.await(

@@ -33,12 +33,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that a replica detects and reports each kind of misbehaviour of a remote storage, and loses
  * no local data.
  */
+@Tag("long")
 class HostileStorageTest {
   /** A value that is too long to be stored inline in a record. */
   private static final String LONG_VALUE =

@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the remaining devices repair a remote storage that has lost the files of a writer that
  * never returns.
  */
+@Tag("long")
 class LostFilesTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * reader uses {@code RemoteLog} of 3/REMOTE-LOG and {@code Message} of 2/MVDS, and only the field
  * numbers that those specifications define.
  */
+@Tag("long")
 class RemoteLogInteropTest {
   private static final int EDITS = 300;
 

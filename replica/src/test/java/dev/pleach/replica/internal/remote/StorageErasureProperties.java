@@ -31,6 +31,7 @@ import net.jqwik.api.Tag;
  * and reveal no plaintext anyway, so the tests check what a new device can read from them.
  */
 @Tag("long")
+@Tag("extended")
 class StorageErasureProperties {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final List<String> RETAINED = List.of("a", "b");

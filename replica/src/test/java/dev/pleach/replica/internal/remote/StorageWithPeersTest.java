@@ -18,9 +18,11 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.StorageSync;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests peers that are connected to each other and also share a remote storage. */
+@Tag("long")
 class StorageWithPeersTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final InMemStorage storage = new InMemStorage();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how {@link PeerBudget} computes a peer's penalty and refuses its connections. */
@@ -133,6 +134,7 @@ class PeerBudgetTest {
   }
 
   @Test
+  @Tag("long")
   void disconnectedPeers_onlyIfPenalized_areRetainedUpToTheLimit() {
     PeerBudgets budgets = new PeerBudgets();
     for (int i = 0; i < 2 * PeerBudgets.DISCONNECTED_MAX; i++) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ class StoredScopeSummaryTest {
   }
 
   @Test
+  @Tag("long")
   void summary_storedAtShutdown_equalsFullScan() {
     for (int i = 0; i < DOCUMENTS; i++) {
       device.set("task " + i, "done", "no");

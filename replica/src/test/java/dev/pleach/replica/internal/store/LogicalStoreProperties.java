@@ -11,8 +11,10 @@ import dev.pleach.testkit.asserting.FaultyStore;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Tests that the form in which documents are stored changes the result of no read. */
+@Tag("long")
 class LogicalStoreProperties {
   @Property(tries = 200)
   void commit_anyBatches_readsEqualThoseOfAnExpandedStore(@ForAll long seed) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the format of purge records (docs/spec/purges.md). */
@@ -144,6 +145,7 @@ class PurgeRecordTest {
   }
 
   @Test
+  @Tag("long")
   void blank_arbitraryMask_neverThrows() {
     List<Value> two = List.of(Value.of("a"), Value.of(2));
     Payload all =

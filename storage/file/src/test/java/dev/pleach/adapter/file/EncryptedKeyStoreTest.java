@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a {@link FileKeyStore} that is encrypted with a password. */
 @Tag("long")
+@Tag("extended")
 class EncryptedKeyStoreTest {
   private static final byte[] PASSWORD = "water the hedge".getBytes(StandardCharsets.UTF_8);
   private static final byte[] OTHER = "cut the hedge".getBytes(StandardCharsets.UTF_8);

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class FileKeyStoreTest {
   }
 
   @Test
+  @Tag("long")
   void peerKey_anyFlippedBit_throwsWithoutRevealingTheKey() throws IOException {
     byte[] intact = Files.readAllBytes(peerFile);
     for (int bit = 0; bit < intact.length * 8; bit++) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.port.RemoteStorageProvider;
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class IpfsAddressTest {
   }
 
   @Test
+  @Tag("long")
   void storageAddress_omitsFollowedDevices() {
     assertThat(RemoteStorageProvider.openAny("ipfs:k51a").address()).isEqualTo("ipfs:");
     assertThat(

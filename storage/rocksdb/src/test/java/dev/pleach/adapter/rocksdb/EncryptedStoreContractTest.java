@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests an encrypted RocksDB store against the store contract suite. */
 @Tag("integration")
+@Tag("extended")
 class EncryptedStoreContractTest extends StoreTck {
   static final StoreKey KEY = StoreKey.of(new byte[32]);
 

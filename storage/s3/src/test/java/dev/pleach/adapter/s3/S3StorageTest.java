@@ -78,6 +78,7 @@ class S3StorageTest {
   }
 
   @Test
+  @Tag("extended")
   void list_moreThanOnePage_returnsAllRecords() throws Exception {
     try (S3ServerFixture server = new S3ServerFixture();
         RemoteStorage storage = server.open("a")) {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests an encrypted {@link SqliteStore} against the store contract suite. */
 @Tag("long")
+@Tag("extended")
 class EncryptedSqliteContractTest extends StoreTck {
   @Override
   protected Store open(Path place) {

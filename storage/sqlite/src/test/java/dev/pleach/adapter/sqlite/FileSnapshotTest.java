@@ -12,10 +12,12 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests snapshots of a store that is open. */
+@Tag("long")
 class FileSnapshotTest {
   @TempDir private Path folder;
 

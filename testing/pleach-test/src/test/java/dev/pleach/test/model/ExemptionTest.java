@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * same document.
  */
 @Tag("long")
+@Tag("extended")
 class ExemptionTest {
   private static final String LOSS = "the test simulates a loss";
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
   private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_JOINS + 3_000;
+  private static final int FIRST_SEEDS = 8;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   /** Selects few seeds whose scenarios together contain every compatible pair of features. */
@@ -51,6 +52,15 @@ class ModelTest {
     return seeds.build();
   }
 
+  /** Returns the seeds of every CI run. The first seeds contain the most pairs. */
+  static LongStream firstSeeds() {
+    return seeds().limit(FIRST_SEEDS);
+  }
+
+  static LongStream remainingSeeds() {
+    return seeds().skip(FIRST_SEEDS);
+  }
+
   private static Set<Set<Feature>> pairsOf(Set<Feature> features) {
     return features.stream()
         .flatMap(
@@ -65,6 +75,7 @@ class ModelTest {
     return KnownFailure.ALL;
   }
 
+  @Tag("long")
   @Test
   void fixedSeeds_drawEveryPairOfFeatures() {
     assertThat(
@@ -95,7 +106,7 @@ class ModelTest {
 
   @Tag("long")
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("firstSeeds")
   void scenario_hasNoUnknownFailure(long seed) {
     ModelTester.findUnknownFailure(Scenario.draw(seed))
         .ifPresent(
@@ -105,6 +116,15 @@ class ModelTest {
   }
 
   @Tag("long")
+  @Tag("extended")
+  @ParameterizedTest
+  @MethodSource("remainingSeeds")
+  void scenario_ofARemainingSeed_hasNoUnknownFailure(long seed) {
+    scenario_hasNoUnknownFailure(seed);
+  }
+
+  @Tag("long")
+  @Tag("extended")
   @ParameterizedTest
   @CsvSource({
     "8341, TRANSACTIONS+FRAME_LOSS+LARGE_CALLS+ADDED_DEVICES+DEVICE_REMOVALS+LEAVING+RECOVERY+PRIVATE_HOST",
@@ -186,6 +206,7 @@ class ModelTest {
   /** Hash codes and the order of immutable sets differ between JVMs, but not within one. */
   @Tag("long")
   @Tag("integration")
+  @Tag("extended")
   @Test
   void sameSeed_inAnotherJvm_givesTheSameRun() throws IOException, InterruptedException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

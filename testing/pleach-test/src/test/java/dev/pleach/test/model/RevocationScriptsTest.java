@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks all invariants in situations with revocations that few seeds reach. */
 @Tag("long")
+@Tag("extended")
 class RevocationScriptsTest {
   private static void assertNoViolation(String features, Consumer<Script> steps) {
     Outcome outcome =

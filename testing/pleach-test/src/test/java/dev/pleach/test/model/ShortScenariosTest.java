@@ -3,24 +3,33 @@ package dev.pleach.test.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs short scenarios in the default build, which together contain every feature. */
+/**
+ * Runs short scenarios, which together contain every feature. The default build runs the scenarios
+ * of the most common features.
+ */
 class ShortScenariosTest {
   private static final int OPERATIONS = 20;
 
-  static List<Scenario> scenarios() {
+  static List<Scenario> commonScenarios() {
     return List.of(
         draw(2, "SEQUENTIAL+OPERATORS+DECIMALS+EXPRESSIONS+REPLACEMENTS+UPSERTS+MISSING_COUNTER"),
         draw(2, "DELETE+TEXTS+TREES+MARKS+UNDO+REVERT"),
         draw(3, "TRANSACTIONS+CRASHES+IN_DOUBT_COMMITS+LIVE_QUERIES+INDEXES+SCHEMAS"),
+        draw(38, "MEMBERS+ADMINS+OWN_DEVICES+RELAY+WRITE_RULES+STORED_RULES"),
+        draw(8, "ATTACHMENTS+FOLDER+LATE_JOINERS+COPIED_STORES"));
+  }
+
+  static List<Scenario> otherScenarios() {
+    return List.of(
         draw(14, "ERASE+BLIND_ERASE+ERASE_COLLECTION+SNAPSHOTS+BACKUPS"),
         draw(6, "PURGE+RETENTION+OLD_FORMAT+CONFLICT_HANDLER"),
-        draw(38, "MEMBERS+ADMINS+OWN_DEVICES+RELAY+WRITE_RULES+STORED_RULES"),
         draw(41, "SUBSCRIPTIONS+PARTIAL_DEVICE+DROP_COLLECTION+DROP_EVERYWHERE+DELETE_DATABASE"),
-        draw(8, "ATTACHMENTS+FOLDER+LATE_JOINERS+COPIED_STORES"),
         draw(5, "ONLINE+HOSTING+FRAME_LOSS+BANDWIDTH+WAITS"),
         draw(11, "LARGE_CALLS+FULL_DISK+CLOCKS+REPLICATORS"),
         draw(2, "ADDED_DEVICES+SIGN_OUTS+DEVICE_REMOVALS+LEAVING+RECOVERY+PRIVATE_HOST"),
@@ -35,12 +44,21 @@ class ShortScenariosTest {
 
   @Test
   void scenarios_containEveryFeature() {
-    assertThat(scenarios()).flatMap(Scenario::features).contains(Feature.values());
+    assertThat(Stream.concat(commonScenarios().stream(), otherScenarios().stream()))
+        .flatMap(Scenario::features)
+        .contains(Feature.values());
   }
 
   @ParameterizedTest(name = "{index}")
-  @MethodSource("scenarios")
+  @MethodSource("commonScenarios")
   void scenario_hasNoUnknownFailure(Scenario scenario) {
     assertThat(ModelTester.findUnknownFailure(scenario)).isEmpty();
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("otherScenarios")
+  void scenario_ofOtherFeatures_hasNoUnknownFailure(Scenario scenario) {
+    scenario_hasNoUnknownFailure(scenario);
   }
 }

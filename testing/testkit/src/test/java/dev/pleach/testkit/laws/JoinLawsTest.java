@@ -30,6 +30,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * message states the violation and a remedy.
  */
 @Tag("long")
+@Tag("extended")
 class JoinLawsTest {
   private static <T> byte[] text(T state) {
     return state.toString().getBytes(StandardCharsets.UTF_8);

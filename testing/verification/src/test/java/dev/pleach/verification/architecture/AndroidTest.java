@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the Android modules call no {@code Stream} or {@code ByteBuffer} method that Android
  * lacks. The build's signature check can only exclude entire classes, and has to exclude these two.
  */
+@Tag("long")
 class AndroidTest {
   /** The methods of these classes that Java 17 has and Android 13 lacks, even with desugaring. */
   private static final Pattern UNSUPPORTED =
@@ -29,7 +30,6 @@ class AndroidTest {
               + "|java.nio.ByteBuffer.(slice\\(int|(get|put)\\(int, (\\[B|java)|mismatch|align).*");
 
   @Test
-  @Tag("long")
   void androidModules_callNoUnsupportedStreamOrBufferMethod() throws IOException {
     List<String> calls = new ArrayList<>();
     for (Path module : Repository.modules()) {

@@ -75,6 +75,7 @@ class ArchitectureTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void testClasses_doNotSleep() {
     List<Path> tests =
         Repository.modules().stream()

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the lifecycle of tabs in Chromium, which can also freeze a tab. */
 @Tag("interop")
+@Tag("extended")
 class ChromiumLifecycleTest extends TabLifecycleContract<BrowserTab> {
   private Chromium browser;
 

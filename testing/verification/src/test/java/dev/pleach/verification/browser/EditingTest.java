@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class EditingTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
   private static final Path NODE = ROOT.resolve("target/interop/bin/node");

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripts that test the npm package under Node against a hosting node. */
 @Tag("interop")
+@Tag("extended")
 class PackageFeaturesTest {
   private static final Path ROOT =
       Path.of(System.getProperty("pleach.root", "..")).toAbsolutePath();

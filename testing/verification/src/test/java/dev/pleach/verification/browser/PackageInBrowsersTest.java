@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class PackageInBrowsersTest {
   private static final String REOPEN =
       TestSite.OPEN + "\nwindow.todos = (await pleach.databases())[0].collection('todos')";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests one note that a Java node and two Chromium pages with Tiptap edit. Each page is a peer. */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class RichTextTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
   private static final Path NODE = ROOT.resolve("target/interop/bin/node");

@@ -203,6 +203,7 @@ class FaultyBroadcastersTest {
   /** Waits for the suite's timeout of eight seconds. */
   @Test
   @Tag("long")
+  @Tag("extended")
   void broadcasterThatDropsMessages_failsAfterTimeout() {
     factory =
         (inner, self) ->
@@ -217,6 +218,7 @@ class FaultyBroadcastersTest {
   }
 
   @Test
+  @Tag("long")
   void correctBroadcaster_passes() {
     factory = (inner, self) -> new Forwarding(inner);
     for (String rule : new String[] {"b1", "b2", "b3", "b4"}) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the contract suite for peer discovery detects deliberately faulty implementations. */
+@Tag("long")
 class FaultyDiscoveriesTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
   private static JoinOverride joinOverride =
@@ -190,7 +191,7 @@ class FaultyDiscoveriesTest {
 
   /** Waits for the suite's timeout of eight seconds. */
   @Test
-  @Tag("long")
+  @Tag("extended")
   void discoveryThatNeverReportsLostPeers_failsAfterTimeout() {
     joinOverride =
         (inner, self, topic, listener) ->

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -65,6 +66,7 @@ class FaultyKeyStoresTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("faultyKeyStores")
+  @Tag("long")
   void faultyKeyStore_failsTheViolatedRule(
       String rule, String expectedMessage, Function<Path, KeyStore> faultyFactory) {
     factory = faultyFactory;

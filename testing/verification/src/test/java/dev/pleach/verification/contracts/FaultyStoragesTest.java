@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -142,6 +143,7 @@ class FaultyStoragesTest {
 
   @ParameterizedTest
   @MethodSource("faultyStorages")
+  @Tag("long")
   void correctStorage_passesTheRule(String rule) {
     method = "";
     assertThat(SuiteRun.of(suite(rule), rule).failures()).isEmpty();

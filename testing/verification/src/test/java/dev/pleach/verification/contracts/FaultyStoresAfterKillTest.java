@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * created again in the child process.
  */
 @Tag("integration")
+@Tag("extended")
 class FaultyStoresAfterKillTest {
   static final class NonDurableSuite extends StoreTck {
     @Override

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that the contract suite for stores detects deliberately faulty stores. Each store must fail
  * the test of the rule that it violates, with a message that describes the fault.
  */
+@Tag("long")
 class FaultyStoresTest {
   private static Supplier<Store> factory = CorrectStore::new;
 
@@ -101,7 +102,7 @@ class FaultyStoresTest {
 
   /** Waits eight seconds for a call that never returns. */
   @Test
-  @Tag("long")
+  @Tag("extended")
   void deadlockingStore_failsWithTheBlockedMethod() {
     factory = LocksVisitorsOut::new;
     assertThat(SuiteRun.of(Suite.class, "s11_1").failures())

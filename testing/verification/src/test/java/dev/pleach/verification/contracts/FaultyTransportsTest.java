@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * fault. The failure is immediate, unless the transport omits a final event, which only a timeout
  * can detect.
  */
+@Tag("long")
 class FaultyTransportsTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
   static final String SILENCE = "without any event, there was no ";
@@ -93,7 +94,7 @@ class FaultyTransportsTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource({"faultyTransports", "dev.pleach.verification.contracts.FaultyConnections#all"})
-  @Tag("long")
+  @Tag("extended")
   void faultyTransport_failsTheViolatedRule(
       String rule, String expectedMessage, UnaryOperator<Transport> faultyDecorator) {
     decorator = faultyDecorator;
@@ -108,7 +109,7 @@ class FaultyTransportsTest {
 
   /** Waits eight seconds for a call that never returns. */
   @Test
-  @Tag("long")
+  @Tag("extended")
   void blockingTransport_failsWithTheBlockedMethod() {
     decorator =
         transport -> new WrapsConnections(transport, FaultyConnections.BlocksTheCaller::new);

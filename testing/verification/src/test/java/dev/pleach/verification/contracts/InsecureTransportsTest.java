@@ -89,6 +89,7 @@ class InsecureTransportsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void suite_missingTimeout_failsLiveness() {
     assertFails(WithoutTimeout.class, "t8_1", "needs heartbeats and a timeout");
   }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the printed commands need a POSIX shell")
+@Tag("extended")
 class RemoteStorageRecipesTest {
   private static final String PAGE = "how-to/sync-folders.md";
   private static final String HTTP = " --http 127.0.0.1:0";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the tutorial for web pages with Vite, which the test downloads, and two browsers. */
 @Tag("interop")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the printed commands need a POSIX shell")
+@Tag("extended")
 class WebPageTutorialTest {
   private static final String PAGE = "tutorial/web-page.md";
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests every fuzz target with its saved inputs, and with as many mutations of them as fit into a
  * build.
  */
+@Tag("long")
 class FuzzCorpusTest {
   private static final int MUTANTS = 300;
   private static final long SEED = 20_261_121;
@@ -24,7 +25,7 @@ class FuzzCorpusTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
+  @Tag("extended")
   void mutatedInputs_areAcceptedOrRejected(FuzzTarget target) {
     Random random = new Random(SEED);
     List<byte[]> corpus = FuzzCorpus.of(target);

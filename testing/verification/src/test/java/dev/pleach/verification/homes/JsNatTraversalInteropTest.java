@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(300)
+@Tag("extended")
 class JsNatTraversalInteropTest {
   private static final Path NODE = Repository.root().resolve("target/interop/bin/node");
   private static final Path FIXTURE = Repository.root().resolve("adapters-libp2p/src/test/js");

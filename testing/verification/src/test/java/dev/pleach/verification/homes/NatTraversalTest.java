@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 @Timeout(600)
+@Tag("extended")
 class NatTraversalTest {
   private static final String CIRCUIT = "/p2p-circuit";
   private static VirtualInternet network;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("integration")
 @Timeout(300)
+@Tag("extended")
 class RelayAndLocalNetworkTest {
   @Test
   void devicesInOneHome_relayIsUnreachable_sync(@TempDir Path folder) throws Exception {

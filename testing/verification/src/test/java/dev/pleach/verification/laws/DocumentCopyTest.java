@@ -29,6 +29,7 @@ import net.jqwik.api.Tuple;
 
 /** Tests that a copy of a document state equals the original and is independent of it. */
 @Tag("long")
+@Tag("extended")
 class DocumentCopyTest {
   /**
    * A history with its root type. If the root itself is a list or a text, concurrent edits collide

@@ -14,12 +14,14 @@ import dev.pleach.testkit.arbitraries.SmallHistories;
 import dev.pleach.testkit.laws.TableLaws;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Tests the update-wins semantics of maps on all small histories. A key retains the ops that no
  * delete dominates. In this test, the key contains a number. Its value is that of the live set op
  * with the greatest order key, plus the live increments that the set op has not seen.
  */
+@Tag("long")
 class MapTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   private static final ContainerRef NUMBER = ContainerRef.ROOT.child("k", ContainerType.NUMBER);
   private static final Payload SET = TestPayloads.of(Op.value(OpKind.SET, NUMBER, Value.of(10)));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Links {@code examples/first}, which requires {@code dev.pleach}, and runs the linked image. */
 @Tag("integration")
+@Tag("extended")
 class JlinkTest {
   private static final Path JDK = Path.of(System.getProperty("java.home"));
 

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +86,7 @@ class ModulePathTest {
 
   /** Tests that every package with public types is exported, unless the package is internal. */
   @Test
+  @Tag("long")
   void everyPackageWithPublicTypes_isExported() throws IOException {
     List<String> notExported = new ArrayList<>();
     for (ModuleReference reference : pleachModules()) {
@@ -106,6 +108,7 @@ class ModulePathTest {
    * module descriptor for the module path.
    */
   @Test
+  @Tag("long")
   void providers_areDeclaredForClassPathAndModulePath() throws IOException {
     for (ModuleReference reference : pleachModules()) {
       Set<String> declared = new TreeSet<>();

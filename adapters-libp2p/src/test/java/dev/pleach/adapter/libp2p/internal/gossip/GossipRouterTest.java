@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +121,7 @@ class GossipRouterTest {
 
   /** Each link loses three out of ten messages, offers and requests. */
   @Property(tries = 5)
+  @Tag("long")
   void publish_thirtyPercentLoss_nearlyAllMessagesArrive(@ForAll long seed) {
     GossipNetwork network = connectedNetwork(20, seed).subscribeAll();
     for (int i = 0; i < 40; i++) {

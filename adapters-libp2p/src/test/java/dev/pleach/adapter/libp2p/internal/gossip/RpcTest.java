@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,7 @@ class RpcTest {
   }
 
   @Property(tries = 100)
+  @Tag("long")
   void frameDecoder_rpcAboveOneMebibyte_isSkipped(
       @ForAll @IntRange(min = 1, max = 400_000) int fragmentSize,
       @ForAll @IntRange(max = 2) int above)

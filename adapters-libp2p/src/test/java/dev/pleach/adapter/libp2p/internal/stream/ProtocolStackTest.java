@@ -30,12 +30,15 @@ import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests complete connections over a seeded pipe that splits and merges bytes, without a socket or a
  * real clock.
  */
+@Tag("long")
+@net.jqwik.api.Tag("long")
 class ProtocolStackTest {
   private static final Libp2pOptions LIMITS =
       Libp2pOptions.defaults().withLimit(Libp2pOptions.Limit.WAITING_STREAMS_MAX, 64);

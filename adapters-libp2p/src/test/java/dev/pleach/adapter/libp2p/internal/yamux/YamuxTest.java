@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the framing, flow control, stream lifecycle and limits of {@link Yamux}. */
@@ -202,6 +203,7 @@ class YamuxTest {
 
   /** A very large number of streams leaks no state. */
   @Test
+  @Tag("long")
   void manyStreams_leakNoState() throws WireFault {
     for (int i = 0; i < 100_000; i++) {
       int id = openBoth();

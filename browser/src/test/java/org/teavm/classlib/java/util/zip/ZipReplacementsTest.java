@@ -79,6 +79,7 @@ class ZipReplacementsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void inflate_validAndCorruptInput_matchesJdk() {
     for (int i = 0; i < 1_000; i++) {
       byte[] raw = raw();

@@ -218,6 +218,7 @@ class DocAttachmentsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void save_onPeer_returnsAttachment() throws IOException {
     Path photo = attachPhoto("ash");
     Path saved = folder.resolve("ash-seen.jpg");
@@ -231,6 +232,7 @@ class DocAttachmentsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void peer_defaultPolicy_downloadsAttachmentAutomatically() throws IOException {
     Path photo = attachPhoto("oak");
     Path data = folder.resolve("bob");
@@ -257,6 +259,7 @@ class DocAttachmentsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void save_onDemandPolicy_downloadsOrReportsThatNoPeerHasIt() throws IOException {
     Path photo = attachPhoto("elm");
     Path data = folder.resolve("carol");

@@ -252,6 +252,7 @@ class PrivateDatabaseCommandsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void invite_ownDeviceOrRelay_grantsMemberRoleOrNoReadAccess() {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     try (NodeProcess node =

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class FormerNamesTest {
     "start, --host-quota, --host-room, 5kB, 5000",
     "start, --max-storage, --room, 5kB, 5000"
   })
+  @Tag("long")
   void option_eitherName_hasSameValue(
       String command, String name, String former, String text, String value) {
     for (String given : List.of(name, former)) {

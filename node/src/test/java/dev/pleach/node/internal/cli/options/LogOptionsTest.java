@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * configured once per process.
  */
 @Tag("long")
+@Tag("extended")
 class LogOptionsTest {
   @TempDir private Path folder;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * counted work instead of measured time.
  */
 @Tag("long")
+@Tag("extended")
 class FloodTest {
   private static final double MIN_SHARE = 0.9;
   private static final long SEED = 1;

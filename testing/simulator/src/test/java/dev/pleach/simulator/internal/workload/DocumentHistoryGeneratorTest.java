@@ -15,6 +15,7 @@ import dev.pleach.simulator.SimulatedDisk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that {@link DocumentHistoryGenerator} generates valid and reproducible histories. */
@@ -51,6 +52,7 @@ class DocumentHistoryGeneratorTest {
   }
 
   @Test
+  @Tag("long")
   void loadedStore_passesStoreCheck() {
     SimulatedDisk disk = SimulatedDisk.empty();
     Store store = disk.open();
