@@ -29,17 +29,17 @@ class EarlierProgramsTest {
   /** The minimum count detects tests that no longer run, because an internal method has changed. */
   @ParameterizedTest
   @CsvSource({
-    "dag-core, 410",
-    "crdt, 160",
+    "dag-core, 420",
+    "crdt, 220",
     "ports, 255",
     "adapters-inmem, 120",
-    "replica, 155",
-    "docdb, 520",
+    "replica, 160",
+    "docdb, 555",
     "extensions/files, 45",
     "extensions/mvds, 17",
     "extensions/transport, 26",
     "storage/file, 95",
-    "packaging/starter, 8",
+    "packaging/starter, 11",
     "testing/simulator, 40",
     "testing/pleach-test, 230"
   })
