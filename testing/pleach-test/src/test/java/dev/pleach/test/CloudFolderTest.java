@@ -31,8 +31,8 @@ class CloudFolderTest {
   }
 
   private void shareNotes() {
-    network.disconnectAll();
     laptop.pleach().join(phone.pleach().database("notes").invite()).setName("notes");
+    network.disconnectAll();
     network.devices().forEach(device -> device.onStart(pleach -> pleach.syncThrough(ADDRESS)));
     notes(phone);
     network.settle();
@@ -56,9 +56,13 @@ class CloudFolderTest {
 
   @Test
   void write_whileOffline_arrivesAfterReconnecting() {
-    shareNotes();
+    laptop.pleach().join(phone.pleach().database("notes").invite()).setName("notes");
 
     CloudFolder drive = network.cloudFolder(ADDRESS);
+    network.disconnectAll();
+    phone.onStart(pleach -> pleach.syncThrough(ADDRESS));
+    laptop.onStart(pleach -> pleach.syncThrough(ADDRESS));
+
     drive.setOnline(phone, false);
     notes(phone).insertOne(Document.of("title", "written on the train"));
     network.settle();

@@ -45,7 +45,13 @@ final class Accounts<A extends App> {
   }
 
   private boolean giveUpAccess(Device<A> device, String name, Runnable decision) {
-    if (!year.status.sync(device, "before " + name) || !device.syncState().isSaved()) {
+    if (!year.status.sync(device, "before " + name)) {
+      return false;
+    }
+    if (!device.syncState().isSaved()) {
+      boolean isJustified = !year.expectedStatus(device).hasSentPhotos();
+      Symptom symptom = isJustified ? Symptom.SIGN_OUT_POSTPONED : Symptom.NOT_SAVED;
+      year.findings.add(symptom, device, "before " + name + ": " + device.syncState());
       return false;
     }
     // The user has now been told that all work is saved.

@@ -35,6 +35,12 @@ final class ClubMembers {
     return device.user.startsWith("auditor");
   }
 
+  static long receiptsMax(String user) {
+    return user.equals(ClubApp.TREASURER)
+        ? Rates.Club.TREASURER_RECEIPTS_MAX
+        : Rates.Club.MEMBER_RECEIPTS_MAX;
+  }
+
   Device<ClubApp> treasurer() {
     return treasurer;
   }
@@ -45,14 +51,12 @@ final class ClubMembers {
 
   private Device<ClubApp> install(String user, Rates.OfDevice rates) {
     boolean isTreasurer = user.equals(ClubApp.TREASURER);
-    long receiptsMax =
-        isTreasurer ? Rates.Club.TREASURER_RECEIPTS_MAX : Rates.Club.MEMBER_RECEIPTS_MAX;
     return devices.install(
         user,
         rates,
         options ->
             options
-                .roomBytesMax(receiptsMax * Rates.PHOTO_BYTES)
+                .roomBytesMax(receiptsMax(user) * Rates.PHOTO_BYTES)
                 .keepsAttachments(isTreasurer && host.isEmpty()),
         ClubApp::new);
   }

@@ -41,12 +41,15 @@ final class ClubReceipts {
   /** The receipts that had a copy at the last inspection. */
   private final List<Receipt> receipts = new ArrayList<>();
 
+  private int added;
+
   ClubReceipts(Findings findings, Devices<ClubApp> devices) {
     this.findings = findings;
     this.devices = devices;
   }
 
   void add(String book, Attachment attachment, Device<ClubApp> author) {
+    added++;
     receipts.add(new Receipt(book, attachment, author));
   }
 
@@ -141,6 +144,29 @@ final class ClubReceipts {
                 keeper
                     .filter(peer -> !hasEvicted(peer, one) && stores(peer.simulated, one))
                     .isPresent());
+  }
+
+  /** Counts the receipts on a device that other devices have added. */
+  long countDownloads(Device<ClubApp> device) {
+    return receipts.stream()
+        .filter(one -> !one.author.equals(device) && stores(device.simulated, one))
+        .count();
+  }
+
+  /** Returns the number of receipts that the members have added, including the lost receipts. */
+  int countAdded() {
+    return added;
+  }
+
+  /** Reports the receipts that a keeper lacks, although their authors are connected. */
+  List<Finding> findNotKept(Device<ClubApp> keeper, List<Device<ClubApp>> connected) {
+    return receipts.stream()
+        .filter(one -> connected.contains(one.author) && !stores(keeper.simulated, one))
+        .filter(one -> !hasEvicted(keeper, one) && !hasEvicted(one.author, one))
+        .map(
+            one ->
+                new Finding(Symptom.PHOTO_NOT_KEPT, keeper.toString(), one + " of " + one.author))
+        .toList();
   }
 
   /** Returns true if some sources have every receipt that still exists. */

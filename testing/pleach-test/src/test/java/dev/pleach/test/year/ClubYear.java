@@ -70,7 +70,7 @@ class ClubYear extends Year<ClubApp> {
       openBook();
     }
     devices.passSeconds(1);
-    devices.all().forEach(status::glance);
+    devices.all().forEach(status::checkStatusBar);
     devices.idleUntil(19);
     members.performTasks();
     if (world.day() % 7 == 3) {
@@ -119,6 +119,24 @@ class ClubYear extends Year<ClubApp> {
         working(group).containsAll(devices.withAccess()) && host.stream().allMatch(Host::isUp);
     checkAfterSync(
         group, host.filter(Host::isUp).map(one -> one.copy).stream().toList(), isEverybody);
+    reportUnlessLate(this::checkDownloads);
+  }
+
+  /** Checks that the keeper downloads while it has room, and that a host lets devices free room. */
+  private List<Finding> checkDownloads() {
+    List<Finding> found = new ArrayList<>();
+    // Prefetching leaves a tenth of the limit free, and a stored receipt has some overhead.
+    boolean hasRoom = receipts.countAdded() <= Rates.Club.TREASURER_RECEIPTS_MAX * 3 / 4;
+    for (Device<ClubApp> device : working(connected)) {
+      if (keepsReceipts(device) && hasRoom) {
+        found.addAll(receipts.findNotKept(device, working(connected)));
+      }
+      long downloads = hostIfUp().isPresent() ? receipts.countDownloads(device) : 0;
+      if (downloads > ClubMembers.receiptsMax(device.user)) {
+        found.add(new Finding(Symptom.LIMIT_EXCEEDED, device.toString(), downloads + " downloads"));
+      }
+    }
+    return found;
   }
 
   private void holdMeeting(List<Device<ClubApp>> group) {

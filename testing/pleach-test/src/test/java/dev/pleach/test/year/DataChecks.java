@@ -113,7 +113,8 @@ final class DataChecks<A extends App> {
 
   /**
    * Checks a counter. An increment that the device need not have is optional, but belongs to a
-   * transaction: a device with all documents must count it exactly if it shows the other part.
+   * transaction. A device with all documents must count the increment if the device shows the other
+   * part, and only then.
    */
   private void compareCounter(Device<A> device, String name, long value, List<Finding> found) {
     Range possible = new Range();

@@ -116,7 +116,7 @@ class FieldYear extends Year<FieldApp> {
     passBriefly();
     devices.disconnectAll();
     devices.passSeconds(1);
-    devices.all().forEach(status::glance);
+    devices.all().forEach(status::checkStatusBar);
   }
 
   /** Passes a time that is sometimes too short for a sync. */
@@ -131,10 +131,10 @@ class FieldYear extends Year<FieldApp> {
     devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_SYNC));
     String situation = "with the host alone";
     for (Device<FieldApp> phone : working(phones)) {
-      status.glance(phone);
+      status.checkStatusBar(phone);
       if (phone.hasSynced) {
         ledger.send(phone.copy, host.copy);
-        status.compareAfterSync(phone, Expected.ALL_WELL, situation).forEach(findings::add);
+        status.compareAfterSync(phone, Expected.SYNCED, situation).forEach(findings::add);
         maybePressSyncButton(phone, situation);
       }
     }

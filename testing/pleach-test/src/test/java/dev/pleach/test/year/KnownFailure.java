@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * The findings that do not fail the test, because {@code docs/reference/known-faults.md} lists
- * their fault. {@link YearTest} must find each constant, so remove the constant when you fix the
- * fault.
+ * their fault. {@link YearTest} must find each constant that a short run can meet, so remove the
+ * constant when you fix the fault.
  */
 enum KnownFailure {
   JOIN_THROUGH_FOLDER(
@@ -34,7 +34,11 @@ enum KnownFailure {
       Symptom.NEEDLESS_PROBLEM,
       "^EXCHANGE_FAILED: an exchange ended with BUSY",
       Application.values()),
-  STALLING_PEER("KF-81", Symptom.NEEDLESS_PROBLEM, "^RULE_BROKEN: STALLING", Application.values()),
+  STALLING_PEER(
+      "KF-81",
+      Symptom.NEEDLESS_PROBLEM,
+      "^RULE_BROKEN: STALLING.*, beside a full disk$",
+      Application.values()),
   EVICTION_DELETES_PHOTOS(
       "KF-82",
       Symptom.PHOTO_DESTROYED,
@@ -49,13 +53,18 @@ enum KnownFailure {
   LOADING_WITHOUT_PHOTOS(
       "KF-124",
       Symptom.NOT_COMPLETE,
-      "missingAttachments=[1-9]\\d*, incompleteCollections=\\[]",
+      "^without a server.*missingAttachments=[1-9]\\d*, incompleteCollections=\\[]",
       Application.CLUB),
   KEPT_PHOTO_COUNTS_AS_UNSENT(
       "KF-127",
       Symptom.NOT_SAVED,
       "^without a server.*unsentDocuments=0, unsentAttachments=[1-9]",
-      Application.CLUB);
+      Application.CLUB),
+  LOG_MODIFIED(
+      "KF-128",
+      Symptom.NEEDLESS_PROBLEM,
+      "^STORAGE_FAILED: .*another writer has modified the log",
+      Application.NOTES);
 
   final String id;
   private final Symptom symptom;

@@ -38,7 +38,7 @@ final class Ledger {
   private final Map<String, BitSet> collections = new HashMap<>();
 
   /** The operations of destroyed copies that no other copy is known to have. */
-  private final List<Operation> orphans = new ArrayList<>();
+  private final List<Operation> undelivered = new ArrayList<>();
 
   private int losses;
   private boolean hasRevokedWrites;
@@ -105,8 +105,8 @@ final class Ledger {
 
   void restore(Copy copy, Copy backup) {
     losses++;
-    copy.unsent.stream().filter(one -> !backup.operations.get(one.index)).forEach(orphans::add);
-    copy.unsent.removeAll(orphans);
+    copy.unsent.stream().filter(one -> !backup.operations.get(one.index)).forEach(undelivered::add);
+    copy.unsent.removeAll(undelivered);
     copy.operations.clear();
     copy.operations.or(backup.operations);
     copy.evictedCollections.clear();
@@ -125,25 +125,25 @@ final class Ledger {
   }
 
   /**
-   * Settles the operations of destroyed copies, once all remaining copies have synced. "Saved"
+   * Resolves the operations of destroyed copies, once all remaining copies have synced. "Saved"
    * promises that an operation survives the loss of one copy, so the copies must now have such an
    * operation.
    *
    * @return the other operations, which may be lost
    */
-  List<Operation> settleOrphans(List<Copy> copies) {
+  List<Operation> resolveUndelivered(List<Copy> copies) {
     List<Operation> unprotected = new ArrayList<>();
-    for (Operation orphan : orphans) {
-      if (orphan.state != State.ACKNOWLEDGED) {
+    for (Operation operation : undelivered) {
+      if (operation.state != State.ACKNOWLEDGED) {
         continue;
       }
-      if (!orphan.wasShownAsSaved || !orphan.couldHaveLeft) {
-        unprotected.add(orphan);
-      } else if (losses - orphan.earlierLosses == 1) {
-        copies.forEach(copy -> copy.operations.set(orphan.index));
+      if (!operation.wasShownAsSaved || !operation.couldHaveLeft) {
+        unprotected.add(operation);
+      } else if (losses - operation.earlierLosses == 1) {
+        copies.forEach(copy -> copy.operations.set(operation.index));
       }
     }
-    orphans.clear();
+    undelivered.clear();
     sync(copies);
     return unprotected;
   }

@@ -78,25 +78,25 @@ class LedgerTest {
     Operation unsent = write(ann, "unsent");
     ledger.restore(ann, backup);
 
-    assertThat(ledger.settleOrphans(List.of(ann, bob))).containsExactly(unsent);
+    assertThat(ledger.resolveUndelivered(List.of(ann, bob))).containsExactly(unsent);
     assertThat(titles(ann)).containsExactly("sent", "unsent");
   }
 
   @Test
-  void settleOrphans_savedWrite_mustSurviveOneLoss() {
+  void resolveUndelivered_savedWrite_mustSurviveOneLoss() {
     writeAndSeeSaved(ann, "saved");
     ledger.destroy(ann);
 
-    assertThat(ledger.settleOrphans(List.of(bob, cat))).isEmpty();
+    assertThat(ledger.resolveUndelivered(List.of(bob, cat))).isEmpty();
     assertThat(titles(cat)).containsExactly("saved");
   }
 
   @Test
-  void settleOrphans_savedWrite_needNotSurviveTwoLosses() {
+  void resolveUndelivered_savedWrite_needNotSurviveTwoLosses() {
     writeAndSeeSaved(ann, "saved");
     ledger.destroy(ann);
     ledger.destroy(bob);
-    ledger.settleOrphans(List.of(cat, new Copy("new")));
+    ledger.resolveUndelivered(List.of(cat, new Copy("new")));
 
     assertThat(titles(cat)).containsExactlyInAnyOrder(ABSENT, "saved");
   }

@@ -6,6 +6,7 @@ import static dev.pleach.test.year.Operation.ONCE;
 
 import dev.pleach.test.CloudFolder;
 import dev.pleach.test.year.NotesApp.Note;
+import dev.pleach.test.year.StatusChecks.Expected;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -93,7 +94,7 @@ class NotesYear extends Year<NotesApp> {
       }
     }
     stayOnline(hour == EVENING ? SECONDS_TO_SYNC : SECONDS_TO_SYNC / 2);
-    devices.all().forEach(status::glance);
+    devices.all().forEach(status::checkStatusBar);
     if (hour == EVENING) {
       check();
       if (!working(group).isEmpty()) {
@@ -137,6 +138,13 @@ class NotesYear extends Year<NotesApp> {
           }
           data.openPhotos(device, id, note.photos());
         });
+  }
+
+  /** Pleach cannot see an upload, so "saved" is required only if the other device is online too. */
+  @Override
+  Expected expectedStatus(Device<NotesApp> device) {
+    boolean hasReader = working(online).size() > 1;
+    return new Expected(hasReader, hasReader, true, true);
   }
 
   @Override

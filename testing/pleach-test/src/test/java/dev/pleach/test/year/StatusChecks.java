@@ -34,12 +34,12 @@ final class StatusChecks<A extends App> {
   }
 
   /** Lets a user look at the status bar, whose promises must hold at any time. */
-  void glance(Device<A> device) {
+  void checkStatusBar(Device<A> device) {
     readProblems(device);
     if (device.hasLostAccess || !devices.isReady(device) || device.app.statusBar().isEmpty()) {
       return;
     }
-    findings.count("glances at the status");
+    findings.count("checks of the status bar");
     SyncState shown = device.app.statusBar().orElseThrow();
     for (Operation operation : device.copy.unsent) {
       if (shown.isSaved() && operation.state == Operation.State.ACKNOWLEDGED) {
@@ -80,7 +80,7 @@ final class StatusChecks<A extends App> {
       String pending = "after an eviction: " + device.app.pleach.pendingRemovals();
       found.add(new Finding(Symptom.REMOVAL_PENDING, name, pending));
     }
-    if (expected.equals(Expected.ALL_WELL) && state.reason().isPresent()) {
+    if (expected.equals(Expected.SYNCED) && state.reason().isPresent()) {
       found.add(new Finding(Symptom.NEEDLESS_REASON, name, state.reason().get() + " " + detail));
     }
     Optional<Displayed> shown = device.app.statusBar().map(Displayed::of);
@@ -100,7 +100,7 @@ final class StatusChecks<A extends App> {
    */
   record Expected(
       boolean hasSentDocuments, boolean hasSentPhotos, boolean isComplete, boolean canEvict) {
-    static final Expected ALL_WELL = new Expected(true, true, true, true);
+    static final Expected SYNCED = new Expected(true, true, true, true);
   }
 
   /**
@@ -138,7 +138,12 @@ final class StatusChecks<A extends App> {
           findings.add(Symptom.REPEATED_PROBLEM, device, problem.kind() + ": " + problem.message());
         }
       } else if (!isCausedByRemoval(device, problem)) {
-        String detail = problem.kind() + ": " + problem.message();
+        boolean isBesideFullDisk = devices.all().stream().anyMatch(this::hadFullDisk);
+        String detail =
+            problem.kind()
+                + ": "
+                + problem.message()
+                + (isBesideFullDisk ? ", beside a full disk" : "");
         findings.add(Symptom.NEEDLESS_PROBLEM, device, detail);
       }
     }

@@ -13,6 +13,8 @@ enum Symptom {
   HALF_TRANSACTION(Severity.FAULT, "half a transaction is visible"),
   PHOTO_UNREADABLE(Severity.FAULT, "a photo cannot be read"),
   PHOTO_DESTROYED(Severity.FAULT, "the last copy of a photo is deleted"),
+  PHOTO_NOT_KEPT(Severity.FAULT, "a device with room does not keep a photo"),
+  LIMIT_EXCEEDED(Severity.FAULT, "downloads exceed the storage limit"),
   SAVED_WORK_LOST(Severity.FAULT, "saved work is lost with its device"),
   FALSE_SAVED(Severity.FAULT, "\"saved\" without a second copy"),
   FALSE_COMPLETE(Severity.FAULT, "\"complete\" without the data"),
@@ -28,6 +30,7 @@ enum Symptom {
 
   LATE(Severity.EXPECTED, "data or status is right only minutes later"),
   UNSAVED_WORK_LOST(Severity.EXPECTED, "unsaved work is lost with its device"),
+  SIGN_OUT_POSTPONED(Severity.EXPECTED, "a sign-out waits for a second copy of a photo"),
   NO_START_ON_FULL_DISK(Severity.EXPECTED, "the application does not start on a full disk"),
   DOCUMENT_EVICTED(Severity.EXPECTED, "a document leaves a subscription while it is open");
 

@@ -105,7 +105,7 @@ class TillYear extends Year<TillApp> {
       pickProduct(manager).ifPresent(seen -> changePrice(manager, seen));
     }
     devices.passSeconds(2);
-    devices.all().forEach(status::glance);
+    devices.all().forEach(status::checkStatusBar);
     return group;
   }
 
@@ -194,7 +194,7 @@ class TillYear extends Year<TillApp> {
       devices.connect(devices.all(), Optional.empty());
       status.sync(till, "before a replacement");
       devices.passSeconds(1);
-      status.glance(till);
+      status.checkStatusBar(till);
     }
     discard(till);
     install(till.user);

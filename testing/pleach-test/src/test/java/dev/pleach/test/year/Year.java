@@ -50,7 +50,7 @@ abstract class Year<A extends App> implements Screens<A> {
 
   /** Returns the status that a device must show after syncing with a group. */
   Expected expectedStatus(Device<A> device) {
-    return Expected.ALL_WELL;
+    return Expected.SYNCED;
   }
 
   /** Runs before a device is reset or restored, while its data can still be inspected. */
@@ -158,9 +158,9 @@ abstract class Year<A extends App> implements Screens<A> {
     if (group.isEmpty() || copies.size() < 2) {
       return;
     }
-    group.forEach(status::glance);
+    group.forEach(status::checkStatusBar);
     ledger.sync(copies);
-    List<Operation> unprotected = reachesEveryCopy ? ledger.settleOrphans(copies) : List.of();
+    List<Operation> unprotected = reachesEveryCopy ? ledger.resolveUndelivered(copies) : List.of();
     String situation = servers.isEmpty() ? "without a server" : "with a server";
     reportUnlessLate(() -> compare(working(group), situation));
     for (Device<A> device : working(group)) {
@@ -171,7 +171,8 @@ abstract class Year<A extends App> implements Screens<A> {
     working(group).stream()
         .filter(device -> !isPartial(device))
         .findFirst()
-        .ifPresent(witness -> unprotected.forEach(orphan -> reportIfLost(orphan, witness)));
+        .ifPresent(
+            fullDevice -> unprotected.forEach(operation -> reportIfLost(operation, fullDevice)));
   }
 
   private List<Finding> compare(List<Device<A>> group, String situation) {
@@ -197,17 +198,17 @@ abstract class Year<A extends App> implements Screens<A> {
         .ifPresent(late -> findings.add(Symptom.LATE, late.subject(), late));
   }
 
-  private void reportIfLost(Operation orphan, Device<A> witness) {
-    if (orphan.facts.isEmpty() || data.shows(witness, orphan)) {
+  private void reportIfLost(Operation operation, Device<A> fullDevice) {
+    if (operation.facts.isEmpty() || data.shows(fullDevice, operation)) {
       return;
     }
-    if (orphan.wasShownAsSaved) {
+    if (operation.wasShownAsSaved) {
       findings.add(
           Symptom.SAVED_WORK_LOST,
-          orphan.origin,
-          "the write cannot have left the device: " + orphan);
+          operation.origin,
+          "the write cannot have left the device: " + operation);
     } else {
-      findings.add(Symptom.UNSAVED_WORK_LOST, orphan.origin, orphan);
+      findings.add(Symptom.UNSAVED_WORK_LOST, operation.origin, operation);
     }
   }
 }

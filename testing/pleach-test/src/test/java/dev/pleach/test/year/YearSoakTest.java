@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the applications in turn with new seeds, on all cores, and prints the findings per 100
- * device-years. The options are system properties:
+ * device-years after each seed. The options are system properties:
  *
  * <ul>
  *   <li>{@code pleach.year.deviceYears}: the least number of device-years; the default is 100.
@@ -40,8 +41,14 @@ class YearSoakTest {
           plans.stream()
               .map(plan -> CompletableFuture.supplyAsync(() -> run(plan), executor))
               .toList();
-      Report report = new Report(runs.stream().map(CompletableFuture::join).toList());
-      System.out.println(report.table());
+      List<Findings> finished = new ArrayList<>();
+      for (CompletableFuture<Findings> run : runs) {
+        finished.add(run.join());
+        if (finished.size() % applications().size() == 0) {
+          System.out.println(new Report(finished).table());
+        }
+      }
+      Report report = new Report(finished);
       assertThat(report.unknownFailures()).as("the runs with unknown failures").isEmpty();
     } finally {
       executor.shutdownNow();
@@ -50,9 +57,12 @@ class YearSoakTest {
 
   private static Findings run(Plan plan) {
     Findings findings = plan.run();
-    List<String> failures = new Report(List.of(findings)).unknownFailures();
+    Report report = new Report(List.of(findings));
     System.out.println(
-        plan + (failures.isEmpty() ? " has passed" : " has failed:" + failures.get(0)));
+        plan
+            + " has met "
+            + new TreeSet<>(report.knownFailures())
+            + String.join("", report.unknownFailures()));
     return findings;
   }
 

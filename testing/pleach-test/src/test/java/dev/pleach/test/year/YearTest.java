@@ -25,7 +25,7 @@ class YearTest {
 
   /** No short run is known to meet these failures. The list of known faults names a longer run. */
   private static final EnumSet<KnownFailure> ONLY_IN_WHOLE_YEARS =
-      EnumSet.of(KnownFailure.KEPT_PHOTO_COUNTS_AS_UNSENT);
+      EnumSet.of(KnownFailure.KEPT_PHOTO_COUNTS_AS_UNSENT, KnownFailure.LOG_MODIFIED);
 
   private static Report report;
 

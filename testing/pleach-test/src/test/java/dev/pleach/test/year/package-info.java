@@ -7,8 +7,8 @@
  * daily routine of the users. {@code DeviceEvents} adds crashes, restores and lost devices at the
  * {@code Rates}.
  *
- * <p>The {@code Ledger} records what the users did and which devices were connected, and never asks
- * Pleach. {@code DataChecks} and {@code StatusChecks} compare the screens with the ledger. A
- * difference is a {@code Finding}, which fails the test unless it is a {@code KnownFailure}.
+ * <p>The {@code Ledger} records what the users did and which devices were connected, without
+ * calling Pleach. {@code DataChecks} and {@code StatusChecks} compare the screens with the ledger.
+ * A difference is a {@code Finding}, which fails the test unless it is a {@code KnownFailure}.
  */
 package dev.pleach.test.year;
