@@ -41,7 +41,7 @@ class EarlierProgramsTest {
     "storage/file, 95",
     "packaging/starter, 11",
     "testing/simulator, 40",
-    "testing/pleach-test, 230"
+    "testing/pleach-test, 520"
   })
   void quickTests_todaysJars_passUnlessTheirResultWasCorrected(String module, int passedMin)
       throws Exception {
