@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpleach.seed=N} to repeat the random choices of a run.
  */
 @Tag("integration")
-@Tag("extended")
 class KillTest {
   private static final int KILLS = Integer.getInteger("pleach.kills", 4);
   private static final int DOCUMENTS = Integer.getInteger("pleach.kill.documents", 600);

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  * unwritable directory.
  */
 @Tag("integration")
-@Tag("extended")
 class NodeFaultsTest {
   /** The maximum file size that simulates a full disk. */
   private static final int FILE_BYTES_MAX = 1 << 18;

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that signing out, leaving and stepping down change no document, on any kind of device. */
 @Tag("long")
-@Tag("extended")
 class GivingUpRightsTest extends MemberFixture {
   enum Call {
     SIGN_OUT,

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that devices and attachments follow a database to another host. */
 @Tag("long")
-@Tag("extended")
 class HostMoveTest extends HostFixture {
   private final TestDevice next = newHost("next", 1_000_000);
 

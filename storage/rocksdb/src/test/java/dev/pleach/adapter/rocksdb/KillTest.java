@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * for more kills, and {@code -Dpleach.seed=N} for other kill times.
  */
 @Tag("long")
-@Tag("extended")
 class KillTest {
   private static final int KILLS = Integer.getInteger("pleach.kills", 10);
   private static final long SEED = Long.getLong("pleach.seed", 1);

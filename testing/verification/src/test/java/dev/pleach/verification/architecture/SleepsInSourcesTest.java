@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that no test source in any module sleeps. {@link ArchitectureTest} is more precise, but
  * sees only the modules whose tests Maven has compiled before this module runs.
  */
+@Tag("long")
 class SleepsInSourcesTest {
   private static final String TEST_SOURCES = "/src/test/java/";
   private static final Pattern SLEEP =

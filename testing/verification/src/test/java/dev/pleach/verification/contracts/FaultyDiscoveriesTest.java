@@ -12,8 +12,10 @@ import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.DiscoveryTck;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,10 +96,33 @@ class FaultyDiscoveriesTest {
         faulty("d3_1", "D2: The local peer is never found", FaultyDiscoveriesTest::findsItself),
         faulty("d3_1", "D2: A peer is not found twice", FaultyDiscoveriesTest::findsTwice),
         faulty("d3_2", "D2: A peer is found before it is lost", FaultyDiscoveriesTest::losesTwice),
-        faulty(
-            "d3_1",
-            "found under a topic that it did not join",
-            (inner, self, topic, listener) -> inner.join(new Topic("all"), listener)));
+        faulty("d3_1", "found under a topic that it did not join", ignoresTopics()));
+  }
+
+  /**
+   * Returns a discovery with one topic for all peers. The suite cannot wait for an event that must
+   * not happen, so each later join waits until the first listener has received its wrong event.
+   */
+  private static JoinOverride ignoresTopics() {
+    Topic shared = new Topic("all");
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    CompletableFuture<PeerId> wrongEvent = new CompletableFuture<>();
+    return (inner, self, topic, listener) -> {
+      if (isFirst.getAndSet(false)) {
+        return inner.join(
+            shared,
+            new ForwardingListener(listener) {
+              @Override
+              public void found(PeerId peer, PeerAddress address) {
+                super.found(peer, address);
+                wrongEvent.complete(peer);
+              }
+            });
+      }
+      PeerDiscovery.Gathering membership = inner.join(shared, listener);
+      wrongEvent.join();
+      return membership;
+    };
   }
 
   private static Arguments faulty(String rule, String expectedMessage, JoinOverride faultyJoin) {

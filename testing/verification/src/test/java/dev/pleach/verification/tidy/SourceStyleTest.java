@@ -13,9 +13,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the size limits and the conventions of all Java sources. */
+@Tag("long")
 class SourceStyleTest {
 
   private static final int METHOD_LINES_MAX = 70;
