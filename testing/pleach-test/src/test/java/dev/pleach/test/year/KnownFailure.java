@@ -64,7 +64,22 @@ enum KnownFailure {
       "KF-128",
       Symptom.NEEDLESS_PROBLEM,
       "^STORAGE_FAILED: .*another writer has modified the log",
-      Application.NOTES);
+      Application.NOTES),
+  HOSTED_PHOTO_COUNTS_AS_UNSENT(
+      "KF-129",
+      Symptom.NOT_SAVED,
+      "^with a server.*unsentDocuments=0, unsentAttachments=1,",
+      Application.CLUB),
+  TIMEOUT_FOR_ABSENT_PART(
+      "KF-132",
+      Symptom.SYNC_INCOMPLETE,
+      "^TIMED_OUT in the office.*unfinished=\\[].*awaitsTransaction=true",
+      Application.FIELD),
+  SPLIT_ON_SUBSCRIBER(
+      "KF-133",
+      Symptom.NEEDLESS_PROBLEM,
+      "^TRANSACTION_SPLIT: .*author may no longer write",
+      Application.FIELD);
 
   final String id;
   private final Symptom symptom;

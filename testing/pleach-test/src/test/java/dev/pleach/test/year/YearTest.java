@@ -25,7 +25,12 @@ class YearTest {
 
   /** No short run is known to meet these failures. The list of known faults names a longer run. */
   private static final EnumSet<KnownFailure> ONLY_IN_WHOLE_YEARS =
-      EnumSet.of(KnownFailure.KEPT_PHOTO_COUNTS_AS_UNSENT, KnownFailure.LOG_MODIFIED);
+      EnumSet.of(
+          KnownFailure.KEPT_PHOTO_COUNTS_AS_UNSENT,
+          KnownFailure.LOG_MODIFIED,
+          KnownFailure.HOSTED_PHOTO_COUNTS_AS_UNSENT,
+          KnownFailure.TIMEOUT_FOR_ABSENT_PART,
+          KnownFailure.SPLIT_ON_SUBSCRIBER);
 
   private static Report report;
 
