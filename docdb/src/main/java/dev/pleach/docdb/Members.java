@@ -223,8 +223,9 @@ public final class Members {
   /**
    * Returns the reason why this device has not joined yet although it has accepted an invite, for
    * example that it has not reached a member yet. Also reports an invite that had no effect because
-   * this device belongs to another member, and a recovery that a restart may have ended. Returns
-   * empty if the device has joined.
+   * this device belongs to another member, a sign-in whose invite has expired before a member has
+   * confirmed the sign-in, and a recovery that a restart may have ended. Returns empty if the
+   * device has joined.
    */
   public Optional<String> joinFailure() {
     return await(members::trouble);
@@ -254,8 +255,8 @@ public final class Members {
   /**
    * Returns the {@code _id} of each document on this device that contains revoked writes of a
    * member, grouped by collection name. The result includes the documents with content that exists
-   * only in a revoked purge of the member. A collection whose creation or drop is revoked is
-   * included even without a document.
+   * only in a revoked purge of the member. A collection whose drop is revoked is included even
+   * without a document.
    *
    * @param member the member, identified as for {@link #grant}
    */
@@ -283,9 +284,6 @@ public final class Members {
   /**
    * Gives all {@link #revokedWrites} of a member effect on all devices. The role of the member does
    * not change, and its revoked erasures and purges stay void.
-   *
-   * <p>If the writes restore a collection, the member's writes in that collection are reported
-   * afterwards, and need another call.
    *
    * @throws NotAllowedException if this device is no admin
    */
@@ -415,7 +413,8 @@ public final class Members {
   /**
    * Removes this device from its member, so that the device can join with the invite of any member.
    * The documents stay on the device, and all its writes stay in effect. Sync first, so that other
-   * devices have received the writes.
+   * devices have received the writes, and so that this device has received the join of each device
+   * that it has invited. The sign-out removes an invited device whose join has not arrived.
    *
    * @throws NotAllowedException if this device is the only owner device
    */
@@ -502,7 +501,7 @@ public final class Members {
    * writes of a removed device need {@code acceptWrites}. Revoked erasures and purges stay void. An
    * admin who loses that role also loses its open invites.
    *
-   * @param member the id of the member, a prefix of the id, or the name of the member
+   * @param member the id of the member, a prefix of the id, or a name that no other member has
    * @param collections the collections to which the role is restricted; see {@link
    *     InviteTerms#collections}
    */
@@ -625,13 +624,17 @@ public final class Members {
         .findFirst();
   }
 
-  /**
-   * Returns true if the member has a device that was not removed, or an invite with which a device
-   * can join.
-   */
-  private static boolean hasDeviceOrInvite(dev.pleach.dag.member.Member member) {
-    return !member.invites().isEmpty()
-        || member.devices().stream().anyMatch(device -> !device.isOut());
+  /** Returns true for an invite that has expired or was revoked without being used. */
+  private static boolean isLapsedInvite(dev.pleach.dag.member.Member member) {
+    return member.invites().isEmpty() && member.devices().isEmpty();
+  }
+
+  /** Returns true if confusing a lapsed invite with a member gives nobody other rights. */
+  private static boolean isRepeatedBy(
+      dev.pleach.dag.member.Member invite, dev.pleach.dag.member.Member member) {
+    return !isLapsedInvite(member)
+        && (invite.role().isEmpty()
+            || (invite.role().equals(member.role()) && invite.only().equals(member.only())));
   }
 
   /**
@@ -663,16 +666,19 @@ public final class Members {
   }
 
   /**
-   * Finds a member. A member who has lost all devices is often invited again under the same name,
-   * so the name then denotes the new member.
+   * Finds a member. A name that two members have denotes neither. An invite that has lapsed is
+   * often repeated under the same name, and is no member.
    */
   private Cid findMemberId(String text) {
     String nameOrId = text.strip();
     Accounts accounts = new Accounts(await(members::state));
-    List<dev.pleach.dag.member.Member> found = new ArrayList<>(findMatches(accounts, nameOrId));
-    if (found.stream().filter(Members::hasDeviceOrInvite).count() == 1) {
-      found.removeIf(one -> !hasDeviceOrInvite(one) && nameOrId.equalsIgnoreCase(name(one)));
-    }
+    List<dev.pleach.dag.member.Member> matches = findMatches(accounts, nameOrId);
+    List<dev.pleach.dag.member.Member> found = new ArrayList<>(matches);
+    found.removeIf(
+        one ->
+            isLapsedInvite(one)
+                && nameOrId.equalsIgnoreCase(name(one))
+                && matches.stream().anyMatch(other -> isRepeatedBy(one, other)));
     if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
       return accounts.idOf(found.get(0).id());
     }

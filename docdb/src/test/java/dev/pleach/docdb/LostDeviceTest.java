@@ -92,7 +92,8 @@ class LostDeviceTest {
     bobTodos.insertOne(json("{'_id':'more'}"));
     Eventually.contains(todos, json("{'_id':'more'}"));
     assertThat(todos.findById("apart")).isEmpty();
-    aliceDatabase.members().grant("Bob", Role.READ, List.of());
+    String newBob = bob.pleach().database(aliceDatabase.id()).members().self().orElseThrow().id();
+    aliceDatabase.members().grant(newBob, Role.READ, List.of());
     assertThat(aliceDatabase.members().list())
         .filteredOn(member -> member.role().equals(Optional.of(Role.READ)))
         .hasSize(1);

@@ -1,6 +1,7 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.member.Role;
@@ -8,6 +9,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
@@ -246,22 +248,6 @@ class AccountsTest extends MemberFixture {
   }
 
   @Test
-  void inviteDevice_memberInvitedAgainAfterSigningOut_addsToTheNewMember() {
-    members(add("bob", Role.READ)).signOut();
-    TestDevice replacement = join(network.device("replacement"), invite("bob", Role.WRITE));
-
-    assertThat(self(addPhone()).id()).isEqualTo(self(replacement).id());
-  }
-
-  @Test
-  void inviteDevice_memberInvitedAgainAfterLosingItsDevice_addsToTheNewMember() {
-    members(owner).removeDevice(add("bob", Role.READ).peerId());
-    TestDevice replacement = join(network.device("replacement"), invite("bob", Role.WRITE));
-
-    assertThat(self(addPhone()).id()).isEqualTo(self(replacement).id());
-  }
-
-  @Test
   void join_unnamedInvitesOnOneDevice_givesEachUserItsOwnName() {
     TestDevice tablet = network.device("tablet");
     for (String user : List.of("eve", "fred", "gina")) {
@@ -277,26 +263,41 @@ class AccountsTest extends MemberFixture {
         .containsExactly("owner", "eve", "fred", "gina");
   }
 
-  @Test
-  void inviteDevice_signedOutDeviceHasJoinedUnderTheSameName_addsToTheNewMember() {
-    TestDevice bob = add("bob", Role.READ);
-    members(bob).signOut();
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void inviteDevice_twoMembersHaveTheName_listsTheirIds(boolean hasSignedOut) {
+    TestDevice reader = add("bob", Role.READ);
+    String readerId = self(reader).id();
+    String adminId = self(join(network.device("other"), invite("bob", Role.ADMIN))).id();
+    if (hasSignedOut) {
+      members(reader).signOut();
+    } else {
+      members(owner).removeDevice(reader.peerId());
+    }
     network.settle();
-    join(bob, invite("bob", Role.WRITE));
 
-    assertThat(self(addPhone()).id()).isEqualTo(self(bob).id());
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> inviteBob(database(owner)))
+        .withMessageContainingAll(readerId, adminId);
+    join(reader, members(owner).inviteDevice(readerId, Optional.empty()));
+    assertThat(self(reader).role()).contains(Role.READ);
   }
 
   @Test
-  void inviteDevice_lostDeviceHadSignedOutEarlier_addsToTheNewMember() {
+  void inviteDevice_expiredInviteHasTheName_denotesTheMemberOnlyIfTheRolesAreEqual() {
+    members(owner)
+        .invite(
+            InviteTerms.of(Role.READ)
+                .withName("bob")
+                .withExpires(Optional.of(Duration.ofMinutes(1))));
+    network.pass(Duration.ofMinutes(2));
     TestDevice bob = add("bob", Role.READ);
-    members(bob).signOut();
-    network.settle();
-    join(bob, inviteBob(database(owner)));
-    members(owner).removeDevice(bob.peerId());
-    TestDevice replacement = join(network.device("replacement"), invite("bob", Role.WRITE));
 
-    assertThat(self(addPhone()).id()).isEqualTo(self(replacement).id());
+    members(owner).grant("bob", Role.ADMIN, List.of());
+
+    network.settle();
+    assertThat(self(bob).role()).contains(Role.ADMIN);
+    assertThatIllegalArgumentException().isThrownBy(() -> inviteBob(database(owner)));
   }
 
   @Test
