@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -129,6 +130,26 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
         && device != null
         && device.isActive()
         && isAllowed(state, request, device.member());
+  }
+
+  /**
+   * Returns true if a device or an invite may not read once the open requests have been executed.
+   * The removal of a device also revokes the invites whose secrets the device has.
+   */
+  boolean endsReading(MemberState state, DeviceRecord row) {
+    if (bySubject.isEmpty()) {
+      return false;
+    }
+    return aboutMember(state, row.member())
+            .filter(request -> request.role().filter(Role::mayRead).isEmpty())
+            .isPresent()
+        || bySubject.keySet().stream()
+            .map(subject -> PublicKey.of(subject.bytes()))
+            .filter(key -> removesDevice(state, key))
+            .map(key -> Objects.requireNonNull(state.devices().get(key)))
+            .anyMatch(
+                device ->
+                    row.isInvite() ? device.knowsSecretOf(row) : device.key().equals(row.key()));
   }
 
   private static boolean isAllowed(MemberState state, RoleAssignment request, Cid target) {

@@ -323,6 +323,25 @@ public final class Accounts {
         .map(row -> row.effectiveChange().node().cid());
   }
 
+  /** Returns true if the sign-out of the inviting device has ended the latest join of a device. */
+  public boolean isRemovedWithInviter(PublicKey device) {
+    DeviceRecord row = state.devices().get(device);
+    if (row == null || row.isActive()) {
+      return false;
+    }
+    EntryNode end = row.effectiveChange().node();
+    return row.effectiveChange().invite().stream()
+        .flatMap(
+            invite -> Objects.requireNonNull(state.invites().get(invite.cid())).changes().stream())
+        .map(DeviceRecord.Change::node)
+        .filter(node -> end.equals(node) || end.entry() instanceof Entry.Join)
+        .anyMatch(
+            node ->
+                node.entry() instanceof Entry.RemoveDevice removal
+                    && !removal.device().equals(device)
+                    && node.authorization().orElseThrow().isSelfRevocation(removal));
+  }
+
   /** Returns the devices of removed members that ask an admin for their own removal. */
   public List<PublicKey> removalRequests() {
     return state.rejoins().openRequests(state);

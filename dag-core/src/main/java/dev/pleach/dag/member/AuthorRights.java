@@ -28,11 +28,13 @@ public final class AuthorRights {
   private final List<Listing> accepted = new ArrayList<>();
   private final Seen writes;
   private final boolean isUnadmitted;
+  private final boolean isRevoked;
 
   AuthorRights(MemberState state, AuthorId author, ScopeId scope) {
     this.state = state;
     this.scope = scope;
     isUnadmitted = state.rejoins().unadmittedAuthors().containsKey(author);
+    isRevoked = state.rejoins().revokedAuthors().containsKey(author);
     DeviceRecord found =
         Optional.ofNullable(state.authors().get(author)).map(state.devices()::get).orElse(null);
     if (found != null) {
@@ -71,6 +73,11 @@ public final class AuthorRights {
   private Seen findWrites(DeviceRecord row, MemberRecord member) {
     if (!member.hadRole() || !(row.wasActive() || wasAddedDuringRemoval(row))) {
       return accepted.isEmpty() ? Seen.NONE : Seen.of(rows(accepted.stream()));
+    }
+    if (isRevoked) {
+      Digest subject = Revocations.subjectOf(row.key());
+      return Seen.of(
+          rows(listings().filter(one -> one.isByOtherAdmin(subject) || accepted.contains(one))));
     }
     if (decisions.stream().noneMatch(Decision::limitsAdmins)) {
       return formerRule(row, member);

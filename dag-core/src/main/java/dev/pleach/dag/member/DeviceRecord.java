@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import com.google.common.collect.Lists;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
@@ -19,7 +20,7 @@ import java.util.OptionalLong;
  * @param authors the keys with which the device signs blocks, in the order in which they were added
  * @param isInvite whether this is an invite
  * @param expiresMillis the expiry time of the invite
- * @param usedBy the devices that used the invite
+ * @param joins the entries with which devices have used the invite
  * @param wasActive whether the device has ever been active
  * @param cutoffs the blocks of the device that the members who removed it had received
  */
@@ -31,7 +32,7 @@ record DeviceRecord(
     List<AuthorId> authors,
     boolean isInvite,
     OptionalLong expiresMillis,
-    List<PublicKey> usedBy,
+    List<EntryNode> joins,
     boolean wasActive,
     List<RevocationCutoff> cutoffs) {
 
@@ -90,7 +91,7 @@ record DeviceRecord(
         authors,
         isInvite,
         expiresMillis,
-        usedBy,
+        joins,
         wasActive || change.isActive(),
         newCutoff.rows().isEmpty() ? cutoffs : AppendOnlyList.append(cutoffs, newCutoff));
   }
@@ -104,7 +105,7 @@ record DeviceRecord(
         AppendOnlyList.append(authors, author),
         isInvite,
         expiresMillis,
-        usedBy,
+        joins,
         wasActive,
         cutoffs);
   }
@@ -114,7 +115,12 @@ record DeviceRecord(
    * be used more than once.
    */
   boolean isSpent() {
-    return isInvite && !usedBy.isEmpty() && !isReusable();
+    return isInvite && !joins.isEmpty() && !isReusable();
+  }
+
+  /** Returns true for an invite whose joins can be late. */
+  boolean needsAdmission() {
+    return !isReusable() || expiresMillis.isPresent();
   }
 
   boolean isReusable() {
@@ -127,12 +133,28 @@ record DeviceRecord(
 
   DeviceRecord withName(SealedName newName) {
     return new DeviceRecord(
-        key, point, newName, changes, authors, isInvite, expiresMillis, usedBy, wasActive, cutoffs);
+        key, point, newName, changes, authors, isInvite, expiresMillis, joins, wasActive, cutoffs);
   }
 
-  DeviceRecord withUser(PublicKey device) {
-    List<PublicKey> more = new ArrayList<>(usedBy);
-    more.add(device);
+  /** Returns the devices that have used the invite. */
+  List<PublicKey> usedBy() {
+    return Lists.transform(joins, DeviceRecord::deviceOf);
+  }
+
+  /** Returns the device that a join entry adds. */
+  static PublicKey deviceOf(EntryNode join) {
+    return ((Entry.Join) join.entry()).certificate().device();
+  }
+
+  /** Returns true if this device has created or used an invite, and so has its secret. */
+  boolean knowsSecretOf(DeviceRecord invite) {
+    return invite.usedBy().contains(key)
+        || authors.contains(invite.effectiveChange().invite().orElseThrow().author());
+  }
+
+  DeviceRecord withJoin(EntryNode join) {
+    List<EntryNode> more = new ArrayList<>(joins);
+    more.add(join);
     return new DeviceRecord(
         key,
         point,

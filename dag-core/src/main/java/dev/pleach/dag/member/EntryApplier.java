@@ -96,8 +96,9 @@ final class EntryApplier {
     } else if (entry instanceof Entry.Author author) {
       DeviceRecord device = requirePresent(devices.get(author.certificate().device()));
       rejoins =
-          rejoins.withAuthorEntry(
-              device, requirePresent(members.get(device.member())), node, context);
+          rejoins
+              .withAuthorEntry(device, requirePresent(members.get(device.member())), node, context)
+              .withFurtherAuthor(device, node.author());
       bindAuthor(author.certificate());
     } else if (entry instanceof Entry.AssignRole decide) {
       MemberRecord row = requirePresent(members.get(decide.member()));
@@ -200,7 +201,7 @@ final class EntryApplier {
    */
   private void join(Entry.Join join) {
     DeviceRecord invite = requirePresent(invites.get(join.invite()));
-    invites = invites.put(join.invite(), invite.withUser(join.certificate().device()));
+    invites = invites.put(join.invite(), invite.withJoin(node));
     DeviceRecord known = devices.get(join.certificate().device());
     DeviceRecord device =
         known != null ? known : DeviceRecord.device(join.certificate(), join.name());
@@ -304,16 +305,43 @@ final class EntryApplier {
             candidate -> {
               Cid id = candidate.effectiveChange().invite().orElseThrow().cid();
               DeviceRecord invite = requirePresent(invites.get(id));
-              if (invite.isActive() && knowsInviteSecret(device, invite)) {
+              if (invite.isActive() && device.knowsSecretOf(invite)) {
                 known.add(id);
               }
             });
     known.forEach(invite -> revokeInvite(invite, cutoff));
+    List<Decision> removals = adminRecords.about(Revocations.subjectOf(device.key())).decisions();
+    Decision removal = removals.get(removals.size() - 1);
+    if (removal.isCurrent() && !removal.isVoluntary()) {
+      revokeEndedSignIns(device);
+    }
   }
 
-  private boolean knowsInviteSecret(DeviceRecord device, DeviceRecord invite) {
-    return invite.usedBy().contains(device.key())
-        || device.authors().contains(invite.effectiveChange().invite().orElseThrow().author());
+  /**
+   * Revokes the writes of the devices that would be removed together with a device, had they not
+   * signed out before. No role changes, because the roles decide which entries are valid.
+   */
+  private void revokeEndedSignIns(DeviceRecord removed) {
+    List<EntryNode> joins = new ArrayList<>();
+    invites.forEach(
+        invite -> {
+          if (removed.knowsSecretOf(invite)) {
+            joins.addAll(invite.joins());
+          }
+        });
+    for (EntryNode join : joins) {
+      DeviceRecord device = requirePresent(devices.get(DeviceRecord.deviceOf(join)));
+      List<Decision> decisions =
+          adminRecords.about(Revocations.subjectOf(device.key())).applyingTo(join.author());
+      if (!context.happenedBefore(join, node)
+          && !device.key().equals(removed.key())
+          && !rejoins.revokedAuthors().containsKey(join.author())
+          && (!device.isActive() || rejoins.retiredAuthors().containsKey(join.author()))
+          && decisions.stream().anyMatch(Decision::isVoluntary)) {
+        rejoins = rejoins.withRevokedSignIn(device, join.author());
+        revokeEndedSignIns(device);
+      }
+    }
   }
 
   /** Revokes an invite and removes the devices that used the invite concurrently. */

@@ -85,8 +85,12 @@ final class KeyHistory {
 
   /** Returns the recipient ids of all devices and invites that received the current key. */
   Set<Long> holders() {
+    return recipientsOf(distributions);
+  }
+
+  private static Set<Long> recipientsOf(@Nullable Distribution latest) {
     Set<Long> recipientIds = new HashSet<>();
-    for (Distribution distribution = distributions;
+    for (Distribution distribution = latest;
         distribution != null;
         distribution = distribution.previous) {
       for (long recipientId : distribution.recipientIds) {
@@ -94,6 +98,15 @@ final class KeyHistory {
       }
     }
     return recipientIds;
+  }
+
+  /** Returns the holders of the current key that the entry which introduced the key names. */
+  Set<Long> firstHolders() {
+    Distribution first = distributions;
+    while (first != null && first.previous != null && first.previous.previous != null) {
+      first = first.previous;
+    }
+    return recipientsOf(first);
   }
 
   Set<Integer> all() {

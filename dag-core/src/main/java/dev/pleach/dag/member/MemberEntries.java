@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -408,7 +409,11 @@ public final class MemberEntries {
    * @param nowMillis the current time, in milliseconds since 1970; expired invites receive no key
    */
   public Optional<byte[]> newKey(MemberState state, long nowMillis) {
-    if (!state.needsKey() || state.role(author).isEmpty()) {
+    // The author of a key has the key, so a leaving device could never finish a rotation.
+    if (!state.needsKey()
+        || state.role(author).isEmpty()
+        || state.isLeaving(
+            Objects.requireNonNull(state.devices().get(state.authors().get(author))))) {
       return Optional.empty();
     }
     boolean mayWrite = state.role(author).orElseThrow().mayWrite();

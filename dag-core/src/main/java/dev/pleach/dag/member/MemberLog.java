@@ -93,7 +93,7 @@ public final class MemberLog {
     }
     return entry instanceof Entry.Genesis begin
         ? refusal(begin, block)
-        : new EntryValidator(database, at(block.links()), block.author()).validate(entry);
+        : new EntryValidator(database, at(directLinks(block)), block.author()).validate(entry);
   }
 
   private Optional<String> refusal(Entry.Genesis begin, Block block) {
@@ -106,8 +106,8 @@ public final class MemberLog {
 
   /**
    * Returns true if the block is a join with an invite that has expired by the given time, or that
-   * another device has already used according to this log. Such a block is accepted from members,
-   * who validated it when they connected to the device, but not from the device itself.
+   * another device has already used according to this log. Such a block is accepted only if a
+   * member has admitted the device earlier.
    *
    * @param nowMillis the current time, in milliseconds since 1970
    */
@@ -134,8 +134,9 @@ public final class MemberLog {
       return;
     }
     Entry entry = EntryCodec.decode(block.payload()).orThrow();
-    MemberState before = at(block.links());
-    List<EntryNode> links = block.links().stream().map(this::requireNode).toList();
+    List<Cid> directLinks = directLinks(block);
+    MemberState before = at(directLinks);
+    List<EntryNode> links = directLinks.stream().map(this::requireNode).toList();
     boolean changesPermissions =
         entry instanceof Entry.Invite
             || entry instanceof Entry.InviteDevice
@@ -158,6 +159,19 @@ public final class MemberLog {
     insertionOrder.add(node);
     block.links().forEach(heads::remove);
     heads.put(node.cid(), node);
+  }
+
+  /**
+   * Returns the links of a block, without the author's previous entry if a parent descends from
+   * that entry. A merge goes back until no link skips an entry, so authors who take turns would
+   * otherwise make each merge cover the whole log.
+   */
+  private List<Cid> directLinks(Block block) {
+    return block.back().isPresent()
+            && requireNode(block.back().get())
+                .isAmongAncestorsOf(block.parents().stream().map(this::requireNode))
+        ? block.parents()
+        : block.links();
   }
 
   /**

@@ -16,13 +16,20 @@ import java.util.Optional;
  *
  * @param unadmittedAuthors the keys with which a device has written under a void join, before its
  *     first valid join. Their acts as an admin never count.
+ * @param revokedAuthors the keys of the sign-ins that a removal of the inviting device would have
+ *     ended, had the device not signed out first. Only their listed blocks take effect.
  */
 record Rejoins(
     PersistentHashMap<AuthorId, RetiredAuthor> retiredAuthors,
     PersistentHashMap<PublicKey, Request> requests,
-    PersistentHashMap<AuthorId, Boolean> unadmittedAuthors) {
+    PersistentHashMap<AuthorId, Boolean> unadmittedAuthors,
+    PersistentHashMap<AuthorId, Boolean> revokedAuthors) {
   static final Rejoins NONE =
-      new Rejoins(PersistentHashMap.empty(), PersistentHashMap.empty(), PersistentHashMap.empty());
+      new Rejoins(
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty());
 
   /**
    * An author key that stays with the member to which its device belonged before the removal.
@@ -69,7 +76,7 @@ record Rejoins(
                     author, device.key(), device.member(), device.name(), removals.size()));
       }
     }
-    return new Rejoins(all, requests, unadmittedAuthors);
+    return new Rejoins(all, requests, unadmittedAuthors, revokedAuthors);
   }
 
   private Rejoins withUnadmittedAuthors(DeviceRecord device, EntryNode join) {
@@ -82,7 +89,7 @@ record Rejoins(
     for (AuthorId author : device.authors()) {
       all = all.put(author, true);
     }
-    return new Rejoins(retiredAuthors, requests, all);
+    return new Rejoins(retiredAuthors, requests, all, revokedAuthors);
   }
 
   /** Records a request if a device binds a known key again after the removal of its member. */
@@ -98,8 +105,41 @@ record Rejoins(
             retiredAuthors,
             requests.put(
                 device.key(), new Request(device.key(), device.member(), member.assignments())),
-            unadmittedAuthors)
+            unadmittedAuthors,
+            revokedAuthors)
         : this;
+  }
+
+  /** Revokes all keys of the sign-in that has begun with a key. */
+  Rejoins withRevokedSignIn(DeviceRecord device, AuthorId first) {
+    Rejoins next = this;
+    for (AuthorId author : device.authors()) {
+      if (removalsAtRetirement(author).equals(removalsAtRetirement(first))) {
+        next = next.withRevokedAuthor(author);
+      }
+    }
+    return next;
+  }
+
+  /** The keys of one sign-in are retired together, and so have the same result. */
+  private Optional<Integer> removalsAtRetirement(AuthorId author) {
+    return Optional.ofNullable(retiredAuthors.get(author)).map(RetiredAuthor::removals);
+  }
+
+  /** Revokes a key that a device binds concurrently with the end of a revoked sign-in. */
+  Rejoins withFurtherAuthor(DeviceRecord device, AuthorId author) {
+    List<AuthorId> known = device.authors();
+    return !device.isActive()
+            && !known.isEmpty()
+            && !known.contains(author)
+            && revokedAuthors.containsKey(known.get(known.size() - 1))
+        ? withRevokedAuthor(author)
+        : this;
+  }
+
+  private Rejoins withRevokedAuthor(AuthorId author) {
+    return new Rejoins(
+        retiredAuthors, requests, unadmittedAuthors, revokedAuthors.put(author, true));
   }
 
   List<PublicKey> openRequests(MemberState state) {

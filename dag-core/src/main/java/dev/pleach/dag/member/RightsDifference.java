@@ -47,6 +47,10 @@ public final class RightsDifference {
                 difference.addAuthorsOf(device);
               }
             });
+    PersistentHashMap<AuthorId, Boolean> earlier = before.rejoins().revokedAuthors();
+    PersistentHashMap<AuthorId, Boolean> later = now.rejoins().revokedAuthors();
+    earlier.forEachChange(later, (author, any) -> difference.authors.add(author));
+    later.forEachChange(earlier, (author, any) -> difference.authors.add(author));
     return difference.authors;
   }
 

@@ -4,9 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,8 +31,8 @@ public final class VoidedEntries {
     DEVICE_REMOVAL,
     INVITE_CANCELLATION,
     RULES,
-    /** A join whose writes stay in effect, because the device has signed out. */
-    ENDED_JOIN
+    /** The join of a device that has added another device, which stays active. */
+    INVITERS_JOIN
   }
 
   /**
@@ -88,7 +86,7 @@ public final class VoidedEntries {
       return findingIf(
           !(member.role().equals(change.role()) && member.scopes().equals(change.scopes()))
               && !member.assignments().isEmpty()
-              && !isKnownTo(member.assignments().stream().map(RoleAssignment::node), node),
+              && !node.isAmongAncestorsOf(member.assignments().stream().map(RoleAssignment::node)),
           change.role().isEmpty() ? Kind.MEMBER_REMOVAL : Kind.ROLE_CHANGE,
           change.member());
     }
@@ -96,7 +94,7 @@ public final class VoidedEntries {
       DeviceRecord device = Objects.requireNonNull(state.devices().get(removal.device()));
       return findingIf(
           state.role(device.key()).isPresent()
-              && !isKnownTo(device.changes().stream().map(DeviceRecord.Change::node), node),
+              && !node.isAmongAncestorsOf(device.changes().stream().map(DeviceRecord.Change::node)),
           Kind.DEVICE_REMOVAL,
           device);
     }
@@ -104,9 +102,8 @@ public final class VoidedEntries {
       DeviceRecord device =
           Objects.requireNonNull(state.devices().get(join.certificate().device()));
       DeviceRecord invite = Objects.requireNonNull(state.invites().get(join.invite()));
-      if (device.wasActive() && hasAvoidedRemoval(node, invite, state)) {
-        return Optional.of(
-            new Finding(Kind.ENDED_JOIN, invite.member(), Optional.of(device.key()), List.of()));
+      if (hasRevokedInviter(node, invite, state)) {
+        return findingIf(state.role(node.author()).isPresent(), Kind.INVITERS_JOIN, device);
       }
       // A removal that follows the join replaces the join among the changes.
       return findingIf(
@@ -121,30 +118,13 @@ public final class VoidedEntries {
         : Optional.empty();
   }
 
-  /**
-   * Returns true if the removal of the inviting device would also apply to a device that has joined
-   * concurrently, had that device not signed out.
-   */
-  private static boolean hasAvoidedRemoval(EntryNode node, DeviceRecord invite, MemberState state) {
+  /** Returns true if a removal would apply to a join, had the inviting device not signed out. */
+  private static boolean hasRevokedInviter(EntryNode join, DeviceRecord invite, MemberState state) {
     AuthorId inviter = invite.effectiveChange().invite().orElseThrow().author();
     MemberRecord account = member(state, new Accounts(state).idOf(invite.member()));
-    return member(state, invite.member()).hadRole()
-        && removalsOf(inviter, state).stream()
-            .anyMatch(one -> !one.isVoluntary() && !isKnownTo(Stream.of(one.node()), node))
-        && removalsOf(node.author(), state).stream()
-            .map(Decision::isPlainSignOut)
-            .reduce(Boolean::logicalAnd)
-            .orElse(false)
-        && !isKnownTo(
-            account.assignments().stream()
-                .map(RoleAssignment::node)
-                .filter(one -> !CutoffMarker.isVoluntary(one.entry())),
-            node);
-  }
-
-  private static List<Decision> removalsOf(AuthorId author, MemberState state) {
-    PublicKey device = Objects.requireNonNull(state.authors().get(author));
-    return state.adminRecords().about(Revocations.subjectOf(device)).applyingTo(author);
+    return state.rejoins().revokedAuthors().containsKey(inviter)
+        && new Accounts(state).joinOf(DeviceRecord.deviceOf(join)).equals(Optional.of(join.cid()))
+        && !join.isAmongAncestorsOf(account.assignments().stream().map(RoleAssignment::node));
   }
 
   private static Optional<Finding> examineRevocation(
@@ -168,27 +148,12 @@ public final class VoidedEntries {
         .tailMap(node)
         .forEach(
             (later, effective) -> {
-              if (effective.type() == Extension.Type.RULES && isKnownTo(Stream.of(later), node)) {
+              if (effective.type() == Extension.Type.RULES
+                  && node.isAmongAncestorsOf(Stream.of(later))) {
                 rules.add(effective);
               }
             });
     return Optional.of(new Finding(Kind.RULES, invite.member(), Optional.empty(), rules));
-  }
-
-  /** Returns true if an entry is one of the given entries, or an ancestor of one of them. */
-  private static boolean isKnownTo(Stream<EntryNode> entries, EntryNode entry) {
-    Deque<EntryNode> pending = new ArrayDeque<>(entries.toList());
-    Set<EntryNode> visited = new HashSet<>();
-    while (!pending.isEmpty()) {
-      EntryNode next = pending.pop();
-      if (next.equals(entry)) {
-        return true;
-      }
-      if (next.height() > entry.height() && visited.add(next)) {
-        next.links().forEach(pending::push);
-      }
-    }
-    return false;
   }
 
   private static MemberRecord member(MemberState state, Cid id) {

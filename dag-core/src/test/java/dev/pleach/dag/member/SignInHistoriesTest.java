@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.SignInHistories.Action;
+import dev.pleach.dag.member.SignInHistories.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,42 @@ class SignInHistoriesTest {
   @Tag("long")
   void stolenPhone_fiveEntries_keepsTheRecordedRoles() throws IOException {
     assertRecordedRoles("stolen phone", stolenPhone(), 5);
+  }
+
+  @Test
+  @Tag("long")
+  void stolenPhone_withASignOut_givesNoWriteEffect() {
+    SignInHistories histories = stolenPhone();
+    AuthorId second = AuthorId.of(TestDevice.key("author second").publicKey());
+    int[] revoked = {0};
+    histories.forEach(
+        5,
+        steps -> {
+          List<Step> without =
+              steps.stream()
+                  .filter(
+                      step -> !step.action.actor().equals("second") || step.is("second", "joins"))
+                  .toList();
+          if (without.size() < steps.size()
+              && !isAddedAgainAfterAVoidJoin(steps)
+              && without.stream().allMatch(step -> without.containsAll(step.seen))
+              && !histories.stateOf(without).counting(second, BOOK).isAll()) {
+            revoked[0]++;
+            assertThat(histories.stateOf(steps).counting(second, BOOK).isAll())
+                .as(SignInHistories.describe(steps))
+                .isFalse();
+          }
+        });
+
+    assertThat(revoked[0]).isPositive();
+  }
+
+  /** A new invite gives effect to the writes of a join that was void from the start. */
+  private boolean isAddedAgainAfterAVoidJoin(List<Step> steps) {
+    return steps.stream().anyMatch(step -> step.is("second", "joins as Cat"))
+        && steps.stream()
+            .takeWhile(step -> !step.is("second", "joins"))
+            .anyMatch(step -> step.action.name().startsWith("removes"));
   }
 
   private void assertRecordedRoles(String story, SignInHistories histories, int entriesMax)

@@ -163,9 +163,25 @@ final class TestDevice {
     return block;
   }
 
+  /** Writes an entry that also links to this author's previous entry, as the engine does. */
+  Block writeInChain(byte[] entry) {
+    Optional<Block> back =
+        blocks.values().stream()
+            .filter(one -> one.author().equals(author))
+            .reduce((first, second) -> second);
+    Block block = block(back, log.heads(), entry);
+    assertThat(log.refusal(block)).isEmpty();
+    add(block);
+    return block;
+  }
+
   Block block(List<Cid> heads, byte[] entry) {
+    return block(Optional.empty(), heads, entry);
+  }
+
+  private Block block(Optional<Block> back, List<Cid> heads, byte[] entry) {
     List<Block> parents = heads.stream().map(blocks::get).toList();
-    return Block.append(author, DOCUMENT, Optional.empty(), parents, Block.TYPE_MEMBERS, 1, entry);
+    return Block.append(author, DOCUMENT, back, parents, Block.TYPE_MEMBERS, 1, entry);
   }
 
   private void add(Block block) {

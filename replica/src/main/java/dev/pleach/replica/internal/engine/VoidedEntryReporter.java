@@ -70,10 +70,9 @@ final class VoidedEntryReporter implements MemberLogListener {
           case JOIN ->
               "the invite with which the device %2$s of %1$s has joined; call inviteDevice to add"
                   + " the device again";
-          case ENDED_JOIN ->
-              "the invite with which the device %2$s of %1$s has joined, but the device has signed"
-                  + " out, so its writes stay in effect; check them, and call removeDevice, or"
-                  + " grant to confirm if the device has a new user";
+          case INVITERS_JOIN ->
+              "the join of the device that has added the device %2$s of %1$s, which stays active;"
+                  + " call removeDevice, or grant to confirm";
           case ROLE_CHANGE -> "a role change of %s; call grant with the right role";
           case MEMBER_REMOVAL ->
               "the removal of %s, who is a member again and receives new writes; call revoke to"

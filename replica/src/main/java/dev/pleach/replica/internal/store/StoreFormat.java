@@ -15,7 +15,7 @@ public final class StoreFormat {
    * The version of the read semantics. Increment it whenever a release interprets stored documents
    * differently, so that views are rebuilt and rights are evaluated again.
    */
-  public static final int SEMANTICS_VERSION = 10;
+  public static final int SEMANTICS_VERSION = 11;
 
   private static final String PREFIX = StoreSchema.Records.FORMAT;
   private static final String WITH_PACKS = PREFIX + "4 (this store needs a later release)";

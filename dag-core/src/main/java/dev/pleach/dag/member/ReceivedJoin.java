@@ -1,0 +1,138 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.block.Block;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A valid join that is not in the log yet, and whose invite can expire or be used up. The methods
+ * find the evidence that the join needs for its admission (docs/spec/members.md#admission). An
+ * instance describes the log at the time of its creation. Not thread-safe.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class ReceivedJoin {
+  private final MemberLog log;
+  private final MemberState state;
+  private final Block block;
+  private final PublicKey device;
+  private final DeviceRecord invite;
+
+  private ReceivedJoin(MemberLog log, Block block, Entry.Join join) {
+    this.log = log;
+    this.state = log.now();
+    this.block = block;
+    this.device = join.certificate().device();
+    this.invite = Objects.requireNonNull(state.invites().get(join.invite()));
+  }
+
+  /**
+   * Returns empty unless a block is a join that needs an admission.
+   *
+   * @param block an entry that {@link MemberLog#refusal} has accepted
+   */
+  public static Optional<ReceivedJoin> of(MemberLog log, Block block) {
+    return decode(block).orElse(null) instanceof Entry.Join join
+        ? Optional.of(new ReceivedJoin(log, block, join)).filter(one -> one.invite.needsAdmission())
+        : Optional.empty();
+  }
+
+  /** Returns true if a block has the form of a join. */
+  public static boolean isJoin(Block block) {
+    return decode(block).orElse(null) instanceof Entry.Join;
+  }
+
+  private static Optional<Entry> decode(Block block) {
+    return EntryValidator.validate(block).isPresent()
+        ? Optional.empty()
+        : EntryCodec.decode(block.payload()).value();
+  }
+
+  /** Returns the device that joins. */
+  public PublicKey device() {
+    return device;
+  }
+
+  /** Returns true if the device has not joined in any ancestor of this join. */
+  public boolean isFirst() {
+    return block.links().stream()
+        .noneMatch(link -> log.at(List.of(link)).devices().containsKey(device));
+  }
+
+  /** Returns true if the device has the account and the role of the invite anyway. */
+  public boolean isRedundant() {
+    DeviceRecord row = state.devices().get(device);
+    return row != null
+        && row.isActive()
+        && accountOf(row).equals(accountOf(invite))
+        && memberOf(row).role().equals(memberOf(invite).role())
+        && memberOf(row).scopes().equals(memberOf(invite).scopes());
+  }
+
+  /**
+   * Returns true if another device of a current member has written an entry.
+   *
+   * @param descendant a block with a verified signature that descends from this join
+   */
+  public boolean isReceipt(Block descendant) {
+    PublicKey author = state.authors().get(descendant.author());
+    if (author != null) {
+      return isOtherMember(author);
+    }
+    // The first entry of a new author key binds the key to its device.
+    return decode(descendant).orElse(null) instanceof Entry.Author binding
+        && isOtherMember(binding.certificate().device())
+        && binding.certificate().isValidFor(log.database(), descendant.author());
+  }
+
+  private boolean isOtherMember(PublicKey other) {
+    return !other.equals(device) && state.role(other).isPresent();
+  }
+
+  /**
+   * Returns true if the same device joins the same account again, with an invite that is usable at
+   * a time in milliseconds since 1970.
+   */
+  public boolean isRenewedBy(Block descendant, long nowMillis) {
+    if (!(decode(descendant).orElse(null) instanceof Entry.Join next)) {
+      return false;
+    }
+    DeviceRecord nextInvite = state.invites().get(next.invite());
+    return nextInvite != null
+        && next.certificate().device().equals(device)
+        && accountOf(nextInvite).equals(accountOf(invite))
+        && state.isOpen(nextInvite)
+        && memberOf(nextInvite).role().isPresent()
+        && !log.isLateJoin(descendant, nowMillis)
+        && nextInvite
+            .key()
+            .verifies(
+                DeviceCertificate.signedBytes("pleach join 1", log.database(), device.bytes()),
+                next.proof());
+  }
+
+  /** Returns true if a block is the invite that has one of some secrets. */
+  public static boolean isInviteWith(Block block, List<byte[]> secrets) {
+    Entry entry = decode(block).orElse(null);
+    PublicKey key =
+        entry instanceof Entry.Invite member
+            ? member.key()
+            : entry instanceof Entry.InviteDevice own ? own.key() : null;
+    return key != null
+        && secrets.stream().anyMatch(secret -> SigningKey.ofSeed(secret).publicKey().equals(key));
+  }
+
+  private Cid accountOf(DeviceRecord row) {
+    return new Accounts(state).idOf(row.member());
+  }
+
+  private MemberRecord memberOf(DeviceRecord row) {
+    return Objects.requireNonNull(state.memberRecords().get(row.member()));
+  }
+}
