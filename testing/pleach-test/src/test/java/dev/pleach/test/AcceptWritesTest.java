@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
-import dev.pleach.replica.Problem;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AcceptWritesTest extends MemberFixture {
@@ -48,7 +47,7 @@ class AcceptWritesTest extends MemberFixture {
   }
 
   @Test
-  void acceptWrites_restoresACollection_reportsAndRestoresItsDocumentsAfterTheirArrival() {
+  void acceptWrites_memberHasCreatedTheCollection_restoresItsDocumentsWithOneCall() {
     fill(owner.pleach().createPrivateDatabase("owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
@@ -57,14 +56,8 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
     members(owner).revoke("bob");
     heal();
-    List<Problem> problems = new ArrayList<>();
-    owner.pleach().watchProblems(problems::add);
-    network.settle();
-    problems.clear();
+    assertThat(database(owner).collection("trips").countDocuments()).isZero();
 
-    members(owner).acceptWrites("bob");
-    network.settle();
-    assertThat(problems).extracting(Problem::kind).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
     members(owner).acceptWrites("bob");
     network.settle();
 
@@ -89,7 +82,7 @@ class AcceptWritesTest extends MemberFixture {
   }
 
   @Test
-  void revokedWrites_createdAndDroppedCollections_namesTheCollections() {
+  void revokedWrites_createdAndDroppedCollections_namesOnlyTheDroppedCollection() {
     fill(owner.pleach().createPrivateDatabase("owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
@@ -100,7 +93,37 @@ class AcceptWritesTest extends MemberFixture {
     members(owner).revoke("bob");
     heal();
 
-    assertThat(members(owner).revokedWrites("bob"))
-        .isEqualTo(Map.of("notes", List.of(), "trips", List.of()));
+    assertThat(members(owner).revokedWrites("bob")).isEqualTo(Map.of("notes", List.of()));
+    assertThat(database(owner).collectionNames()).containsExactly("notes", "trips");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void revoke_creatorOfACollection_keepsTheWritesOfOthers(
+      boolean hasKeyPerCollection, boolean wasDropped) {
+    fill(
+        hasKeyPerCollection
+            ? owner.pleach().createPrivateDatabaseWithKeyPerCollection("owner")
+            : owner.pleach().createPrivateDatabase("owner"));
+    if (wasDropped) {
+      database(owner).createCollection("trips");
+      database(owner).dropCollectionEverywhere("trips");
+    }
+    TestDevice carol = add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    network.partition(owner);
+    database(bob).createCollection("trips");
+    network.settle();
+    database(carol).collection("trips").insertOne(Document.of("_id", "lake"));
+
+    members(owner).revoke("bob");
+
+    heal();
+    carol.restart();
+    for (TestDevice device : List.of(owner, carol)) {
+      assertThat(database(device).collection("trips").findById("lake")).isPresent();
+    }
+    assertThat(members(owner).revokedWrites("bob")).isEmpty();
+    assertThat(members(bob).revokedLocalWrites()).isEmpty();
   }
 }

@@ -246,7 +246,8 @@ class DecisionProblemsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void removeDevice_itsInviteeHasSignedOut_isReportedUntilAnAdminDecides(boolean hasNewUser) {
+  void removeDevice_itsInviteeHasSignedOut_revokesAndReportsTheWritesOfTheInvitee(
+      boolean hasNewUser) {
     Invite next = team.invite("next", Role.WRITE);
     TestDevice phone = team.join("phone");
     Invite invite = members(phone).inviteOwnDevice(Optional.empty());
@@ -257,23 +258,43 @@ class DecisionProblemsTest {
     if (hasNewUser) {
       unknown.pleach().join(next);
       syncWithoutOwner();
+      till(unknown).insertOne(Document.of("_id", "of next"));
+      syncWithoutOwner();
     }
     // These entries put the removal after the sign-out in the order of the log.
     IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
     members(ann).removeDevice(phone.peerId());
     team.connect();
 
-    assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, "has signed out", "removeDevice");
-    if (hasNewUser) {
-      members(ann).grant("phone", Role.WRITE, List.of());
-    } else {
-      members(ann).removeDevice(unknown.peerId());
-    }
+    assertThat(till(ann).findById("of unknown")).isEmpty();
+    assertThat(till(ann).findById("of next").isPresent()).isEqualTo(hasNewUser);
+    assertOne(unresolved(ann), Kind.MEMBER_WRITES_REVOKED, "phone", "acceptWrites");
+    members(ann).acceptWrites("phone");
+    assertThat(unresolved(ann)).isEmpty();
+    assertThat(till(ann).findById("of unknown")).isPresent();
+  }
+
+  @Test
+  void removeDevice_itsInviteeHasAddedADeviceAndSignedOut_reportsThatDevice() {
+    TestDevice phone = team.join("phone");
+    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
+    team.connect();
+    TestDevice second = joinAndWrite("second", invite);
+    TestDevice third = joinAndWrite("third", members(second).inviteOwnDevice(Optional.empty()));
+    members(second).signOut();
+    syncWithoutOwner();
+    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
+    members(ann).removeDevice(phone.peerId());
+    team.connect();
+    members(ann).acceptWrites("phone");
+
+    assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, third.peerId().toString(), "removeDevice");
+    members(ann).removeDevice(third.peerId());
     assertThat(unresolved(ann)).isEmpty();
   }
 
   @Test
-  void syncState_creationOfCollectionIsRevoked_countsItsDocumentsUntilTheyAreAccepted() {
+  void syncState_creatorOfACollectionIsRemoved_countsItsDocumentsUntilTheyAreAccepted() {
     TestDevice bob = team.join("bob");
     team.database(bob).createCollection("trips").insertOne(Document.of("_id", "first"));
     members(ann).removeDevice(bob.peerId());
@@ -282,12 +303,9 @@ class DecisionProblemsTest {
     team.connect();
     assertThat(team.database(bob).syncState().unsentDocuments()).isEqualTo(1);
 
-    // The first call restores the collection, whose documents only then reach the admin.
-    for (int call = 0; call < 2; call++) {
-      assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
-      members(ann).acceptWrites("bob");
-      team.connect();
-    }
+    assertThat(unresolved(ann)).extracting(Problem::kind).contains(Kind.MEMBER_WRITES_REVOKED);
+    members(ann).acceptWrites("bob");
+    team.connect();
     assertThat(team.collection(ann, "trips").countDocuments()).isEqualTo(1);
     assertThat(team.database(bob).syncState().isSaved()).isTrue();
   }

@@ -31,6 +31,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a private database withstands devices whose software ignores the rules. Alice is the
@@ -282,13 +284,15 @@ class HostileMembersTest {
                     Set.of(),
                     Map.of())
                 .get(0));
-    thief.pushEntries(carol, List.of(invite, grant));
+    thief.pushEntries(carol, List.of(invite));
     assertThat(hasBlock(carol, invite)).isTrue();
     SimulatedHost eve = host("eve");
     eve.start();
     partition(eve, alice);
     accept(eve, secret);
     assertThat(role(carol, eve)).contains(Role.ADMIN);
+    thief.pushEntries(carol, List.of(grant));
+    assertThat(hasBlock(carol, grant)).isTrue();
     healAndSync();
     for (SimulatedHost host : List.of(alice, carol, eve)) {
       assertThat(role(host, eve)).as("%s", host).isEmpty();
@@ -361,6 +365,40 @@ class HostileMembersTest {
     hosts.remove(eve);
     compromised.add(eve.peerId());
     assertHonestDevicesUnaffected();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void expiredJoin_beforeItsInviteAndWithAReceipt_countsOnlyIfAMemberHasSignedTheReceipt(
+      boolean isSignedByMember) {
+    SimulatedHost carol = member("carol", Role.READ);
+    SimulatedHost guest = host("guest");
+    guest.start();
+    partition(alice, carol);
+    partition(guest, carol);
+    byte[] secret = invite(Role.ADMIN, OptionalLong.of(1));
+    world.runFor(SYNC_TIME);
+    Cid inviteEntry = state(alice).members().get(2).id();
+    CompromisedDevice owner = compromise(alice);
+    CompromisedDevice thief = compromise(guest);
+    world.network().heal();
+    MemberLog log = new MemberLog(context.database());
+    guest.disk().blocks().values().stream()
+        .map(SignedBlock::block)
+        .filter(block -> block.height() <= blocks(guest, List.of(inviteEntry)).get(0).height())
+        .sorted(Block.TOPOLOGICAL)
+        .forEach(log::add);
+    SignedBlock invite =
+        SignedBlock.sign(blocks(guest, List.of(inviteEntry)).get(0), alice.keys().authorKey());
+    SignedBlock join =
+        thief.logEntry(List.of(invite.block()), thief.entries().join(log, secret, "guest"));
+    SignedBlock receipt = owner.logEntry(List.of(join.block()), owner.entries().author());
+    SignedBlock forged = new SignedBlock(receipt.block(), join.signature());
+
+    thief.pushEntries(carol, List.of(join, invite, isSignedByMember ? receipt : forged));
+
+    assertThat(hasBlock(carol, invite)).isTrue();
+    assertThat(hasBlock(carol, join)).isEqualTo(isSignedByMember);
   }
 
   @Test

@@ -136,6 +136,12 @@ final class DocumentIdFinder {
   }
 
   private boolean isIdOf(ScopeSecret secret, DocumentId document, Value id) {
+    return isIdOf(local, scope, secret, document, id);
+  }
+
+  /** Returns true if a value is the {@code _id} of a document of a scope. */
+  static boolean isIdOf(
+      LocalStore local, ScopeId scope, ScopeSecret secret, DocumentId document, Value id) {
     DocumentName name =
         new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(DagCbor.encode(id)));
     boolean isFound = local.tombstones().current(name).documentId().equals(document);

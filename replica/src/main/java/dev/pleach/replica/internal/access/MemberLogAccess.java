@@ -18,13 +18,19 @@ final class MemberLogAccess implements ScopeAccess {
     this.log = log;
   }
 
+  @Override
+  public BlockAdmission admission(
+      BlockAdmission.Source source, PublicKey sender, List<Block> delivered) {
+    return JoinAdmission.of(log, source, sender, delivered);
+  }
+
   /**
-   * Accepts a late join only from a member. The peers that the new device connects to decide
-   * whether its invite has expired.
+   * Offers a join that no member has confirmed only to members. A new device trusts its peers, and
+   * the members would refuse that device too if its join descended from a late join.
    */
   @Override
-  public boolean canValidate(Block block, PublicKey from) {
-    return log.state().role(from).isPresent() || !log.log().isLateJoin(block, log.millis());
+  public boolean isVisibleTo(PublicKey peer) {
+    return !log.mayAwaitAdmission() || log.state().role(peer).isPresent();
   }
 
   @Override

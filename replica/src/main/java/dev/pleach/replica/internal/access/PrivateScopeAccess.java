@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,6 +38,7 @@ final class PrivateScopeAccess implements ScopeAccess {
   private final LocalStore local;
   private final BlockViews views;
 
+  private final CollectionCreations creations;
   private final RevocationFilter revocations;
 
   private final RuleFilter rules;
@@ -48,7 +50,8 @@ final class PrivateScopeAccess implements ScopeAccess {
     this.scope = scope;
     this.local = local;
     this.views = views;
-    this.revocations = new RevocationFilter(log, scope);
+    this.creations = new CollectionCreations(log, scope, local);
+    this.revocations = new RevocationFilter(log, scope, creations);
     this.rules = new RuleFilter(log, scope, local, () -> views.opener(scope, this));
   }
 
@@ -63,7 +66,7 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   @Override
-  public boolean canValidate(Block block, PublicKey from) {
+  public boolean canValidate(Block block) {
     // The cached result is no proof, because a failed write removes entries from the member log.
     return log.log().knows(block.fields().authority());
   }
@@ -88,7 +91,7 @@ final class PrivateScopeAccess implements ScopeAccess {
     }
     if (!log.isJoined()) {
       throw new NotAllowedException(
-          log.joinFailure().orElse("no member has accepted this device yet"));
+          log.join().failure().orElse("no member has accepted this device yet"));
     }
     if (!role.get().mayWrite()) {
       throw new NotAllowedException(
@@ -301,7 +304,12 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   @Override
-  public Optional<Predicate<Tip>> revokedLocalTips() {
+  public boolean isIrrevocable(DocumentId document, Tip tip) {
+    return creations.contains(document, tip.cid());
+  }
+
+  @Override
+  public Optional<BiPredicate<DocumentId, Tip>> revokedLocalTips() {
     Set<AuthorId> own =
         log.state().member(log.self()).stream()
             .flatMap(member -> member.devices().stream())
@@ -312,7 +320,10 @@ final class PrivateScopeAccess implements ScopeAccess {
     return own.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            tip -> own.contains(tip.author()) && !authorizedBlocks(tip.author()).names(tip.cid()));
+            (document, tip) ->
+                own.contains(tip.author())
+                    && !authorizedBlocks(tip.author()).names(tip.cid())
+                    && !isIrrevocable(document, tip));
   }
 
   private Set<Cid> withRuleViolations(List<Block> blocks, Set<Cid> revoked) {

@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class RevocationFilter {
   private final LocalMemberLog log;
   private final ScopeId scope;
+  private final CollectionCreations creations;
   private final Map<AuthorId, AuthorRights> cache = new HashMap<>();
   private @Nullable MemberState cachedState;
 
-  RevocationFilter(LocalMemberLog log, ScopeId scope) {
+  RevocationFilter(LocalMemberLog log, ScopeId scope, CollectionCreations creations) {
+    this.creations = creations;
     this.log = log;
     this.scope = scope;
   }
@@ -53,7 +55,7 @@ final class RevocationFilter {
       Block block = blocks.get(i);
       if (rights(block.author()).writes().names(block.cid()) || seen.contains(block.cid())) {
         block.back().ifPresent(seen::add);
-      } else if (authorFilter.test(block.author())) {
+      } else if (authorFilter.test(block.author()) && !creations.contains(block)) {
         revoked.add(block.cid());
       }
     }

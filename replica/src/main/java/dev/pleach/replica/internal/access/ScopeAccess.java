@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -32,13 +33,15 @@ public interface ScopeAccess {
           + " database, so this device may show other documents and does not purge; install the"
           + " same rule, or let an admin call Database.recordWriteRule";
 
-  /**
-   * Returns false if the block cannot be validated yet. Such a block is received again later.
-   *
-   * @param from the peer that sent the block
-   */
-  default boolean canValidate(Block block, PublicKey from) {
+  /** Returns false if the block cannot be validated yet. Such a block is received again later. */
+  default boolean canValidate(Block block) {
     return true;
+  }
+
+  /** Returns the admission for the blocks of one delivery. */
+  default BlockAdmission admission(
+      BlockAdmission.Source source, PublicKey sender, List<Block> delivered) {
+    return BlockAdmission.ALL;
   }
 
   /**
@@ -192,11 +195,16 @@ public interface ScopeAccess {
     return revokedBlocks(blocks);
   }
 
+  /** Returns true if a stored tip takes effect whatever rights its author has lost. */
+  default boolean isIrrevocable(DocumentId document, Tip tip) {
+    return false;
+  }
+
   /**
    * Returns a predicate on tips that finds the documents in which changes of this device have no
    * effect. Returns empty if all changes of this device take effect.
    */
-  default Optional<Predicate<Tip>> revokedLocalTips() {
+  default Optional<BiPredicate<DocumentId, Tip>> revokedLocalTips() {
     return Optional.empty();
   }
 

@@ -66,10 +66,24 @@ public final class SignOutRecord {
         && !state.ownerDevices().contains(self);
   }
 
+  /**
+   * Returns true if this device is active with a replaced join, and no invite since then is known
+   * to be for the same account.
+   */
+  boolean isReplacedByOtherAccount(MemberState state) {
+    Accounts accounts = new Accounts(state);
+    return accounts.joinOf(self).filter(this::wasReplaced).isPresent()
+        && invites.all().stream()
+            .noneMatch(invite -> accounts.idOfInvite(invite.secret()).equals(accounts.idOf(self)));
+  }
+
+  private boolean wasReplaced(Cid join) {
+    return store.states().get(replacedPrefix + join.digest().hex()).isPresent();
+  }
+
   /** Returns true if a replaced join has won against the later join for another account. */
   private boolean isReplaced(Cid join, MemberState state) {
-    if (store.states().get(replacedPrefix + join.digest().hex()).isEmpty()
-        || state.ownerDevices().stream().allMatch(self::equals)) {
+    if (!wasReplaced(join) || state.ownerDevices().stream().allMatch(self::equals)) {
       return false;
     }
     Accounts accounts = new Accounts(state);

@@ -17,6 +17,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.BlockAdmission;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.event.ReplicaEvents;
@@ -208,7 +209,8 @@ public final class ArchiveImporter implements AutoCloseable {
     }
     List<Delivery> deliveries = new ArrayList<>();
     runs.forEach(run -> deliveries.add(delivery(deliveries.size(), run)));
-    for (DeliveryResult result : receiver.receive(deliveries, self)) {
+    for (DeliveryResult result :
+        receiver.receive(deliveries, self, BlockAdmission.Source.ARCHIVE)) {
       added += result.added();
       if (result.isRefused()) {
         throw new StoreException(
@@ -232,7 +234,7 @@ public final class ArchiveImporter implements AutoCloseable {
 
   private Delivery delivery(int number, BlockRun run) {
     ScopeAccess access = access(run.name().scope());
-    if (!run.blocks().stream().allMatch(one -> access.canValidate(one.block(), self.key()))) {
+    if (!run.blocks().stream().allMatch(one -> access.canValidate(one.block()))) {
       throw new MalformedException(
           "its blocks refer to members that are missing from both the archive and this device");
     }

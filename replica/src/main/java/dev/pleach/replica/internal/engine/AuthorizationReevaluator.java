@@ -39,8 +39,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -393,14 +393,17 @@ final class AuthorizationReevaluator {
   }
 
   private void reportRevokedLocalWrites(ScopeId scope, List<DocumentId> documents) {
-    Predicate<Tip> isRevoked = scopes.access(scope).revokedLocalTips().orElse(tip -> false);
+    BiPredicate<DocumentId, Tip> isRevoked =
+        scopes.access(scope).revokedLocalTips().orElse((document, tip) -> false);
     Problem problem =
         Problem.of(
             Problem.Kind.WRITES_UNCOUNTED,
             "changes of this device have no effect because it may not write any more; ask"
                 + " an admin");
     documents.stream()
-        .filter(document -> local.rows().tips(document).stream().anyMatch(isRevoked))
+        .filter(
+            document ->
+                local.rows().tips(document).stream().anyMatch(tip -> isRevoked.test(document, tip)))
         .forEach(document -> events.report(problem.withDocument(scope, document)));
   }
 

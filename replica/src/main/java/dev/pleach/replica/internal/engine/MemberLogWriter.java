@@ -53,7 +53,7 @@ public final class MemberLogWriter {
     boolean isUnconfirmed =
         log.role().isPresent()
             ? !log.isJoined()
-            : log.hasAbandonedJoin()
+            : log.join().isAbandoned()
                 && log.state().mayHaveComeTooLate(log.self())
                 && !hasDocuments(log);
     if (isUnconfirmed && !needsRestoredLog(log, invite)) {
@@ -61,9 +61,9 @@ public final class MemberLogWriter {
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
       removal.commit(true);
-      log.resetJoin();
+      log.join().reset();
     }
-    log.acceptInvite(invite, name);
+    log.join().acceptInvite(invite, name);
     members.onLogChanged(database);
   }
 
@@ -72,7 +72,7 @@ public final class MemberLogWriter {
    * refused has received no documents, so a new invite still replaces such a join after a restore.
    */
   private boolean needsRestoredLog(LocalMemberLog log, byte[] invite) {
-    return log.isJoinRestored(invite)
+    return log.join().isRestored(invite)
         && (new Accounts(log.state()).isArchiveInvite(invite) || hasDocuments(log));
   }
 

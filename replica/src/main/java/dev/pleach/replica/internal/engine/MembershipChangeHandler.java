@@ -5,9 +5,11 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.ReceivedJoin;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
@@ -40,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -186,9 +189,23 @@ public final class MembershipChangeHandler
               LocalMemberLog log = scopes.logs().log(database);
               if (log.name().documentId().equals(document)) {
                 added.forEach(signed -> log.add(signed.block()));
+                from.ifPresent(sender -> writeReceiptFor(sender, log, added));
                 onLogChanged(database);
               }
             });
+  }
+
+  /**
+   * Writes the receipt for the join of a sender at once, so that the sender and all other members
+   * get the receipt together with the join.
+   */
+  private void writeReceiptFor(PeerId sender, LocalMemberLog log, List<SignedBlock> added) {
+    if (added.stream()
+        .map(SignedBlock::block)
+        .filter(ReceivedJoin::isJoin)
+        .anyMatch(join -> log.state().device(join.author()).equals(Optional.of(sender.key())))) {
+      writeMissingEntries(log);
+    }
   }
 
   /** Reloads a member log that was deleted. A log is the only document of its scope. */
@@ -241,26 +258,40 @@ public final class MembershipChangeHandler
   private void joinIfInvited(LocalMemberLog log) {
     try {
       recoverIfReady(log);
+      signOutIfNeeded(log);
+      if (log.join().hasNewReceipt()) {
+        log.join().confirm();
+      }
       renewAuthorIfNeeded(log);
     } catch (NotAllowedException | StoreException e) {
       LOG.warn("this device could not join a database: {}", e.getMessage());
       scheduleRetry(log.database());
       return;
     }
-    if (log.isJoinPending()) {
-      boolean keepsAuthor = log.needsNewAuthor(); // The key store cannot renew its key.
+    if (log.join().isPending()) {
+      boolean keepsAuthor = log.join().needsNewAuthor(); // The key store cannot renew its key.
       // If a removal arrives before the edit runs, the next call renews the key and joins.
       write(
           log,
           found ->
-              found.needsNewAuthor() && !keepsAuthor
+              found.join().needsNewAuthor() && !keepsAuthor
                   ? List.of()
-                  : found.createJoinEntry().stream().toList());
+                  : found.join().createEntry().stream().toList());
+    }
+  }
+
+  private void signOutIfNeeded(LocalMemberLog log) {
+    if (log.join().needsSignOut()) {
+      log.signOut().put(new Accounts(log.state()).joinOf(log.self()).orElseThrow());
+      Function<LocalMemberLog, List<byte[]>> removal =
+          any -> log.entries().revocations(log.state()).removeDeviceVoluntarily(log.self());
+      commits.commitNow(List.of(MemberLogEdits.appendEntries(log, removal)), List.of());
+      log.join().presentInvitesAgain();
     }
   }
 
   private void renewAuthorIfNeeded(LocalMemberLog log) {
-    if (log.needsNewAuthor()) {
+    if (log.join().needsNewAuthor()) {
       author.retireKey();
     }
   }
@@ -271,7 +302,8 @@ public final class MembershipChangeHandler
    * @throws NotAllowedException if the log does not allow the recovery
    */
   public void recover(LocalMemberLog log, InviteSecret secret, String name) {
-    log.recovery()
+    log.join()
+        .recovery()
         .start(
             secret,
             name,
@@ -280,7 +312,7 @@ public final class MembershipChangeHandler
   }
 
   private void recoverIfReady(LocalMemberLog log) {
-    PendingRecovery recovery = log.recovery();
+    PendingRecovery recovery = log.join().recovery();
     if (!recovery.isReady()) {
       return;
     }
@@ -335,11 +367,13 @@ public final class MembershipChangeHandler
   }
 
   /**
-   * Returns true if the log lacks a scope or a new content key. After concurrent membership
-   * changes, a reader may lack the key that other members write with.
+   * Returns true if the log lacks a scope, a receipt or a new content key. After concurrent
+   * membership changes, a reader may lack the key that other members write with.
    */
   private boolean hasMissingEntries(LocalMemberLog log) {
-    return log.state().needsKey() && log.isJoined() || !unlistedScopes(log).isEmpty();
+    return (log.state().needsKey() && log.isJoined())
+        || log.isReceiptDue()
+        || !unlistedScopes(log).isEmpty();
   }
 
   private CompletionStage<?> writeMissingEntries(LocalMemberLog log) {
@@ -349,8 +383,10 @@ public final class MembershipChangeHandler
     return write(
         log,
         current ->
-            unlistedScopes(current).stream()
-                .map(membership -> current.entries().scope(membership.secret()))
+            Stream.concat(
+                    current.pendingReceiptEntry().stream(),
+                    unlistedScopes(current).stream()
+                        .map(membership -> current.entries().scope(membership.secret())))
                 .toList());
   }
 
@@ -408,13 +444,14 @@ public final class MembershipChangeHandler
   }
 
   private void onLogInSync(LocalMemberLog log) {
-    if (log.confirmJoin()) {
+    if (log.join().confirm()) {
       notifyWatchers(log.database(), log.state());
+      onLogChanged(log.database()); // The log is now offered to all peers.
     }
     if (log.state().hasRecoveryKey()) {
       syncedLogs.add(log.database());
-      log.recovery().onLogReceived();
-      if (log.recovery().isReady()) {
+      log.join().recovery().onLogReceived();
+      if (log.join().recovery().isReady()) {
         onLogChanged(log.database());
       }
     }

@@ -7,7 +7,6 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
@@ -75,39 +74,8 @@ public final class RevokedWriteScan {
                 .map(
                     isRevoked ->
                         (document, tip) ->
-                            Optional.of(document).filter(any -> isRevoked.test(tip))))
-        .thenCompose(revoked -> scanLeftScopes())
+                            Optional.of(document).filter(any -> isRevoked.test(document, tip))))
         .thenCompose(revoked -> scanPurgedDocuments());
-  }
-
-  /**
-   * A revoked write may have created a collection, which this device then leaves with its
-   * documents.
-   */
-  private CompletionStage<Map<ScopeId, List<Finding>>> scanLeftScopes() {
-    if (found.isEmpty()) {
-      return CompletableFuture.completedFuture(found);
-    }
-    return runAll(
-        log.state().scopes().stream()
-            .map(secret -> ScopeMembership.closed(secret, log.database()).scopeId())
-            .distinct()
-            .filter(scope -> scopes.find(scope).isEmpty())
-            .map(
-                scope ->
-                    BackgroundJob.scanning(
-                        from -> scanPage(scope, revokedLocalTipsIn(scope), from)))
-            .toList());
-  }
-
-  private Test revokedLocalTipsIn(ScopeId scope) {
-    MemberState state = log.state();
-    return (document, tip) ->
-        Optional.of(document)
-            .filter(
-                any ->
-                    new Accounts(state).deviceOf(tip.author()).equals(Optional.of(log.self()))
-                        && !state.counting(tip.author(), scope).names(tip.cid()));
   }
 
   private CompletionStage<Map<ScopeId, List<Finding>>> scanPurgedDocuments() {
@@ -218,8 +186,12 @@ public final class RevokedWriteScan {
         .filter(
             any ->
                 !name.equals(ScopeMembership.erasureListName(name.scope()))
-                    && (!log.state().counting(tip.author(), name.scope()).names(tip.cid())
-                        || needsFormerRole(name, tip.author())));
+                    && (isRevoked(name, tip) || needsFormerRole(name, tip.author())));
+  }
+
+  private boolean isRevoked(DocumentName name, Tip tip) {
+    return !log.state().counting(tip.author(), name.scope()).names(tip.cid())
+        && !scopes.access(name.scope()).isIrrevocable(name.documentId(), tip);
   }
 
   /** Returns true if a rule rejects a write only because its author was demoted concurrently. */

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.ingest;
 
+import com.google.common.collect.Lists;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -18,6 +19,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.BlockAdmission;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.WriteBatch;
@@ -152,11 +154,23 @@ public final class BlockReceiver implements BlockSink {
 
   @Override
   public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
+    return receive(deliveries, from, BlockAdmission.Source.PEER);
+  }
+
+  /** Returns true if some blocks of one document wait only because a join is not admitted. */
+  public boolean awaitAdmission(List<Block> blocks) {
+    Set<Cid> waiting = orphans.awaitingAdmission(blocks.get(0).document());
+    return blocks.stream().map(Block::cid).allMatch(waiting::contains);
+  }
+
+  /** Ingests the deliveries of a peer, of the writer of a log in a storage, or of an archive. */
+  public List<DeliveryResult> receive(
+      List<Delivery> deliveries, PeerId from, BlockAdmission.Source source) {
     List<DeliveryResult> results = new ArrayList<>();
     Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
     SignatureBatches signatures =
         new SignatureBatches(deliveries, local.thresholds().signatureBatchMin());
-    JoinedDeliveries joined = new JoinedDeliveries(deliveries, delivery -> canJoin(delivery, from));
+    JoinedDeliveries joined = new JoinedDeliveries(deliveries, this::canJoin);
     for (Delivery delivery : joined.deliveries()) {
       if (ready.containsKey(delivery.document()) || needsPendingRecord(delivery, ready.values())) {
         results.addAll(
@@ -169,7 +183,7 @@ public final class BlockReceiver implements BlockSink {
           results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
           continue;
         }
-        validate(delivery, from, signatures, joined)
+        validate(delivery, from, source, signatures, joined)
             .ifPresentOrElse(
                 validated -> ready.put(delivery.document(), validated),
                 () -> results.add(DeliveryResult.refused(delivery.number())));
@@ -186,7 +200,7 @@ public final class BlockReceiver implements BlockSink {
    * Returns true for a delivery of many well-formed originals that can all be validated now. The
    * validation of a member entry depends on the preceding deliveries.
    */
-  private boolean canJoin(Delivery delivery, PeerId from) {
+  private boolean canJoin(Delivery delivery) {
     Optional<ScopeAccess> access = accessOf.apply(delivery.scope());
     return access.isPresent()
         && 2 * delivery.records().size() >= local.thresholds().packBlocksMin()
@@ -200,7 +214,7 @@ public final class BlockReceiver implements BlockSink {
                             block ->
                                 !block.isStub()
                                     && block.payloadType() != Block.TYPE_MEMBERS
-                                    && access.get().canValidate(block, from.key()))
+                                    && access.get().canValidate(block))
                         .isPresent());
   }
 
@@ -288,7 +302,11 @@ public final class BlockReceiver implements BlockSink {
    * be validated yet.
    */
   private Optional<ValidatedDelivery> validate(
-      Delivery delivery, PeerId from, SignatureBatches signatures, JoinedDeliveries joined) {
+      Delivery delivery,
+      PeerId from,
+      BlockAdmission.Source source,
+      SignatureBatches signatures,
+      JoinedDeliveries joined) {
     recoverBeforeMemberEntries(delivery.scope());
     Optional<ScopeAccess> scopeAccess = accessOf.apply(delivery.scope());
     WriteBatch validated = committer.newWriteBatch();
@@ -305,7 +323,7 @@ public final class BlockReceiver implements BlockSink {
     List<SignedBlock> decoded = new ArrayList<>();
     delivery.records().forEach(record -> decode(record, decoded, malformed));
     ScopeAccess access = scopeAccess.get();
-    if (!decoded.stream().allMatch(one -> access.canValidate(one.block(), from.key()))) {
+    if (!decoded.stream().allMatch(one -> access.canValidate(one.block()))) {
       return Optional.empty(); // the delivery is repeated once the member log has arrived
     }
     DocumentId document = delivery.document();
@@ -322,7 +340,7 @@ public final class BlockReceiver implements BlockSink {
         validated.entry(document).isPresent() ? restorer.restore(name.get(), received) : 0;
     if (restored > 0) {
       // The restoration has changed the document's stored record, so the validation starts again.
-      return validate(delivery, from, signatures, joined)
+      return validate(delivery, from, source, signatures, joined)
           .map(again -> again.plusRepaired(restored));
     }
     Set<Cid> authentic =
@@ -337,6 +355,21 @@ public final class BlockReceiver implements BlockSink {
                 authentic,
                 block -> validated.mayBeStored(document, block));
     List<Cid> repaired = local.corruption().repair(document, passed, authentic);
+    List<SignedBlock> candidates = candidates(document, passed, repaired, authentic);
+    validated.addSignatureSource(
+        bufferedSignatures.descendantSearch(from, document, candidates, authentic));
+    BlockAdmission admission =
+        access.admission(source, from.key(), Lists.transform(candidates, SignedBlock::block));
+    BlockValidator.Report report =
+        validator.validate(validated, name.get(), access, candidates, authentic, from, admission);
+    WriteBatch batch = validated.withoutUnauthenticated();
+    committer.prepare(batch);
+    return Optional.of(new ValidatedDelivery(delivery, malformed, repaired.size(), report, batch));
+  }
+
+  /** Returns the blocks to validate, and marks those that waited for a repair as authentic. */
+  private List<SignedBlock> candidates(
+      DocumentId document, List<SignedBlock> passed, List<Cid> repaired, Set<Cid> authentic) {
     List<SignedBlock> candidates = new ArrayList<>(passed);
     repaired.forEach(
         cid -> orphans.takeWaitingFor(document, cid).forEach(one -> candidates.add(one.block())));
@@ -346,13 +379,7 @@ public final class BlockReceiver implements BlockSink {
     if (local.corruption().hasUnreadablePack(document)) {
       candidates.clear(); // the blocks are sent again once the stored blocks are known
     }
-    validated.addSignatureSource(
-        bufferedSignatures.descendantSearch(from, document, candidates, authentic));
-    BlockValidator.Report report =
-        validator.validate(validated, name.get(), access, candidates, authentic, from);
-    WriteBatch batch = validated.withoutUnauthenticated();
-    committer.prepare(batch);
-    return Optional.of(new ValidatedDelivery(delivery, malformed, repaired.size(), report, batch));
+    return candidates;
   }
 
   /**
@@ -404,8 +431,18 @@ public final class BlockReceiver implements BlockSink {
               .withCount(rejected.size()));
     }
     int added = batch.blockCount() - batch.addedSignatureBlocks().size() + validated.repaired();
+    Delivery delivery = validated.delivery();
     return new DeliveryResult(
-        validated.delivery().number(), added, missing(validated.report()), rejected, false);
+        delivery.number(), added, missing(validated.report()), rejected, isUnadmitted(delivery));
+  }
+
+  /** The sender repeats such a delivery later, and is not blamed. */
+  private boolean isUnadmitted(Delivery delivery) {
+    Set<Cid> waiting = orphans.awaitingAdmission(delivery.document());
+    return !waiting.isEmpty()
+        && delivery.records().stream()
+            .flatMap(record -> record.block().value().stream())
+            .anyMatch(block -> waiting.contains(block.cid()));
   }
 
   private static List<Cid> missing(BlockValidator.Report report) {

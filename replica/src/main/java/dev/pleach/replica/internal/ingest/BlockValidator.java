@@ -8,6 +8,7 @@ import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.access.BlockAdmission;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.WriteBatch;
 import java.util.ArrayDeque;
@@ -86,11 +87,24 @@ public final class BlockValidator {
       List<SignedBlock> blocks,
       Set<Cid> authentic,
       PeerId sender) {
+    return validate(batch, name, access, blocks, authentic, sender, BlockAdmission.ALL);
+  }
+
+  /** Validates blocks, and buffers the valid blocks that are not admitted yet. */
+  Report validate(
+      WriteBatch batch,
+      DocumentName name,
+      ScopeAccess access,
+      List<SignedBlock> blocks,
+      Set<Cid> authentic,
+      PeerId sender,
+      BlockAdmission admission) {
     Report report = new Report();
-    Validation validation = new Validation(batch, name, access, sender, report);
+    Validation validation = new Validation(batch, name, access, admission, sender, report);
     for (SignedBlock block : blocks) {
       validation.validateBlock(block, authentic.contains(block.block().cid()));
     }
+    validation.acceptAdmitted();
     return report;
   }
 
@@ -100,6 +114,7 @@ public final class BlockValidator {
     private final DocumentName name;
     private final DocumentId document;
     private final ScopeAccess access;
+    private final BlockAdmission admission;
     private final PeerId sender;
     private final Report report;
 
@@ -107,7 +122,13 @@ public final class BlockValidator {
     private final Set<Cid> fromOtherPeers = new HashSet<>();
 
     Validation(
-        WriteBatch batch, DocumentName name, ScopeAccess access, PeerId sender, Report report) {
+        WriteBatch batch,
+        DocumentName name,
+        ScopeAccess access,
+        BlockAdmission admission,
+        PeerId sender,
+        Report report) {
+      this.admission = admission;
       this.batch = batch;
       this.name = name;
       this.document = name.documentId();
@@ -175,12 +196,35 @@ public final class BlockValidator {
         Optional<Rejection> rejection = checkWithParents(signed.block());
         if (rejection.isPresent()) {
           reject(signed.block(), rejection.get());
+        } else if (!isAdmitted(signed.block())) {
+          orphans.addUnadmitted(signed, sender);
+          report.missing.remove(signed.block().cid());
         } else {
           batch.add(name, signed);
           access.onAccepted(signed.block());
           report.accepted++;
           report.missing.remove(signed.block().cid());
           ready.addAll(releaseOrphans(signed.block().cid()));
+        }
+      }
+    }
+
+    private boolean isAdmitted(Block block) {
+      return admission.admits(block, () -> orphans.descendantsOf(block));
+    }
+
+    /** Accepts the buffered blocks for which the evidence has arrived, until none is left. */
+    void acceptAdmitted() {
+      int before = -1;
+      while (before < report.accepted) {
+        before = report.accepted;
+        for (Block block : orphans.unadmitted(document)) {
+          // The document may have been deleted since the block has arrived.
+          if (!block.links().stream().allMatch(link -> batch.contains(document, link))) {
+            Optional<SignedBlock> unused = orphans.takeUnadmitted(block);
+          } else if (isAdmitted(block)) {
+            orphans.takeUnadmitted(block).ifPresent(this::acceptWithDescendants);
+          }
         }
       }
     }

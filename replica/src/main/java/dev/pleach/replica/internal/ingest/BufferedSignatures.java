@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.member.ReceivedJoin;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.store.SignatureChainFinder;
 import java.util.Collection;
@@ -47,6 +48,7 @@ public final class BufferedSignatures {
 
   /**
    * Returns a search for signed descendant blocks among the given blocks and all buffered blocks.
+   * The search omits joins, because a member that sends a join vouches for its admission.
    */
   public SignatureChainFinder descendantSearch(
       PeerId from, DocumentId document, Collection<SignedBlock> received, Set<Cid> authentic) {
@@ -57,6 +59,7 @@ public final class BufferedSignatures {
         .and(orphanDescendants)
         .and(
             new SignatureChainFinder(
-                block -> unsignedBlocks.authenticSuccessors(from, document, block.cid()).stream()));
+                block -> unsignedBlocks.authenticSuccessors(from, document, block.cid()).stream()))
+        .without(ReceivedJoin::isJoin);
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.ingest;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaOptions;
@@ -10,15 +11,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Buffers authenticated blocks whose parents have not arrived yet.
+ * Buffers authenticated blocks whose parents have not arrived yet, or that await their admission.
  *
  * <p>The buffer is bounded per peer and in total. A peer that exceeds its own limit loses its
  * oldest blocks. If the total limit is exceeded, the peer with the most buffered bytes loses its
@@ -57,6 +60,7 @@ public final class OrphanBuffer {
   private final Map<PeerId, LinkedHashMap<BlockKey, Entry>> bySender = new HashMap<>();
   private final Map<PeerId, Long> bytesBySender = new HashMap<>();
   private final Map<PeerId, Integer> evictionCounts = new HashMap<>();
+  private final Set<BlockKey> unadmitted = new LinkedHashSet<>();
   private long bytes;
 
   public OrphanBuffer(ReplicaOptions options) {
@@ -118,6 +122,53 @@ public final class OrphanBuffer {
                     new BlockKey(block.block().document(), cid), key -> new LinkedHashSet<>())
                 .add(entry.key()));
     evictIfOverLimit(sender);
+  }
+
+  /** Buffers a valid block with all its parents, until {@link #takeUnadmitted} is called. */
+  void addUnadmitted(SignedBlock block, PeerId sender) {
+    unadmitted.add(BlockKey.of(block.block()));
+    add(block, sender, List.of());
+  }
+
+  /** Returns the blocks of a document that await their admission, oldest first. */
+  List<Block> unadmitted(DocumentId document) {
+    return unadmitted.isEmpty()
+        ? List.of()
+        : unadmitted.stream()
+            .filter(key -> key.document().equals(document))
+            .map(key -> Objects.requireNonNull(entries.get(key)).block().block())
+            .toList();
+  }
+
+  /** Removes and returns a block that awaits its admission, unless the block was evicted. */
+  Optional<SignedBlock> takeUnadmitted(Block block) {
+    Optional<Entry> entry = Optional.ofNullable(entries.get(BlockKey.of(block)));
+    entry.ifPresent(this::remove);
+    return entry.map(Entry::block);
+  }
+
+  /** Returns the buffered descendants of a block that is not stored, nearest first. */
+  List<Block> descendantsOf(Block block) {
+    List<Block> found = new ArrayList<>(List.of(block));
+    Set<Cid> visited = new HashSet<>();
+    for (int i = 0; i < found.size(); i++) {
+      for (SignedBlock child : waitingFor(block.document(), found.get(i).cid())) {
+        if (visited.add(child.block().cid())) {
+          found.add(child.block());
+        }
+      }
+    }
+    return found.subList(1, found.size());
+  }
+
+  /** Returns the blocks of a document that await their admission, with their descendants. */
+  Set<Cid> awaitingAdmission(DocumentId document) {
+    Set<Cid> found = new HashSet<>();
+    for (Block block : unadmitted(document)) {
+      found.add(block.cid());
+      descendantsOf(block).forEach(descendant -> found.add(descendant.cid()));
+    }
+    return found;
   }
 
   /**
@@ -200,6 +251,7 @@ public final class OrphanBuffer {
 
   private void remove(Entry entry) {
     entries.remove(entry.key());
+    unadmitted.remove(entry.key());
     Map<BlockKey, Entry> ofSender = bySender.get(entry.sender());
     if (ofSender != null && ofSender.remove(entry.key()) != null && ofSender.isEmpty()) {
       bySender.remove(entry.sender());

@@ -94,7 +94,7 @@ public final class DocumentDiscarder {
         && scopes
             .access(scope)
             .revokedLocalTips()
-            .filter(isRevoked -> localTips(document).anyMatch(isRevoked))
+            .filter(isRevoked -> localTips(document).anyMatch(tip -> isRevoked.test(document, tip)))
             .isPresent();
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Fetches the evicted documents in which a write of this device was revoked later, so that the user
@@ -51,7 +51,7 @@ final class RevokedWriteFetcher {
     }
   }
 
-  private void fetch(ScopeId scope, Predicate<Tip> isRevoked) {
+  private void fetch(ScopeId scope, BiPredicate<DocumentId, Tip> isRevoked) {
     List<DocumentId> found = new ArrayList<>();
     BackgroundJob scan =
         BackgroundJob.scanning(
@@ -62,7 +62,10 @@ final class RevokedWriteFetcher {
                         Optional.of(scope),
                         from,
                         entry -> {
-                          if (detached.tipOf(entry).filter(isRevoked).isPresent()
+                          if (detached
+                                  .tipOf(entry)
+                                  .filter(tip -> isRevoked.test(entry.document(), tip))
+                                  .isPresent()
                               && local.name(entry.document()).isEmpty()) {
                             found.add(entry.document());
                           }

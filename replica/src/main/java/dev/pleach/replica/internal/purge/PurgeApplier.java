@@ -397,7 +397,7 @@ public final class PurgeApplier
       }
       PurgeRecord record = local.purges().record(entry).orElseThrow();
       Block block = record.block();
-      if (!access.canValidate(block, block.author().key())) {
+      if (!access.canValidate(block)) {
         setState(entry, State.PENDING);
       } else if (record.isAttestation()) {
         setState(entry, State.REVOKED);

@@ -303,7 +303,7 @@ final class RemoteLogReader {
     discardProgress(Set.of(own));
     for (LogReadState log : readings) {
       reports.put(log.name(), new ReadReport(log.writer(), log.record().seen()));
-      if (!log.isComplete()) {
+      if (!log.isComplete() && !lacksOnlyAdmission(log)) {
         reportIncomplete(log);
       }
     }
@@ -592,6 +592,22 @@ final class RemoteLogReader {
           syncState.write(rows);
           unpersisted.clear();
         });
+  }
+
+  /**
+   * Returns true if all files of a log have arrived, and only a late join is left. Such a join
+   * stays in the storage for ever, and is no sign of missing data.
+   */
+  private boolean lacksOnlyAdmission(LogReadState log) {
+    List<WaitingEntry> entries = waiting.stream().filter(one -> one.log() == log).toList();
+    return !entries.isEmpty()
+        && !withMissingFiles.contains(log.name())
+        && entries.stream().map(WaitingEntry::entry).toList().containsAll(log.remaining())
+        && engineCalls.call(
+            () ->
+                entries.stream()
+                    .map(one -> receiver.recordStored(one.blocks(), storedBy(log)))
+                    .allMatch(absent -> absent.isEmpty() || receiver.awaitAdmission(absent)));
   }
 
   private void reportIncomplete(LogReadState log) {

@@ -8,6 +8,7 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.DocumentPacks;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.access.BlockAdmission;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -80,7 +81,7 @@ final class StorageBlockReceiver {
     setIngesting.accept(true);
     List<DeliveryResult> results;
     try {
-      results = receiver.receive(deliveries, writer);
+      results = receiver.receive(deliveries, writer, BlockAdmission.Source.STORAGE);
     } finally {
       setIngesting.accept(false);
     }
@@ -100,6 +101,11 @@ final class StorageBlockReceiver {
       }
     }
     return new Result(added, waiting);
+  }
+
+  /** Returns true if some waiting blocks wait only because a join is not admitted. */
+  boolean awaitAdmission(List<Block> waiting) {
+    return receiver.awaitAdmission(waiting);
   }
 
   private long ord(DocumentId document) {

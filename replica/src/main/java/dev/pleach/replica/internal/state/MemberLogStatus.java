@@ -282,7 +282,7 @@ final class MemberLogStatus
   boolean hasSignedOut(ScopeId scope) {
     return scopes
         .logOf(scope)
-        .filter(log -> log.role().isEmpty() && !log.hasUnusedInvite())
+        .filter(log -> log.role().isEmpty() && !log.join().hasUnusedInvite())
         .filter(this::isOutAfterOwnEntries)
         .isPresent();
   }

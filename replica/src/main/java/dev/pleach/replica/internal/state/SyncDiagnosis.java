@@ -174,7 +174,7 @@ public final class SyncDiagnosis {
         .find(scope)
         .filter(ScopeMembership::isMemberLog)
         .flatMap(ScopeMembership::closedDatabase)
-        .flatMap(database -> scopes.logs().log(database).exclusion());
+        .flatMap(database -> scopes.logs().log(database).join().exclusion());
   }
 
   private Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {

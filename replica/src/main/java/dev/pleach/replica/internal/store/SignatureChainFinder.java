@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +61,12 @@ public final class SignatureChainFinder {
   public SignatureChainFinder and(SignatureChainFinder other) {
     return new SignatureChainFinder(
         block -> Stream.concat(successors.apply(block), other.successors.apply(block)));
+  }
+
+  /** Returns a finder whose chains do not contain some blocks. */
+  public SignatureChainFinder without(Predicate<Block> isExcluded) {
+    return new SignatureChainFinder(
+        block -> successors.apply(block).filter(next -> !isExcluded.test(next.block())));
   }
 
   /**

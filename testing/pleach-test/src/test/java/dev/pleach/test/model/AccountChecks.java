@@ -29,6 +29,11 @@ final class AccountChecks {
     }
     Optional<String> id = self.map(Member::id);
     boolean isPerson = id.equals(Optional.of(run.signIns.idOf(signIn.member())));
+    if (self.isEmpty()
+        && !run.rights.hasSignedOut(peer)
+        && run.joins.mayLoseToReplacedJoin(signIn)) {
+      return; // The final checks require a report, and give the device a new invite.
+    }
     if (run.rights.hasSignedOut(peer)
         ? self.isPresent()
         : !isPerson && !(self.isEmpty() && run.rights.mayBeOut(peer))) {
@@ -45,19 +50,8 @@ final class AccountChecks {
         Invariant.IDENTITY,
         Cause.SECOND_ANSWER
             .when(isKnown)
-            .or(() -> run.rights.causeOfVoidedSignIn(signIn, any -> true).filter(any -> isOut))
-            .or(() -> Cause.REPLACED_JOIN.when(isOut && hasReplacedJoin(signIn)))
-            .or(() -> run.joins.causeOfLockout(signIn.peer()).filter(any -> isOut)),
+            .or(() -> run.rights.causeOfVoidedSignIn(signIn, any -> true).filter(any -> isOut)),
         message);
-  }
-
-  private boolean hasReplacedJoin(SignIn signIn) {
-    return run.signIns.joins().entrySet().stream()
-        .filter(join -> join.getValue().peer().equals(signIn.peer()))
-        .filter(join -> !join.getValue().member().equals(signIn.member()))
-        .map(Map.Entry::getKey)
-        .anyMatch(
-            join -> !run.signIns.follows(signIn, join) && run.recorder.devicesOf(join).size() > 1);
   }
 
   /** Returns true if a removal without a call is concurrent with the join of a sign-in. */
@@ -108,11 +102,12 @@ final class AccountChecks {
   }
 
   /**
-   * A device does not store the recovery link, a restore may discard an invite, and an invite may
-   * have expired.
+   * A device does not store the recovery link, a restore may discard an invite, an invite may have
+   * expired, and a replaced join may have won.
    */
   private boolean mayBeMissing(SignIn signIn, Set<Cid> known) {
     return run.rights.mayBeOut(signIn.peer())
+        || run.joins.mayLoseToReplacedJoin(signIn)
         || (!run.signIns.isAmong(signIn, known)
             && (signIn.kind() == SignIn.Kind.RECOVERY
                 || signIn
@@ -179,7 +174,7 @@ final class AccountChecks {
         if (!AccountActions.isActive(run.owner(), peer) || !Checks.mayWrite(peer)) {
           run.fail(
               Invariant.IDENTITY,
-              run.joins.causeOfLockout(peer),
+              Optional.empty(),
               peer + " cannot join again: " + peer.database().members().joinFailure());
         }
       }

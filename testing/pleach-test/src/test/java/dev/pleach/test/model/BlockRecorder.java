@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +42,7 @@ final class BlockRecorder {
   private final Map<Cid, Integer> positions = new HashMap<>();
 
   /** For each block, the virtual time at which each device has first stored the block. */
-  private final Map<Cid, Map<String, Duration>> arrivals = new HashMap<>();
+  private final Map<Cid, Set<String>> arrivals = new HashMap<>();
 
   private final Map<String, Keyring> keyrings = new HashMap<>();
   private final Map<SimulatedDisk, Set<Cid>> stubs = new HashMap<>();
@@ -110,19 +111,12 @@ final class BlockRecorder {
   }
 
   void onStored(String device, Cid block) {
-    arrivals
-        .computeIfAbsent(block, any -> new LinkedHashMap<>())
-        .putIfAbsent(device, network.elapsed());
+    arrivals.computeIfAbsent(block, any -> new LinkedHashSet<>()).add(device);
   }
 
   /** Returns the names of the devices that have ever stored a block. */
   Set<String> devicesOf(Cid block) {
-    return arrivals.get(block).keySet();
-  }
-
-  /** Returns true if a device has first stored two blocks at the same virtual time. */
-  boolean haveArrivedTogether(String device, Cid one, Cid other) {
-    return arrivals.get(one).get(device).equals(arrivals.get(other).get(device));
+    return arrivals.get(block);
   }
 
   /** Returns the name of the device that has created a block. */

@@ -38,18 +38,6 @@ enum Cause {
   VOIDED_SIGN_OUT,
 
   /**
-   * A device has replaced an unconfirmed join that a peer had received, and the first join wins.
-   * The device then signs out.
-   */
-  REPLACED_JOIN,
-
-  /**
-   * Accepting the writes of a member has restored a collection. The member's writes in that
-   * collection are listed only afterwards, and stay revoked until another call.
-   */
-  RESTORED_COLLECTION,
-
-  /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */
@@ -80,29 +68,7 @@ enum Cause {
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.
    */
-  ORPHANED_NODE,
-  /**
-   * A new device refuses the join of an earlier member, whose invite has expired since that join,
-   * and so never receives its own invite.
-   */
-  EXPIRED_HISTORY,
-  /** A device has received an expired invite together with its join, and has accepted the join. */
-  UNSEEN_EXPIRED_INVITE,
-  /**
-   * The device of a former member has joined again, and the invite has expired before a member has
-   * received the join. The members refuse all later entries of the device.
-   */
-  LATE_SIGN_IN,
-  /**
-   * A member has an invite that has expired, and lacks the join that another member has accepted in
-   * time. The member refuses that join from every device that the member does not know yet.
-   */
-  UNSEEN_TIMELY_JOIN,
-  /**
-   * A new device has received the late join of a refused device, and has written its own join after
-   * that entry. The members refuse both joins, and the two devices confirm each other.
-   */
-  INHERITED_LATE_JOIN;
+  ORPHANED_NODE;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

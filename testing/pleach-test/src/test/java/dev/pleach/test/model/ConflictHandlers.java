@@ -147,7 +147,11 @@ final class ConflictHandlers {
   static void editTags(Run run, SeededRandom random) {
     boolean removes = random.chance(0.5);
     Peer peer = run.drawPeer(random);
-    DocumentLocation location = DocumentLocation.draw(random);
+    editTags(run, peer, DocumentLocation.draw(random), removes);
+  }
+
+  /** Adds a tag, optionally in place of the last tag. */
+  static void editTags(Run run, Peer peer, DocumentLocation location, boolean removes) {
     EditActions.update(
         run,
         peer,

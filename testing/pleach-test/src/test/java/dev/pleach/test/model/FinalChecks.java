@@ -51,8 +51,6 @@ final class FinalChecks {
     }
     if (run.hasAccounts() || run.checksJoins()) {
       run.accounts.checkMemberList();
-    }
-    if (run.checksJoins()) {
       run.joins.checkExpiredInvites();
       JoinActions.inviteLateDevicesAgain(run);
     }

@@ -99,15 +99,15 @@ final class JoinActions {
     }
   }
 
-  /** Gives each device that is refused for a late join one new invite for the same member. */
+  /**
+   * Gives each device that is refused for a late or replaced join one new invite for the same
+   * member.
+   */
   static void inviteLateDevicesAgain(Run run) {
     for (Peer peer : run.peers) {
       SignIn late = run.signIns.current(peer);
-      if (run.joins.isRefusedAsLate(late)) {
+      if (run.joins.isRefusedAsLate(late) || run.joins.hasLostToReplacedJoin(late)) {
         run.joins.checkRefusalIsReported(late);
-        if (run.signIns.ofDevice(peer.name()).size() > 1) {
-          AccountActions.signOut(run, peer); // A used device signs in without a confirmation.
-        }
         run.log(peer + " joins with a new invite for " + late.member());
         AccountActions.signIn(
             run, peer, AccountActions.inviteDevice(run, run.owner(), late.member()));

@@ -3,20 +3,19 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Checks that a valid invite admits its device, and that an expired invite admits nobody. */
 final class JoinChecks {
   private final Run run;
-  private final JoinCauses causes;
 
   /** The devices that have synced with a member while their invite was valid. */
   private final Set<Peer> admitted = new HashSet<>();
 
   JoinChecks(Run run) {
     this.run = run;
-    this.causes = new JoinCauses(run);
   }
 
   /** Returns true if a device has joined in time, and no step may have ended its membership. */
@@ -82,7 +81,7 @@ final class JoinChecks {
     if (!isActive) {
       run.fail(
           Invariant.VALID_INVITE_ADMITS,
-          causes.ofRefusal(peer, member),
+          Optional.empty(),
           member + " has not accepted " + peer + ": " + peer.database().members().joinFailure());
     }
     return isActive;
@@ -98,7 +97,7 @@ final class JoinChecks {
           && !run.claims.hasInitialEdits(peer.device, name)) {
         run.fail(
             Invariant.VALID_INVITE_ADMITS,
-            causes.ofRefusal(peer, member),
+            Optional.empty(),
             peer + " has joined, but has not received " + name + " from " + member);
       }
     }
@@ -123,7 +122,7 @@ final class JoinChecks {
         && AccountActions.isActive(member, signIn.peer())) {
       run.fail(
           Invariant.EXPIRED_INVITE_ADMITS_NOBODY,
-          causes.ofAdmission(join, signIn),
+          Optional.empty(),
           member + " has accepted " + signIn + ", whose invite had expired before its use");
     }
   }
@@ -141,13 +140,30 @@ final class JoinChecks {
     if (late.peer().database().members().joinFailure().isEmpty()) {
       run.fail(
           Invariant.REFUSAL_REPORTED,
-          causeOfLockout(late.peer()),
+          Optional.empty(),
           "the members refuse " + late + ", but joinFailure is empty");
     }
   }
 
-  /** Returns a cause if a known fault explains why the owner refuses every join of a device. */
-  Optional<Cause> causeOfLockout(Peer peer) {
-    return causes.ofLockout(peer, run.owner());
+  /**
+   * Returns true if a device has replaced an unconfirmed join for another member, although a peer
+   * had received that join. The first join may then win, which ends the second sign-in.
+   */
+  boolean mayLoseToReplacedJoin(SignIn signIn) {
+    return run.signIns.joins().entrySet().stream()
+        .filter(join -> join.getValue().peer().equals(signIn.peer()))
+        .filter(join -> !join.getValue().member().equals(signIn.member()))
+        .map(Map.Entry::getKey)
+        .anyMatch(
+            join -> !run.signIns.follows(signIn, join) && run.recorder.devicesOf(join).size() > 1);
+  }
+
+  /** Returns true if, after the final sync, only a replaced join explains why a device is out. */
+  boolean hasLostToReplacedJoin(SignIn signIn) {
+    return mayLoseToReplacedJoin(signIn)
+        && run.signIns.isLastCall(signIn)
+        && !run.rights.mayBeRemoved(signIn)
+        && AccountActions.knows(run, run.owner(), signIn.member())
+        && !AccountActions.isActive(run.owner(), signIn.peer());
   }
 }

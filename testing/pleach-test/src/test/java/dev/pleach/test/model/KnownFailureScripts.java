@@ -1,7 +1,6 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.member.Role;
-import dev.pleach.docdb.InviteTerms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +15,7 @@ final class KnownFailureScripts {
       case COPIED_CHARACTER -> revertDeletionTwice(script);
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
-      case REPLACED_JOIN -> replaceReceivedJoin(script);
-      case LATE_SIGN_IN -> signInOfflineUntilExpiry(script);
-      case UNSEEN_TIMELY_JOIN -> meetMemberWhoHasOnlyTheInvite(script);
-      case INHERITED_LATE_JOIN -> joinAfterMeetingRefusedDevice(script);
+      case REVOKED_BASE -> replaceTagBesideDemotion(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -74,67 +70,17 @@ final class KnownFailureScripts {
     script.meet(script.owner, script.admin);
   }
 
-  private static void replaceReceivedJoin(Script script) {
+  private static void replaceTagBesideDemotion(Script script) {
     Run run = script.run;
-    run.log("phone joins with an invite from " + script.owner);
-    Peer phone = run.join("phone", Role.WRITE, "*");
-    // The second invite follows the first invite in the member log, so the first join wins.
-    script.meet(script.owner, script.admin);
-    SignIns.Invitation second = AccountActions.inviteWriter(run, script.admin, "user");
-    deliverJoinWithoutConfirmation(run, phone, script.owner);
-    run.log("phone signs in as user with an invite from " + script.admin);
-    AccountActions.signIn(run, phone, second);
-    script.meet(phone, script.admin);
-  }
-
-  private static void signInOfflineUntilExpiry(Script script) {
-    Run run = script.run;
-    SignIns.Invitation invitation = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
-    AccountActions.signOut(run, script.writer);
+    ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
+    script.meet(script.admin, script.writer);
+    ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
+    ConflictHandlers.editTags(run, script.writer, Script.JOB, true);
+    ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
     script.meet(script.writer, script.owner);
-    script.meet(script.owner, script.admin);
-    run.log(script.writer + " uses the invite offline");
-    AccountActions.signIn(run, script.writer, invitation);
-    run.network.settle();
-    DeviceActions.pause(run, 8);
-  }
-
-  private static void meetMemberWhoHasOnlyTheInvite(Script script) {
-    Run run = script.run;
-    SignIns.Invitation invitation = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
-    script.meet(script.owner, script.writer);
-    Peer guest = JoinActions.join(run, invitation);
-    script.meet(guest, script.owner);
-    DeviceActions.pause(run, 8);
-    script.meet(guest, script.writer);
-  }
-
-  private static void joinAfterMeetingRefusedDevice(Script script) {
-    Run run = script.run;
-    SignIns.Invitation expired = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
-    script.meet(script.owner, script.admin);
-    script.meet(script.owner, script.writer);
-    DeviceActions.pause(run, 8);
-    SignIns.Invitation valid = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
-    Peer refused = JoinActions.join(run, expired);
-    script.meet(refused, script.owner);
-    Peer guest = JoinActions.join(run, valid);
-    script.meet(guest, refused);
-    script.meet(guest, script.owner);
-  }
-
-  /** Ends the connection as soon as the inviter has the join, before any answer can arrive. */
-  private static void deliverJoinWithoutConfirmation(Run run, Peer peer, Peer inviter) {
-    run.log(peer + " meets " + inviter + " until " + inviter + " has the join");
-    run.network.heal();
-    run.network.partition(peer.device, inviter.device);
-    Duration deadline = run.network.elapsed().plusMinutes(1);
-    while (!AccountActions.isActive(inviter, peer)) {
-      if (run.network.elapsed().compareTo(deadline) > 0) {
-        throw new AssertionError(inviter + " has not received the join of " + peer);
-      }
-      run.network.pass(Duration.ofMillis(1));
-    }
-    run.network.disconnectAll();
+    MemberActions.changeRole(run, script.admin, script.writer, Optional.of(Role.READ));
+    script.meet(script.admin, script.writer);
+    ConflictHandlers.editTags(run, script.admin, Script.JOB, true);
+    ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
   }
 }

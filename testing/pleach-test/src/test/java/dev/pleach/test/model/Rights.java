@@ -82,7 +82,6 @@ final class Rights {
   void accept(Peer decider, String member) {
     Set<Cid> received = run.ledger.blocksOn(decider.device);
     String id = run.signIns.idOf(member);
-    Set<String> existing = Set.copyOf(decider.database().collectionNames());
     int earlier = run.recorder.size();
     try {
       decider.database().members().acceptWrites(id);
@@ -92,8 +91,6 @@ final class Rights {
       }
     }
     run.network.pass(Duration.ZERO);
-    Set<String> restored = new HashSet<>(decider.database().collectionNames());
-    restored.removeAll(existing);
     decider
         .database()
         .members()
@@ -102,15 +99,14 @@ final class Rights {
             (collection, documents) ->
                 run.fail(
                     Invariant.RIGHTS,
-                    Cause.RESTORED_COLLECTION.when(
-                        !documents.isEmpty() && restored.contains(collection)),
+                    Optional.empty(),
                     "writes of " + member + " are revoked after their acceptance"));
     if (run.hasAccounts()) {
-      checkAccepted(decider, new Acceptance(member, received), restored);
+      checkAccepted(decider, new Acceptance(member, received));
     }
   }
 
-  private void checkAccepted(Peer decider, Acceptance acceptance, Set<String> restored) {
+  private void checkAccepted(Peer decider, Acceptance acceptance) {
     DocumentView.readAll(run, decider).stream()
         .flatMap(view -> view.expected().revoked.stream())
         .filter(edit -> edit.call.stream().allMatch(part -> covers(acceptance, part)))
@@ -118,7 +114,7 @@ final class Rights {
             edit ->
                 run.fail(
                     Invariant.RIGHTS,
-                    Cause.RESTORED_COLLECTION.when(restored.contains(edit.location().collection())),
+                    Optional.empty(),
                     edit + " is still revoked after its acceptance on " + decider));
   }
 

@@ -11,11 +11,6 @@ import java.util.regex.Pattern;
  * constant when you fix the fault.
  */
 enum KnownFailure {
-  JOIN_THROUGH_FOLDER(
-      "KF-76",
-      Symptom.JOIN_FAILS,
-      "^through the folder, after an earlier invite has expired",
-      Application.NOTES),
   SAVED_BEFORE_UPLOAD(
       "KF-77", Symptom.FALSE_SAVED, "^the write cannot have left the device", Application.NOTES),
   LOST_BEFORE_UPLOAD(

@@ -20,7 +20,7 @@ import java.util.Optional;
 /** Personal notes with texts, photos, undo, search and a bin, which sync through a cloud drive. */
 final class NotesApp extends App {
   static final String FOLDER = "folder:/cloud/notes";
-  static final Duration INVITE_LIFETIME = Duration.ofDays(7);
+  private static final Duration INVITE_LIFETIME = Duration.ofDays(7);
   private static final Duration TIME_IN_BIN = Duration.ofDays(30);
 
   record Note(String id, String title, String body, List<Attachment> photos) {}
@@ -31,11 +31,9 @@ final class NotesApp extends App {
   private TypedCollection<Note> notes;
   private UndoManager undo;
 
-  NotesApp(Pleach pleach, boolean usesFolder) {
+  NotesApp(Pleach pleach) {
     super(pleach);
-    if (usesFolder) {
-      pleach.syncThrough(FOLDER);
-    }
+    pleach.syncThrough(FOLDER);
     pleach.findDatabase("notes").ifPresent(this::use);
   }
 

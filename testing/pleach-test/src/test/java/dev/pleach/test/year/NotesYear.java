@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One person uses a phone and a laptop each morning and evening. The devices sync through a cloud
@@ -40,15 +39,14 @@ class NotesYear extends Year<NotesApp> {
 
   @Override
   void setUp() {
-    Device<NotesApp> phone = install("phone", new AtomicBoolean(true));
+    Device<NotesApp> phone = install("phone");
     phone.app.create();
     addDevice(phone, "laptop");
   }
 
-  private Device<NotesApp> install(String kind, AtomicBoolean usesFolder) {
+  private Device<NotesApp> install(String kind) {
     Rates.OfDevice rates = kind.equals("phone") ? Rates.PHONE : Rates.LAPTOP;
-    return devices.install(
-        kind, rates, options -> {}, pleach -> new NotesApp(pleach, usesFolder.get()));
+    return devices.install(kind, rates, options -> {}, NotesApp::new);
   }
 
   /** Connects devices to the cloud drive, and possibly to each other. */
@@ -184,39 +182,20 @@ class NotesYear extends Year<NotesApp> {
     }
   }
 
-  /** Lets a new device join. If the join fails, the user resets the device, and joins directly. */
+  /** Lets a new device join, which opens the folder first. */
   private void addDevice(Device<NotesApp> inviter, String kind) {
-    if (!join(inviter, kind, true) && !join(inviter, kind, false)) {
-      throw new IllegalStateException("the " + kind + " cannot join in any way");
-    }
-    check();
-  }
-
-  private boolean join(Device<NotesApp> inviter, String kind, boolean opensFolderFirst) {
     String link = devices.callUntilDone(inviter, "invite", () -> inviter.app.inviteDevice());
-    AtomicBoolean usesFolder = new AtomicBoolean(opensFolderFirst);
-    Device<NotesApp> device = install(kind, usesFolder);
+    Device<NotesApp> device = install(kind);
     goOnline(List.of(inviter, device), false);
     stayOnline(SECONDS_TO_SYNC);
     device.app.join(link, kind);
     status.checkBeforeFirstContact(device);
-    goOnline(online, !opensFolderFirst || world.chance(Rates.Notes.SAME_NETWORK_PROBABILITY));
+    goOnline(online, world.chance(Rates.Notes.SAME_NETWORK_PROBABILITY));
     stayOnline(2 * SECONDS_TO_SYNC);
-    // The laptop has joined on day 0.
-    boolean hasInviteExpired = world.day() >= NotesApp.INVITE_LIFETIME.toDays();
-    String situation =
-        (opensFolderFirst ? "through the folder" : "directly")
-            + (hasInviteExpired ? ", after an earlier invite has expired" : "");
-    if (!accounts.checkJoined(device, situation)) {
-      device.hasLostAccess = true;
-      discardWithFolder(device);
-      return false;
+    if (!accounts.checkJoined(device, "through the folder")) {
+      throw new IllegalStateException("the " + kind + " cannot join");
     }
-    if (!usesFolder.getAndSet(true)) {
-      device.simulated.restart();
-      stayOnline(SECONDS_TO_SYNC);
-    }
-    return true;
+    check();
   }
 
   @Override

@@ -26,6 +26,11 @@ final class PeerProcess implements AutoCloseable {
 
   /** Starts a peer that stores its data in a folder. Skips the test if the build is missing. */
   PeerProcess(Build build, Path folder) throws IOException {
+    this(build, folder, 0);
+  }
+
+  /** Starts a peer whose clock is some days ahead. */
+  PeerProcess(Build build, Path folder, int days) throws IOException {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Path source =
         Repository.root()
@@ -42,7 +47,8 @@ final class PeerProcess implements AutoCloseable {
                 "-cp",
                 build.classPath(),
                 source.toString(),
-                folder.toString())
+                folder.toString(),
+                Integer.toString(days))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     this.commands = new PrintWriter(process.outputWriter(UTF_8));

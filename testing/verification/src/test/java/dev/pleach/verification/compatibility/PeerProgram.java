@@ -43,14 +43,22 @@ final class PeerProgram {
     this.pleach = pleach;
   }
 
-  /** Opens the folder in the first argument, and executes commands until the input ends. */
+  /**
+   * Opens the folder in the first argument, and executes commands until the input ends. The second
+   * argument is the number of days by which the clock is ahead.
+   */
   public static void main(String[] arguments) {
     PrintStream responses = new PrintStream(System.out, true, UTF_8);
     Scanner commands = new Scanner(System.in, UTF_8).useDelimiter("\n");
+    long offsetMillis = Duration.ofDays(Long.parseLong(arguments[1])).toMillis();
     try (Pleach pleach =
         Pleach.open(
             Path.of(arguments[0]),
-            options -> options.listen("/ip4/127.0.0.1/tcp/0").findsPeers(false))) {
+            options ->
+                options
+                    .listen("/ip4/127.0.0.1/tcp/0")
+                    .findsPeers(false)
+                    .clocks(System::nanoTime, () -> System.currentTimeMillis() + offsetMillis))) {
       PeerProgram program = new PeerProgram(pleach);
       while (commands.hasNext()) {
         List<String> words = List.of(commands.next().split("\t"));
@@ -140,6 +148,14 @@ final class PeerProgram {
       case "stopHostingAt" -> {
         database().stopHostingAt(arguments.get(0), "user", UnsentChanges.KEEP);
         yield "";
+      }
+      case "syncThrough" -> pleach.syncThrough("folder:" + arguments.get(0)).status().address();
+      case "share" -> database().invite().link();
+      case "awaitCollection" -> database().awaitCollection(COLLECTION, JOIN_TIMEOUT).name();
+      case "startJoin" -> pleach.join(arguments.get(0)).id();
+      case "syncAndGetJoinFailure" -> {
+        pleach.sync(Duration.ofSeconds(1));
+        yield database().members().joinFailure().orElse("");
       }
       case "inviteOwnDevice" -> database().members().inviteOwnDevice(Optional.empty()).link();
       default -> throw new IllegalArgumentException("unknown command: " + command);
