@@ -382,7 +382,7 @@ public final class Accounts {
 
   /** Returns true if a device has ever joined with an invite. */
   public boolean isInviteUsedBy(byte[] secret, PublicKey device) {
-    return invites(secret).anyMatch(row -> row.usedBy().contains(device));
+    return invites(secret).anyMatch(row -> row.isUsedBy(device));
   }
 
   /**
@@ -394,7 +394,7 @@ public final class Accounts {
         .anyMatch(
             row ->
                 !row.isReusable()
-                    && !row.usedBy().contains(device)
+                    && !row.isUsedBy(device)
                     && !idOf(device).equals(Optional.of(idOf(row.member()))));
   }
 

@@ -1,6 +1,5 @@
 package dev.pleach.dag.member;
 
-import com.google.common.collect.Lists;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
@@ -138,7 +137,16 @@ record DeviceRecord(
 
   /** Returns the devices that have used the invite. */
   List<PublicKey> usedBy() {
-    return Lists.transform(joins, DeviceRecord::deviceOf);
+    return joins.stream().map(DeviceRecord::deviceOf).toList();
+  }
+
+  boolean isUsedBy(PublicKey device) {
+    for (EntryNode join : joins) {
+      if (deviceOf(join).equals(device)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the device that a join entry adds. */
@@ -148,7 +156,7 @@ record DeviceRecord(
 
   /** Returns true if this device has created or used an invite, and so has its secret. */
   boolean knowsSecretOf(DeviceRecord invite) {
-    return invite.usedBy().contains(key)
+    return invite.isUsedBy(key)
         || authors.contains(invite.effectiveChange().invite().orElseThrow().author());
   }
 

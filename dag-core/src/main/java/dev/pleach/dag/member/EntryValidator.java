@@ -341,7 +341,7 @@ final class EntryValidator {
     if (invite == null || !invite.isActive()) {
       return reject("no such invite is open: " + revocation.invite());
     }
-    return invite.usedBy().isEmpty()
+    return invite.joins().isEmpty()
         ? VALID
         : reject("the invite was already used; remove the device that used it");
   }

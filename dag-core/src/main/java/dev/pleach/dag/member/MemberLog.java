@@ -120,7 +120,7 @@ public final class MemberLog {
     return invite != null
         && (invite.expiresMillis().orElse(Long.MAX_VALUE) < nowMillis
             || (!invite.isSpent() && now().hasExpired(invite))
-            || (invite.isSpent() && !invite.usedBy().contains(join.certificate().device())));
+            || (invite.isSpent() && !invite.isUsedBy(join.certificate().device())));
   }
 
   /**

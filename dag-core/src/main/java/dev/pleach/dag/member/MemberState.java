@@ -314,9 +314,7 @@ public final class MemberState {
     boolean[] found = {false};
     invites.forEach(
         row ->
-            found[0] |=
-                row.usedBy().contains(device)
-                    && (row.isSpent() || row.expiresMillis().isPresent()));
+            found[0] |= row.isUsedBy(device) && (row.isSpent() || row.expiresMillis().isPresent()));
     return found[0];
   }
 

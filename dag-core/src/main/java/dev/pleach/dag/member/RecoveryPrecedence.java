@@ -68,6 +68,6 @@ final class RecoveryPrecedence {
 
   private static boolean hasUsed(MemberState state, Cid invite, PublicKey device) {
     DeviceRecord row = state.invites().get(invite);
-    return row != null && row.usedBy().contains(device);
+    return row != null && row.isUsedBy(device);
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.access;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.member.ReceivedJoin;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +26,11 @@ final class JoinAdmission implements BlockAdmission {
    */
   private boolean isFromMember;
 
-  private JoinAdmission(LocalMemberLog log, PublicKey sender, List<Block> delivered) {
+  private JoinAdmission(LocalMemberLog log, PublicKey sender, List<SignedBlock> delivered) {
     this.log = log;
     this.sender = sender;
-    this.delivered = delivered.stream().map(Block::cid).collect(Collectors.toSet());
+    this.delivered =
+        delivered.stream().map(signed -> signed.block().cid()).collect(Collectors.toSet());
     this.isFromMember = isSenderMember();
   }
 
@@ -38,7 +40,7 @@ final class JoinAdmission implements BlockAdmission {
    * receive the device's own join, which descends from the history.
    */
   static BlockAdmission of(
-      LocalMemberLog log, Source source, PublicKey sender, List<Block> delivered) {
+      LocalMemberLog log, Source source, PublicKey sender, List<SignedBlock> delivered) {
     boolean isNewDevice = log.log().now().member(log.self()).isEmpty();
     return source == Source.ARCHIVE || (source == Source.PEER && isNewDevice)
         ? ALL

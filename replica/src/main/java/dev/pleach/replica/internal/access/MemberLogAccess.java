@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.access;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,7 +21,7 @@ final class MemberLogAccess implements ScopeAccess {
 
   @Override
   public BlockAdmission admission(
-      BlockAdmission.Source source, PublicKey sender, List<Block> delivered) {
+      BlockAdmission.Source source, PublicKey sender, List<SignedBlock> delivered) {
     return JoinAdmission.of(log, source, sender, delivered);
   }
 

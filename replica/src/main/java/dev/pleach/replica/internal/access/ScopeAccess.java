@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
@@ -40,7 +41,7 @@ public interface ScopeAccess {
 
   /** Returns the admission for the blocks of one delivery. */
   default BlockAdmission admission(
-      BlockAdmission.Source source, PublicKey sender, List<Block> delivered) {
+      BlockAdmission.Source source, PublicKey sender, List<SignedBlock> delivered) {
     return BlockAdmission.ALL;
   }
 

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.ingest;
 
-import com.google.common.collect.Lists;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -358,8 +357,7 @@ public final class BlockReceiver implements BlockSink {
     List<SignedBlock> candidates = candidates(document, passed, repaired, authentic);
     validated.addSignatureSource(
         bufferedSignatures.descendantSearch(from, document, candidates, authentic));
-    BlockAdmission admission =
-        access.admission(source, from.key(), Lists.transform(candidates, SignedBlock::block));
+    BlockAdmission admission = access.admission(source, from.key(), candidates);
     BlockValidator.Report report =
         validator.validate(validated, name.get(), access, candidates, authentic, from, admission);
     WriteBatch batch = validated.withoutUnauthenticated();

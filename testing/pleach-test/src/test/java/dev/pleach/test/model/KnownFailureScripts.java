@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Watch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,8 @@ final class KnownFailureScripts {
     ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
     ConflictHandlers.editTags(run, script.writer, Script.JOB, true);
     ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
+    // The owner must resolve the conflict, because the writer's result would be revoked.
+    script.writer.conflictHandlers.forEach(Watch::close);
     script.meet(script.writer, script.owner);
     MemberActions.changeRole(run, script.admin, script.writer, Optional.of(Role.READ));
     script.meet(script.admin, script.writer);
