@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -255,8 +256,8 @@ public final class Members {
   /**
    * Returns the {@code _id} of each document on this device that contains revoked writes of a
    * member, grouped by collection name. The result includes the documents with content that exists
-   * only in a revoked purge of the member. A collection whose drop is revoked is included even
-   * without a document.
+   * only in a revoked purge of the member. A collection whose drop, or creation after a drop, is
+   * revoked is included even without a document.
    *
    * @param member the member, identified as for {@link #grant}
    */
@@ -399,7 +400,8 @@ public final class Members {
    *     member with that role
    */
   public Invite inviteDevice(String member, Optional<Duration> expires) {
-    Cid id = findMemberId(member);
+    // The device may be for the person whose invite has lapsed, who must get no other rights.
+    Cid id = findMemberId(member, Members::hasRightsOf);
     InviteSecret secret = newSecret();
     Invite created = createInvite(secret, false);
     executor.awaitWrite(
@@ -629,12 +631,11 @@ public final class Members {
     return member.invites().isEmpty() && member.devices().isEmpty();
   }
 
-  /** Returns true if confusing a lapsed invite with a member gives nobody other rights. */
-  private static boolean isRepeatedBy(
+  /** Returns true if a member has the rights that a lapsed invite still has. */
+  private static boolean hasRightsOf(
       dev.pleach.dag.member.Member invite, dev.pleach.dag.member.Member member) {
-    return !isLapsedInvite(member)
-        && (invite.role().isEmpty()
-            || (invite.role().equals(member.role()) && invite.only().equals(member.only())));
+    return invite.role().isEmpty()
+        || (invite.role().equals(member.role()) && invite.only().equals(member.only()));
   }
 
   /**
@@ -670,6 +671,17 @@ public final class Members {
    * often repeated under the same name, and is no member.
    */
   private Cid findMemberId(String text) {
+    return findMemberId(text, (invite, member) -> true);
+  }
+
+  /**
+   * Finds a member.
+   *
+   * @param replaces tests whether a member makes a lapsed invite with the same name irrelevant
+   */
+  private Cid findMemberId(
+      String text,
+      BiPredicate<dev.pleach.dag.member.Member, dev.pleach.dag.member.Member> replaces) {
     String nameOrId = text.strip();
     Accounts accounts = new Accounts(await(members::state));
     List<dev.pleach.dag.member.Member> matches = findMatches(accounts, nameOrId);
@@ -678,7 +690,8 @@ public final class Members {
         one ->
             isLapsedInvite(one)
                 && nameOrId.equalsIgnoreCase(name(one))
-                && matches.stream().anyMatch(other -> isRepeatedBy(one, other)));
+                && matches.stream()
+                    .anyMatch(other -> !isLapsedInvite(other) && replaces.test(one, other)));
     if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
       return accounts.idOf(found.get(0).id());
     }

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tracks the joins of one member log that lack a receipt (docs/spec/members.md#admission). A
- * receipt is an entry of another device that descends from the join, and is no join itself. Each
- * call reads only the entries that were added since the last call. Not thread-safe.
+ * receipt is an entry of another device that descends from the join, and is no join itself. The
+ * removal of that device revokes its receipts. Each call reads only the entries that were added
+ * since the last call, unless they contain a removal. Not thread-safe.
  *
  * @hidden
  */
@@ -27,13 +29,15 @@ public final class JoinReceipts {
    * @param expiresMillis the expiry of the invite, in milliseconds since 1970, or the largest value
    * @param isRecordedAsExpired true if an admin has recorded the expiry without knowing the join
    * @param isUsedElsewhere true if another device has used the invite too
+   * @param isReceiptRevoked true if a member who lacks the join has removed the author of a receipt
    */
   public record OpenJoin(
       Cid entry,
       Cid account,
       long expiresMillis,
       boolean isRecordedAsExpired,
-      boolean isUsedElsewhere) {
+      boolean isUsedElsewhere,
+      boolean isReceiptRevoked) {
     /** Returns true if a member who has not admitted the join would refuse the join now. */
     public boolean isLate(long nowMillis) {
       return expiresMillis < nowMillis || isRecordedAsExpired || isUsedElsewhere;
@@ -45,6 +49,9 @@ public final class JoinReceipts {
 
   /** The open joins that an entry is, or descends from. Entries without such joins are omitted. */
   private final Map<EntryNode, Set<EntryNode>> openAncestors = new HashMap<>();
+
+  /** The removed devices that have written a receipt for an open join. */
+  private final Map<EntryNode, Set<PublicKey>> removedWitnesses = new HashMap<>();
 
   private int readCount;
 
@@ -63,14 +70,41 @@ public final class JoinReceipts {
         .toList();
   }
 
-  private static OpenJoin describe(EntryNode join, MemberState state) {
+  private OpenJoin describe(EntryNode join, MemberState state) {
     DeviceRecord invite = inviteOf(join, state);
     return new OpenJoin(
         join.cid(),
         new Accounts(state).idOf(invite.member()),
         invite.expiresMillis().orElse(Long.MAX_VALUE),
         state.hasExpired(invite),
-        !invite.usedBy().stream().allMatch(DeviceRecord.deviceOf(join)::equals));
+        !invite.usedBy().stream().allMatch(DeviceRecord.deviceOf(join)::equals),
+        removedWitnesses.getOrDefault(join, Set.of()).stream()
+            .flatMap(witness -> removalsOf(witness, state))
+            .map(removal -> Objects.requireNonNull(state.authors().get(removal.author())))
+            .anyMatch(
+                admin ->
+                    !admin.equals(DeviceRecord.deviceOf(join)) && state.role(admin).isPresent()));
+  }
+
+  private static Stream<EntryNode> removalsOf(PublicKey device, MemberState state) {
+    DeviceRecord row = Objects.requireNonNull(state.devices().get(device));
+    MemberRecord member = Objects.requireNonNull(state.memberRecords().get(row.member()));
+    return Stream.concat(
+            row.changes().stream().map(DeviceRecord.Change::node),
+            member.assignments().stream().map(RoleAssignment::node))
+        .filter(JoinReceipts::isRemoval);
+  }
+
+  private static boolean isRemoval(EntryNode node) {
+    return node.entry() instanceof Entry.RemoveDevice
+        || (node.entry() instanceof Entry.AssignRole assignment && assignment.role().isEmpty());
+  }
+
+  /**
+   * Such an entry follows the receipts of its author, so nobody has the entry without the joins.
+   */
+  private static boolean isOwnRemoval(EntryNode node) {
+    return isRemoval(node) && node.authorization().orElseThrow().isSelfRevocation(node.entry());
   }
 
   /**
@@ -89,24 +123,32 @@ public final class JoinReceipts {
   }
 
   private void readNewEntries() {
+    if (log.entriesFrom(readCount).stream()
+        .anyMatch(node -> isRemoval(node) && !isOwnRemoval(node))) {
+      open.clear();
+      removedWitnesses.clear();
+      openAncestors.clear();
+      readCount = 0;
+    }
     List<EntryNode> added = log.entriesFrom(readCount);
     readCount += added.size();
-    added.forEach(this::read);
+    if (!added.isEmpty()) {
+      MemberState state = log.now();
+      added.forEach(node -> read(node, state));
+    }
   }
 
-  private void read(EntryNode node) {
+  private void read(EntryNode node, MemberState state) {
     boolean isJoin = node.entry() instanceof Entry.Join;
     if (open.isEmpty() && !isJoin) {
       openAncestors.clear();
       return;
     }
-    MemberState state = log.at(List.of(node.cid()));
     Set<EntryNode> ancestors = new HashSet<>();
     node.links().forEach(link -> ancestors.addAll(openAncestors.getOrDefault(link, Set.of())));
     ancestors.retainAll(open);
     if (!isJoin) {
-      PublicKey author = Objects.requireNonNull(state.authors().get(node.author()));
-      ancestors.removeIf(join -> !DeviceRecord.deviceOf(join).equals(author) && open.remove(join));
+      ancestors.removeIf(join -> recordReceipt(join, node, state));
     } else if (inviteOf(node, state).needsAdmission()) {
       open.add(node);
       ancestors.add(node);
@@ -114,6 +156,20 @@ public final class JoinReceipts {
     if (!ancestors.isEmpty()) {
       openAncestors.put(node, Set.copyOf(ancestors));
     }
+  }
+
+  /** Returns true if a descendant of an open join is a receipt that counts. */
+  private boolean recordReceipt(EntryNode join, EntryNode descendant, MemberState state) {
+    PublicKey author = Objects.requireNonNull(state.authors().get(descendant.author()));
+    if (author.equals(DeviceRecord.deviceOf(join))) {
+      return false;
+    }
+    if (state.role(author).isEmpty() && !isOwnRemoval(descendant)) {
+      removedWitnesses.computeIfAbsent(join, any -> new HashSet<>()).add(author);
+      return false;
+    }
+    removedWitnesses.remove(join);
+    return open.remove(join);
   }
 
   private static DeviceRecord inviteOf(EntryNode join, MemberState state) {

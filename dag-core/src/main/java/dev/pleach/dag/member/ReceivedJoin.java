@@ -20,14 +20,12 @@ import java.util.Optional;
 public final class ReceivedJoin {
   private final MemberLog log;
   private final MemberState state;
-  private final Block block;
   private final PublicKey device;
   private final DeviceRecord invite;
 
-  private ReceivedJoin(MemberLog log, Block block, Entry.Join join) {
+  private ReceivedJoin(MemberLog log, Entry.Join join) {
     this.log = log;
     this.state = log.now();
-    this.block = block;
     this.device = join.certificate().device();
     this.invite = Objects.requireNonNull(state.invites().get(join.invite()));
   }
@@ -39,7 +37,7 @@ public final class ReceivedJoin {
    */
   public static Optional<ReceivedJoin> of(MemberLog log, Block block) {
     return decode(block).orElse(null) instanceof Entry.Join join
-        ? Optional.of(new ReceivedJoin(log, block, join)).filter(one -> one.invite.needsAdmission())
+        ? Optional.of(new ReceivedJoin(log, join)).filter(one -> one.invite.needsAdmission())
         : Optional.empty();
   }
 
@@ -57,12 +55,6 @@ public final class ReceivedJoin {
   /** Returns the device that joins. */
   public PublicKey device() {
     return device;
-  }
-
-  /** Returns true if the device has not joined in any ancestor of this join. */
-  public boolean isFirst() {
-    return block.links().stream()
-        .noneMatch(link -> log.at(List.of(link)).devices().containsKey(device));
   }
 
   /** Returns true if the device has the account and the role of the invite anyway. */

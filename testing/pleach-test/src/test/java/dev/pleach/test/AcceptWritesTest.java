@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AcceptWritesTest extends MemberFixture {
@@ -98,17 +97,12 @@ class AcceptWritesTest extends MemberFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void revoke_creatorOfACollection_keepsTheWritesOfOthers(
-      boolean hasKeyPerCollection, boolean wasDropped) {
+  @ValueSource(booleans = {false, true})
+  void revoke_creatorOfACollection_keepsTheWritesOfOthers(boolean hasKeyPerCollection) {
     fill(
         hasKeyPerCollection
             ? owner.pleach().createPrivateDatabaseWithKeyPerCollection("owner")
             : owner.pleach().createPrivateDatabase("owner"));
-    if (wasDropped) {
-      database(owner).createCollection("trips");
-      database(owner).dropCollectionEverywhere("trips");
-    }
     TestDevice carol = add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
     network.partition(owner);
@@ -125,5 +119,26 @@ class AcceptWritesTest extends MemberFixture {
     }
     assertThat(members(owner).revokedWrites("bob")).isEmpty();
     assertThat(members(bob).revokedLocalWrites()).isEmpty();
+  }
+
+  @Test
+  void revoke_memberCreatesADroppedCollectionAgain_keepsTheDropUntilTheWritesAreAccepted() {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    database(owner).dropCollectionEverywhere("notes");
+    network.settle();
+    network.partition(owner);
+    members(owner).revoke("bob");
+    database(bob).createCollection("notes");
+    network.settle();
+    heal();
+    assertThat(database(owner).collectionNames()).isEmpty();
+    assertThat(members(owner).revokedWrites("bob")).containsOnlyKeys("notes");
+
+    members(owner).acceptWrites("bob");
+    network.settle();
+
+    assertNotes(owner, "first");
   }
 }

@@ -298,6 +298,8 @@ class AccountsTest extends MemberFixture {
     network.settle();
     assertThat(self(bob).role()).contains(Role.ADMIN);
     assertThatIllegalArgumentException().isThrownBy(() -> inviteBob(database(owner)));
+    members(owner).grant("bob", Role.READ, List.of());
+    assertThat(self(addPhone()).id()).isEqualTo(self(bob).id());
   }
 
   @Test

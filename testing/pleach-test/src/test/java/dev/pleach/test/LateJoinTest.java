@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.replica.Problem;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -178,7 +180,7 @@ class LateJoinTest extends HostFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void offlineSignIn_inviteExpires_isReportedAndOneInviteDeliversAllWrites(boolean signsOut) {
-    TestDevice tablet = tabletWithRefusedSignIn();
+    TestDevice tablet = tabletWithRefusedSignIn(device -> {});
     String cat = self(tablet).id();
     assertThat(members(tablet).joinFailure().orElseThrow())
         .contains("expired", "inviteDevice", cat);
@@ -201,7 +203,7 @@ class LateJoinTest extends HostFixture {
 
   @Test
   void refusedSignIn_nextUserSignsIn_namesTheMemberWhoseInviteDeliversBothShifts() {
-    TestDevice tablet = tabletWithRefusedSignIn();
+    TestDevice tablet = tabletWithRefusedSignIn(device -> {});
     String cat = self(tablet).id();
     members(tablet).signOut();
     tablet.pleach().join(members(owner).inviteDevice("bob", WEEK), "tablet");
@@ -217,6 +219,72 @@ class LateJoinTest extends HostFixture {
 
     assertJoined(owner, "first", "shift 1", "shift 2");
     assertThat(members(tablet).joinFailure()).isEmpty();
+  }
+
+  @Test
+  void join_sameLinkAtEachStart_keepsTheTimelyJoin() {
+    Invite invite = invite("guest", Role.WRITE);
+    TestDevice guest = startJoinOffline("guest", invite, Path.FOLDER);
+    guest.stop();
+    owner.start();
+    openFolder(owner);
+    network.settle();
+    owner.stop();
+    pause(8);
+
+    for (int start = 0; start < 3; start++) {
+      guest.start();
+      guest.pleach().join(invite, "guest");
+      guest.stop();
+    }
+    guest.start();
+    openFolder(guest);
+    network.settle();
+
+    assertJoined(guest, "first");
+  }
+
+  @Test
+  void timelyJoin_itsOnlyWitnessIsRemoved_isReportedAndOneInviteDeliversAllWrites() {
+    TestDevice bob = join("bob", invite("bob", Role.WRITE), owner, Path.DIRECT);
+    Invite invite = invite("guest", Role.WRITE);
+    network.meet(owner, bob);
+    TestDevice guest = join("guest", invite, bob, Path.DIRECT);
+    insert(guest, "guest's");
+    members(owner).removeDevice(bob.peerId());
+    pause(8);
+    network.meet(guest, owner);
+    assertThat(members(guest).joinFailure().orElseThrow()).contains("inviteDevice");
+
+    guest.pleach().join(members(owner).inviteDevice("guest", WEEK), "guest");
+    network.meet(guest, owner);
+
+    assertJoined(guest, "first", "guest's");
+    assertNotes(owner, "first", "guest's");
+  }
+
+  @Test
+  void lateSignIn_reachesAMemberTogetherWithTheSignOut_isRefused() {
+    TestDevice eve = join("eve", invite("eve", Role.READ), owner, Path.DIRECT);
+    TestDevice tablet = tabletWithRefusedSignIn(device -> network.meet(device, eve));
+
+    network.meet(tablet, eve);
+    network.meet(eve, owner);
+
+    assertThat(activeDevices(owner)).containsExactly("owner", "eve");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void newDevice_meetsARefusedTabletFirst_joinsAndIsComplete(Path path) {
+    TestDevice tablet = tabletWithRefusedSignIn(device -> {});
+    TestDevice next = join("next", invite("next", Role.WRITE), tablet, path);
+
+    sync(next, owner, path);
+
+    assertJoined(next, "first");
+    assertThat(activeDevices(owner)).containsExactly("owner", "next");
+    assertThat(database(next).collectionState("notes")).isEqualTo(CollectionState.HERE);
   }
 
   @Test
@@ -254,8 +322,9 @@ class LateJoinTest extends HostFixture {
     assertNotes(owner, "first", "unsent");
   }
 
-  private TestDevice tabletWithRefusedSignIn() {
+  private TestDevice tabletWithRefusedSignIn(Consumer<TestDevice> whileSignedIn) {
     TestDevice tablet = join("tablet", invite("bob", Role.WRITE), owner, Path.DIRECT);
+    whileSignedIn.accept(tablet);
     Invite invite = invite("cat", Role.WRITE);
     members(tablet).signOut();
     network.meet(tablet, owner);
@@ -273,7 +342,7 @@ class LateJoinTest extends HostFixture {
     pause(8);
     owner.start();
     sync(guest, owner, path);
-    assertRefused(guest);
+    assertThat(members(guest).joinFailure().orElseThrow()).contains("expired");
     return guest;
   }
 

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recognizes the blocks of a catalogue that only list a collection. No decision revokes such a
- * block, because other members may have written in the collection since. The block can neither drop
- * nor rename a collection. Must be used only on the engine thread.
+ * Recognizes the first blocks of a catalogue's entries that only list a collection. No decision
+ * revokes such a block, because other members may have written in the collection since. The block
+ * can neither drop nor rename a collection. A creation after a drop has links, and stays revocable.
+ * Must be used only on the engine thread.
  */
 final class CollectionCreations {
   private static final ContainerRef ID = ContainerRef.ROOT.child("_id", ContainerType.REGISTER);
@@ -43,6 +44,9 @@ final class CollectionCreations {
 
   /** Returns true for a creation. The block may be the header of a stored block. */
   boolean contains(Block block) {
+    if (!block.links().isEmpty()) {
+      return false;
+    }
     return block.isStub()
         ? contains(block.document(), block.cid())
         : idSecret().filter(secret -> isCreation(block, secret)).isPresent();
@@ -75,7 +79,8 @@ final class CollectionCreations {
 
   private boolean isCreation(Block block, ScopeSecret secret) {
     List<Op> ops = Payload.of(log.decrypt(scope, block)).ops();
-    return ops.stream().anyMatch(op -> op.container().equals(ID))
+    return block.links().isEmpty()
+        && ops.stream().anyMatch(op -> op.container().equals(ID))
         && ops.stream().allMatch(op -> belongsToCreation(op, block.document(), secret));
   }
 

@@ -6,7 +6,6 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.member.ReceivedJoin;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -21,17 +20,11 @@ final class JoinAdmission implements BlockAdmission {
   private final PublicKey sender;
   private final Set<Cid> delivered;
 
-  /**
-   * True if the sender was a member at any point of the delivery, which may sign the sender out.
-   */
-  private boolean isFromMember;
-
   private JoinAdmission(LocalMemberLog log, PublicKey sender, List<SignedBlock> delivered) {
     this.log = log;
     this.sender = sender;
     this.delivered =
         delivered.stream().map(signed -> signed.block().cid()).collect(Collectors.toSet());
-    this.isFromMember = isSenderMember();
   }
 
   /**
@@ -47,29 +40,26 @@ final class JoinAdmission implements BlockAdmission {
         : new JoinAdmission(log, sender, delivered);
   }
 
-  private boolean isSenderMember() {
-    return log.log().now().role(sender).isPresent();
-  }
-
   @Override
   public boolean admits(Block block, Supplier<List<Block>> descendants) {
-    Optional<ReceivedJoin> found = ReceivedJoin.of(log.log(), block);
-    if (found.isEmpty()) {
-      return true;
-    }
-    ReceivedJoin join = found.get();
-    isFromMember |= isSenderMember();
-    boolean isSendersJoin = join.device().equals(sender);
-    // A storage keeps the first join that its writer has since replaced with a valid one.
-    boolean isVouchedBySender =
-        isFromMember && delivered.contains(block.cid()) && !(isSendersJoin && join.isFirst());
-    boolean isAdmitted =
-        isVouchedBySender
-            || join.isRedundant()
-            || (log.join().admitsDevices() && !log.log().isLateJoin(block, log.millis()))
-            || descendants.get().stream().anyMatch(later -> vouchesFor(later, join));
-    isFromMember |= isAdmitted && isSendersJoin;
-    return isAdmitted;
+    return ReceivedJoin.of(log.log(), block)
+        .map(
+            join ->
+                isVouchedBySender(block, join)
+                    || join.isRedundant()
+                    || (log.join().admitsDevices() && !log.log().isLateJoin(block, log.millis()))
+                    || descendants.get().stream().anyMatch(later -> vouchesFor(later, join)))
+        .orElse(true);
+  }
+
+  /**
+   * No device vouches for itself. A storage, for example, keeps a late join that its writer has
+   * since replaced with a valid one.
+   */
+  private boolean isVouchedBySender(Block block, ReceivedJoin join) {
+    return delivered.contains(block.cid())
+        && !join.device().equals(sender)
+        && log.log().now().role(sender).isPresent();
   }
 
   private boolean vouchesFor(Block descendant, ReceivedJoin join) {

@@ -40,11 +40,19 @@ final class JoinConfirmation {
     return value.isPresent();
   }
 
-  /** Records durably that a member has a join, and so all its ancestors. */
-  void put(Cid join) {
+  /**
+   * Records durably that a member has a join, and so all its ancestors.
+   *
+   * @return false if the record has named that join already
+   */
+  boolean put(Cid join) {
     byte[] digest = join.digest().bytes();
+    if (value.filter(known -> Arrays.equals(known, digest)).isPresent()) {
+      return false;
+    }
     store.commit(Batch.ofStates(List.of(StateRecord.put(name, digest))));
     value = Optional.of(digest);
+    return true;
   }
 
   /**
@@ -59,6 +67,12 @@ final class JoinConfirmation {
       if (value.filter(known -> Arrays.equals(known, digest)).isPresent()
           || (isOfEarlierRelease() && confirmed == i && !open.get(i).isLate(Long.MIN_VALUE))) {
         confirmed = i + 1;
+      }
+    }
+    // The member that has confirmed a join may have been removed without passing the join on.
+    for (int i = 0; i < confirmed; i++) {
+      if (open.get(i).isReceiptRevoked()) {
+        return open.subList(i, open.size());
       }
     }
     return open.subList(confirmed, open.size());

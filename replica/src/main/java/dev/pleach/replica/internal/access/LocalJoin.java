@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.access;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.JoinReceipts.OpenJoin;
@@ -37,7 +38,8 @@ public final class LocalJoin {
   private Optional<String> failure = Optional.empty();
   private boolean isInviteRefused;
   private boolean isJoined;
-  private boolean awaitsAdmission;
+  private boolean isFirstJoinPending;
+  private List<OpenJoin> unconfirmedJoins = List.of();
 
   LocalJoin(LocalMemberLog log, JoinConfirmation confirmation, AcceptedInvites invites) {
     this.log = log;
@@ -52,7 +54,11 @@ public final class LocalJoin {
   void onStateChanged(MemberState state) {
     boolean isUnconfirmed = !confirmation.exists() && state.mayHaveComeTooLate(self());
     isJoined = state.role(self()).isPresent() && !isUnconfirmed;
-    awaitsAdmission = isUnconfirmed && !isRestored(state, Stream.empty());
+    isFirstJoinPending = isUnconfirmed && !isRestored(state, Stream.empty());
+    unconfirmedJoins =
+        confirmation.exists()
+            ? confirmation.unconfirmed(log.receipts().openJoinsOf(self()))
+            : List.of();
   }
 
   void onRefused(String reason) {
@@ -64,14 +70,17 @@ public final class LocalJoin {
     return isJoined;
   }
 
-  /** Returns true if this store has written a first join that the members may still refuse. */
+  /**
+   * Returns true if no member has confirmed the first join of this store, or if the members refuse
+   * a later sign-in. Does not load the log.
+   */
   boolean awaitsAdmission() {
-    return awaitsAdmission;
+    return isFirstJoinPending || refusedSignIn().isPresent();
   }
 
   /** Returns true if this device decides whether the invites of new devices are still usable. */
   boolean admitsDevices() {
-    return log.role().isPresent() && !awaitsAdmission;
+    return log.role().isPresent() && !awaitsAdmission();
   }
 
   List<byte[]> unusedSecrets() {
@@ -94,10 +103,6 @@ public final class LocalJoin {
     return new Accounts(state());
   }
 
-  private List<OpenJoin> unconfirmedJoins() {
-    return confirmation.unconfirmed(log.receipts().openJoinsOf(self()));
-  }
-
   /** Returns the reason why this device has not joined yet, if it was invited. */
   public Optional<String> failure() {
     return recovery
@@ -114,12 +119,11 @@ public final class LocalJoin {
    * sign-in for the same account follows.
    */
   private Optional<OpenJoin> refusedSignIn() {
-    List<OpenJoin> joins = unconfirmedJoins();
-    long now = log.millis();
+    List<OpenJoin> joins = unconfirmedJoins;
     for (int i = 0; i < joins.size(); i++) {
       OpenJoin join = joins.get(i);
       if (joins.subList(i, joins.size()).stream()
-          .allMatch(one -> one.isLate(now) || !one.account().equals(join.account()))) {
+          .allMatch(one -> one.isLate(log.millis()) || !one.account().equals(join.account()))) {
         return Optional.of(join);
       }
     }
@@ -129,7 +133,7 @@ public final class LocalJoin {
   private static String refusalMessage(OpenJoin join) {
     return (join.isUsedElsewhere()
             ? "another device has used the invite of a sign-in on this device"
-            : "the invite of a sign-in on this device has expired before a member has confirmed the"
+            : "the invite of a sign-in on this device has expired before a current member has received the"
                 + " sign-in")
         + "; if a sync does not help, join with a new invite from inviteDevice for the member "
         + join.account().digest().hex().substring(0, MEMBER_ID_CHARS)
@@ -303,14 +307,17 @@ public final class LocalJoin {
    * @return true if this call confirmed a join
    */
   public boolean confirm() {
-    if (log.role().isEmpty() || (isJoined ? unconfirmedJoins().isEmpty() : needsSignOut())) {
+    if (log.role().isEmpty() || (isJoined ? unconfirmedJoins.isEmpty() : needsSignOut())) {
       return false;
     }
     List<OpenJoin> open = log.receipts().openJoinsOf(self());
-    confirmation.put(
+    Cid latest =
         open.isEmpty()
             ? accounts().joinOf(self()).orElseThrow()
-            : open.get(open.size() - 1).entry());
+            : open.get(open.size() - 1).entry();
+    if (!confirmation.put(latest)) {
+      return false;
+    }
     onStateChanged(state());
     failure = Optional.empty();
     return true;

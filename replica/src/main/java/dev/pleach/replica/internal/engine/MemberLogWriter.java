@@ -13,6 +13,7 @@ import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -45,14 +46,14 @@ public final class MemberLogWriter {
   }
 
   /**
-   * Accepts an invite to a private database. An earlier join of this device is discarded if no
-   * other member has confirmed the join.
+   * Accepts an invite to a private database. An earlier join of this device with another invite is
+   * discarded if no other member has confirmed the join.
    */
   public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = scopes.logs().log(database);
     boolean isUnconfirmed =
         log.role().isPresent()
-            ? !log.isJoined()
+            ? !log.isJoined() && !new Accounts(log.state()).isInviteUsedBy(invite, log.self())
             : log.join().isAbandoned()
                 && log.state().mayHaveComeTooLate(log.self())
                 && !hasDocuments(log);
@@ -60,6 +61,8 @@ public final class MemberLogWriter {
       new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
+      // Remote storages then read their logs again.
+      removal.updateRemovals(log.name().scope(), Tombstones.Removals::withDiscard);
       removal.commit(true);
       log.join().reset();
     }

@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
@@ -75,7 +76,38 @@ public final class RevokedWriteScan {
                     isRevoked ->
                         (document, tip) ->
                             Optional.of(document).filter(any -> isRevoked.test(document, tip))))
+        .thenCompose(revoked -> scanLeftScopes())
         .thenCompose(revoked -> scanPurgedDocuments());
+  }
+
+  /**
+   * A revoked write may have created a dropped collection again, which this device then leaves with
+   * its documents.
+   */
+  private CompletionStage<Map<ScopeId, List<Finding>>> scanLeftScopes() {
+    if (found.isEmpty()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    return runAll(
+        log.state().scopes().stream()
+            .map(secret -> ScopeMembership.closed(secret, log.database()).scopeId())
+            .distinct()
+            .filter(scope -> scopes.find(scope).isEmpty())
+            .map(
+                scope ->
+                    BackgroundJob.scanning(
+                        from -> scanPage(scope, revokedLocalTipsIn(scope), from)))
+            .toList());
+  }
+
+  private Test revokedLocalTipsIn(ScopeId scope) {
+    MemberState state = log.state();
+    return (document, tip) ->
+        Optional.of(document)
+            .filter(
+                any ->
+                    new Accounts(state).deviceOf(tip.author()).equals(Optional.of(log.self()))
+                        && !state.counting(tip.author(), scope).names(tip.cid()));
   }
 
   private CompletionStage<Map<ScopeId, List<Finding>>> scanPurgedDocuments() {

@@ -156,10 +156,14 @@ public final class BlockReceiver implements BlockSink {
     return receive(deliveries, from, BlockAdmission.Source.PEER);
   }
 
-  /** Returns true if some blocks of one document wait only because a join is not admitted. */
+  /** Returns true if each block is, descends from or names a join that is not admitted. */
   public boolean awaitAdmission(List<Block> blocks) {
-    Set<Cid> waiting = orphans.awaitingAdmission(blocks.get(0).document());
-    return blocks.stream().map(Block::cid).allMatch(waiting::contains);
+    Set<Cid> waiting = orphans.awaitingAdmission();
+    return blocks.stream()
+        .allMatch(
+            block ->
+                waiting.contains(block.cid())
+                    || block.fields().authority().stream().anyMatch(waiting::contains));
   }
 
   /** Ingests the deliveries of a peer, of the writer of a log in a storage, or of an archive. */
@@ -436,11 +440,13 @@ public final class BlockReceiver implements BlockSink {
 
   /** The sender repeats such a delivery later, and is not blamed. */
   private boolean isUnadmitted(Delivery delivery) {
-    Set<Cid> waiting = orphans.awaitingAdmission(delivery.document());
-    return !waiting.isEmpty()
-        && delivery.records().stream()
-            .flatMap(record -> record.block().value().stream())
-            .anyMatch(block -> waiting.contains(block.cid()));
+    if (orphans.unadmitted(delivery.document()).isEmpty()) {
+      return false;
+    }
+    Set<Cid> waiting = orphans.awaitingAdmission();
+    return delivery.records().stream()
+        .flatMap(record -> record.block().value().stream())
+        .anyMatch(block -> waiting.contains(block.cid()));
   }
 
   private static List<Cid> missing(BlockValidator.Report report) {

@@ -161,10 +161,14 @@ public final class OrphanBuffer {
     return found.subList(1, found.size());
   }
 
-  /** Returns the blocks of a document that await their admission, with their descendants. */
-  Set<Cid> awaitingAdmission(DocumentId document) {
+  /** Returns the blocks that await their admission, with their descendants. */
+  Set<Cid> awaitingAdmission() {
+    if (unadmitted.isEmpty()) {
+      return Set.of();
+    }
     Set<Cid> found = new HashSet<>();
-    for (Block block : unadmitted(document)) {
+    for (BlockKey key : unadmitted) {
+      Block block = Objects.requireNonNull(entries.get(key)).block().block();
       found.add(block.cid());
       descendantsOf(block).forEach(descendant -> found.add(descendant.cid()));
     }

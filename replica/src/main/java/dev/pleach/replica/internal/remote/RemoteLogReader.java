@@ -595,8 +595,8 @@ final class RemoteLogReader {
   }
 
   /**
-   * Returns true if all files of a log have arrived, and only a late join is left. Such a join
-   * stays in the storage for ever, and is no sign of missing data.
+   * Returns true if all files of a log have arrived, and only a late join or its writes are left.
+   * Such a join stays in the storage for ever, and is no sign of missing data.
    */
   private boolean lacksOnlyAdmission(LogReadState log) {
     List<WaitingEntry> entries = waiting.stream().filter(one -> one.log() == log).toList();

@@ -569,6 +569,10 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
         verified.add(scope);
       }
       in = read(scopeSync, names);
+      if (isReadButAbsent(membership, scopeSync)) {
+        scopeSync.resetStoredBlocks();
+        in += read(scopeSync, names);
+      }
       engineThread.await(erasures::whenIdle); // so that erased data is not written again
       engineThread.await(purges::whenIdle);
       boolean hasOtherLogs = sources.stream().anyMatch(scopeSync.reader().logs()::containsKey);
@@ -588,6 +592,14 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
               .write(scopeSync.reader().logs(), engineThread.call(this::authors), localWrites);
     }
     hadActivity |= in > 0 || out > 0;
+  }
+
+  /** Earlier releases have discarded a member log without resetting the progress of its readers. */
+  private boolean isReadButAbsent(ScopeMembership membership, ScopeSync scopeSync) {
+    return membership.isMemberLog()
+        && scopeSync.reader().logs().values().stream().anyMatch(log -> !log.ends().isEmpty())
+        && engineThread.call(
+            () -> local.rows().entry(membership.memberLogName().documentId()).isEmpty());
   }
 
   /**

@@ -64,6 +64,31 @@ class EarlierBuildJoinTest {
     }
   }
 
+  @Test
+  @Tag("extended")
+  void join_recentBuildHasDiscardedTheLogOfAFolder_succeedsAfterTheUpgrade() throws IOException {
+    String shared = Files.createDirectory(folder.resolve("shared")).toString();
+    String link;
+    try (PeerProcess phone = start(Build.RECENT, "phone", 0)) {
+      phone.createDatabase(true);
+      link = phone.invite();
+      phone.request("syncThrough", shared);
+      phone.sync();
+    }
+    try (PeerProcess tablet = start(Build.RECENT, "tablet", 0)) {
+      tablet.request("syncThrough", shared);
+      tablet.request("startJoin", link);
+      await().until(() -> tablet.request("syncAndGetJoinFailure").contains("waiting for a member"));
+      tablet.request("startJoin", link);
+      assertThat(tablet.request("syncAndGetJoinFailure")).contains("no member");
+    }
+
+    try (PeerProcess tablet = start(Build.CURRENT, "tablet", 0)) {
+      tablet.request("syncThrough", shared);
+      await().until(() -> tablet.request("syncAndGetJoinFailure").contains("waiting for a member"));
+    }
+  }
+
   /** The new device knows nobody, and its inviter has not received the join of its only peer. */
   @ParameterizedTest
   @CsvSource({
