@@ -31,8 +31,8 @@ public final class VoidedEntries {
     DEVICE_REMOVAL,
     INVITE_CANCELLATION,
     RULES,
-    /** The join of a device that has added another device, which stays active. */
-    INVITERS_JOIN
+    /** The join of a device that has added another device and has signed out. */
+    ENDED_JOIN
   }
 
   /**
@@ -103,7 +103,7 @@ public final class VoidedEntries {
           Objects.requireNonNull(state.devices().get(join.certificate().device()));
       DeviceRecord invite = Objects.requireNonNull(state.invites().get(join.invite()));
       if (hasRevokedInviter(node, invite, state)) {
-        return findingIf(state.role(node.author()).isPresent(), Kind.INVITERS_JOIN, device);
+        return findingIf(state.role(node.author()).isPresent(), Kind.ENDED_JOIN, device);
       }
       // A removal that follows the join replaces the join among the changes.
       return findingIf(

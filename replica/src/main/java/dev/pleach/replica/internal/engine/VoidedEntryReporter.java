@@ -70,7 +70,7 @@ final class VoidedEntryReporter implements MemberLogListener {
           case JOIN ->
               "the invite with which the device %2$s of %1$s has joined; call inviteDevice to add"
                   + " the device again";
-          case INVITERS_JOIN ->
+          case ENDED_JOIN ->
               "the join of the device that has added the device %2$s of %1$s, which stays active;"
                   + " call removeDevice, or grant to confirm";
           case ROLE_CHANGE -> "a role change of %s; call grant with the right role";

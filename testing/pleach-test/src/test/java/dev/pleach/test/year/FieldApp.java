@@ -61,6 +61,11 @@ final class FieldApp extends App {
   }
 
   String inviteTechnician(String name) {
+    // A crash may have lost the link of an earlier call, whose invite would make the name
+    // ambiguous.
+    database().members().list().stream()
+        .filter(member -> member.name().equals(name) && member.role().isPresent())
+        .forEach(member -> database().members().revoke(member.id()));
     return database().members().invite(InviteTerms.of(Role.WRITE).withName(name)).link();
   }
 

@@ -65,6 +65,11 @@ enum KnownFailure {
       Symptom.NOT_SAVED,
       "^with a server.*unsentDocuments=0, unsentAttachments=1,",
       Application.CLUB),
+  UNSENT_AFTER_SIGN_OUT(
+      "KF-135",
+      Symptom.SYNC_INCOMPLETE,
+      "^PARTIAL after signOut.*no peer has accepted the changes",
+      Application.FIELD),
   TIMEOUT_FOR_ABSENT_PART(
       "KF-132",
       Symptom.SYNC_INCOMPLETE,
