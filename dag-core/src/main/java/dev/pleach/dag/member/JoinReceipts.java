@@ -29,6 +29,7 @@ public final class JoinReceipts {
    * @param expiresMillis the expiry of the invite, in milliseconds since 1970, or the largest value
    * @param isRecordedAsExpired true if an admin has recorded the expiry without knowing the join
    * @param isUsedElsewhere true if another device has used the invite too
+   * @param hadReceipt true if a device that was removed since has written a receipt
    * @param isReceiptRevoked true if a member who lacks the join has removed the author of a receipt
    */
   public record OpenJoin(
@@ -37,6 +38,7 @@ public final class JoinReceipts {
       long expiresMillis,
       boolean isRecordedAsExpired,
       boolean isUsedElsewhere,
+      boolean hadReceipt,
       boolean isReceiptRevoked) {
     /** Returns true if a member who has not admitted the join would refuse the join now. */
     public boolean isLate(long nowMillis) {
@@ -78,6 +80,7 @@ public final class JoinReceipts {
         invite.expiresMillis().orElse(Long.MAX_VALUE),
         state.hasExpired(invite),
         !invite.usedBy().stream().allMatch(DeviceRecord.deviceOf(join)::equals),
+        removedWitnesses.containsKey(join),
         removedWitnesses.getOrDefault(join, Set.of()).stream()
             .flatMap(witness -> removalsOf(witness, state))
             .map(removal -> Objects.requireNonNull(state.authors().get(removal.author())))

@@ -68,14 +68,17 @@ public final class ReceivedJoin {
   }
 
   /**
-   * Returns true if another device of a current member has written an entry.
+   * Returns true if another device of a current member has written an entry. For a join that a
+   * removal has voided anyway, a removed device counts too, so that admins learn of the join and of
+   * its writes.
    *
    * @param descendant a block with a verified signature that descends from this join
    */
   public boolean isReceipt(Block descendant) {
     PublicKey author = state.authors().get(descendant.author());
     if (author != null) {
-      return isOtherMember(author);
+      boolean isVoid = !invite.isActive() || memberOf(invite).role().isEmpty();
+      return isOtherMember(author) || (isVoid && !author.equals(device));
     }
     // The first entry of a new author key binds the key to its device.
     return decode(descendant).orElse(null) instanceof Entry.Author binding

@@ -263,6 +263,41 @@ class LateJoinTest extends HostFixture {
     assertNotes(owner, "first", "guest's");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void secondSignIn_deviceLaterRemovesItsOnlyWitness_staysJoinedAndAdmitsNewDevices(Path path) {
+    TestDevice laptop = join("laptop", members(owner).inviteOwnDevice(WEEK), owner, path);
+    members(laptop).signOut();
+    sync(laptop, owner, path);
+    laptop.pleach().join(members(owner).inviteOwnDevice(WEEK), "laptop");
+    sync(laptop, owner, path);
+    owner.stop();
+    pause(30);
+
+    members(laptop).removeDevice(owner.peerId());
+
+    assertJoined(laptop, "first");
+    assertJoined(join("next", members(laptop).inviteOwnDevice(WEEK), laptop, Path.DIRECT), "first");
+  }
+
+  @Test
+  void timelyJoin_voidedByTheRemovalOfItsInviter_isReportedToTheAdminAfterTheExpiry() {
+    TestDevice bob = join("bob", invite("bob", Role.WRITE), owner, Path.DIRECT);
+    TestDevice tablet = join("tablet", members(bob).inviteOwnDevice(WEEK), bob, Path.DIRECT);
+    pause(30);
+    members(owner).removeDevice(bob.peerId());
+    List<Problem> problems = new ArrayList<>();
+    owner.pleach().watchProblems(problems::add);
+
+    network.meet(tablet, owner);
+
+    assertThat(problems)
+        .extracting(Problem::kind)
+        .contains(Problem.Kind.ADMIN_CHANGE_VOIDED)
+        .doesNotContain(Problem.Kind.EXCHANGE_FAILED);
+    assertThat(activeDevices(owner)).containsExactly("owner");
+  }
+
   @Test
   void lateSignIn_reachesAMemberTogetherWithTheSignOut_isRefused() {
     TestDevice eve = join("eve", invite("eve", Role.READ), owner, Path.DIRECT);

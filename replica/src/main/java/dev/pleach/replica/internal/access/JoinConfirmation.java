@@ -65,6 +65,7 @@ final class JoinConfirmation {
     for (int i = 0; i < open.size(); i++) {
       byte[] digest = open.get(i).entry().digest().bytes();
       if (value.filter(known -> Arrays.equals(known, digest)).isPresent()
+          || open.get(i).hadReceipt()
           || (isOfEarlierRelease() && confirmed == i && !open.get(i).isLate(Long.MIN_VALUE))) {
         confirmed = i + 1;
       }
