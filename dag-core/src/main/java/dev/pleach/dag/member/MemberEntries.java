@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -410,10 +409,7 @@ public final class MemberEntries {
    */
   public Optional<byte[]> newKey(MemberState state, long nowMillis) {
     // The author of a key has the key, so a leaving device could never finish a rotation.
-    if (!state.needsKey()
-        || state.role(author).isEmpty()
-        || state.isLeaving(
-            Objects.requireNonNull(state.devices().get(state.authors().get(author))))) {
+    if (!state.needsKey() || state.role(author).isEmpty() || state.isLeaving(author)) {
       return Optional.empty();
     }
     boolean mayWrite = state.role(author).orElseThrow().mayWrite();

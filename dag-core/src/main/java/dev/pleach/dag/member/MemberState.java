@@ -426,8 +426,12 @@ public final class MemberState {
             : collectionKeys.findMissingKeys(limited, members, keys.all()));
   }
 
+  boolean isLeaving(AuthorId author) {
+    return device(author).map(devices::get).filter(this::isLeaving).isPresent();
+  }
+
   /** Returns true if an open request ends the read access of a device or an invite. */
-  boolean isLeaving(DeviceRecord row) {
+  private boolean isLeaving(DeviceRecord row) {
     return adminRecords.requests().endsReading(this, row);
   }
 
