@@ -104,7 +104,8 @@ public final class JoinReceipts {
   }
 
   /**
-   * Such an entry follows the receipts of its author, so nobody has the entry without the joins.
+   * Returns true if a device signs out or its member leaves. Such an entry revokes no receipt,
+   * because the entry descends from the receipts of its author.
    */
   private static boolean isOwnRemoval(EntryNode node) {
     return isRemoval(node) && node.authorization().orElseThrow().isSelfRevocation(node.entry());

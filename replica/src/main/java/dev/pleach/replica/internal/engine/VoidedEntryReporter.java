@@ -71,8 +71,8 @@ final class VoidedEntryReporter implements MemberLogListener {
               "the invite with which the device %2$s of %1$s has joined; call inviteDevice to add"
                   + " the device again";
           case ENDED_JOIN ->
-              "the join of the device that has added the device %2$s of %1$s, which stays active;"
-                  + " call removeDevice, or grant to confirm";
+              "the join of a device that has invited the device %2$s of %1$s; the invited device"
+                  + " stays active, so call removeDevice, or grant to confirm";
           case ROLE_CHANGE -> "a role change of %s; call grant with the right role";
           case MEMBER_REMOVAL ->
               "the removal of %s, who is a member again and receives new writes; call revoke to"

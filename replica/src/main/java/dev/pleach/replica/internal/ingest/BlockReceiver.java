@@ -157,7 +157,7 @@ public final class BlockReceiver implements BlockSink {
   }
 
   /** Returns true if each block is, descends from or names a join that is not admitted. */
-  public boolean awaitAdmission(List<Block> blocks) {
+  public boolean lackAdmission(List<Block> blocks) {
     Set<Cid> waiting = orphans.awaitingAdmission();
     return blocks.stream()
         .allMatch(

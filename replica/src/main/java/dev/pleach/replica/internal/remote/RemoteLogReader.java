@@ -607,7 +607,7 @@ final class RemoteLogReader {
             () ->
                 entries.stream()
                     .map(one -> receiver.recordStored(one.blocks(), storedBy(log)))
-                    .allMatch(absent -> absent.isEmpty() || receiver.awaitAdmission(absent)));
+                    .allMatch(absent -> absent.isEmpty() || receiver.lackAdmission(absent)));
   }
 
   private void reportIncomplete(LogReadState log) {

@@ -104,8 +104,8 @@ final class StorageBlockReceiver {
   }
 
   /** Returns true if some waiting blocks wait only because a join is not admitted. */
-  boolean awaitAdmission(List<Block> waiting) {
-    return receiver.awaitAdmission(waiting);
+  boolean lackAdmission(List<Block> waiting) {
+    return receiver.lackAdmission(waiting);
   }
 
   private long ord(DocumentId document) {

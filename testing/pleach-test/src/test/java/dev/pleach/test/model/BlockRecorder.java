@@ -41,7 +41,7 @@ final class BlockRecorder {
   private final List<Block> order = new ArrayList<>();
   private final Map<Cid, Integer> positions = new HashMap<>();
 
-  /** For each block, the virtual time at which each device has first stored the block. */
+  /** For each block, the devices that have stored the block, in the order of arrival. */
   private final Map<Cid, Set<String>> arrivals = new HashMap<>();
 
   private final Map<String, Keyring> keyrings = new HashMap<>();
