@@ -275,6 +275,11 @@ public final class ApiBridge {
 
   // ---------------------------------------------------------------- nodes
 
+  /** Returns the scopes of the inactive collections, and of the pending evictions. */
+  public static Set<ScopeId> otherStoredScopes(Database database) {
+    return database.otherStoredScopes();
+  }
+
   public static PleachOptions.Builder newOptionsBuilder(
       Supplier<Store> store, Supplier<KeyStore> keys, Optional<Starter> starter) {
     return new PleachOptions.Builder(store, keys, starter);

@@ -17,6 +17,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.DatabaseSyncState;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.catalog.PendingRemovals;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.history.BackupManager;
@@ -44,6 +45,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerSyncState;
+import dev.pleach.replica.Position;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -259,21 +261,36 @@ public final class Database implements JsonConvertible {
     HostRemoval removal =
         new HostRemoval(replica, executor, waiter, this, ServerAddress.withoutTokens(node));
     return CompletableFuture.completedFuture(unsent == UnsentChanges.KEEP)
-        .thenAccept(this::setDroppedJoined)
-        .thenCompose(joined -> removal.start(token, unsent))
-        .whenComplete((done, failure) -> setDroppedJoined(false));
+        .thenAccept(this::joinDroppedIf)
+        .thenCompose(joined -> removal.start(token, unsent));
   }
 
-  private void setDroppedJoined(boolean isJoined) {
-    database()
-        .members()
+  private void joinDroppedIf(boolean isNeeded) {
+    collectionsIfReadable()
+        .filter(any -> isNeeded)
         .ifPresent(
-            members ->
-                collectionsIfReadable()
-                    .ifPresent(
-                        all ->
-                            executor.await(
-                                () -> all.selector().setDroppedJoined(members, isJoined))));
+            all ->
+                executor.await(() -> executor.compose(all.selector().inactive()::joinAllDropped)));
+  }
+
+  /** Lets the collections of a restored archive sync, even if they are dropped or not selected. */
+  void joinStoredCollections() {
+    collectionsIfReadable()
+        .map(all -> all.selector().inactive())
+        .ifPresent(
+            inactive -> {
+              inactive.startSearch(Position.START);
+              executor.await(inactive::whenSearched);
+            });
+  }
+
+  /** Returns the scopes that sync although their collections are not local. */
+  Set<ScopeId> otherStoredScopes() {
+    executor.await(database()::whenStoredCollectionsKnown);
+    Set<ScopeId> scopes =
+        new TreeSet<>(executor.await(() -> new PendingRemovals(replica).scopesOf(id())));
+    collectionsIfReadable().ifPresent(all -> scopes.addAll(all.states().inactiveScopes()));
+    return scopes;
   }
 
   /** Loads the database into memory, and returns this object. */

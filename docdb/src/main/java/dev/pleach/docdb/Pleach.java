@@ -206,7 +206,9 @@ public final class Pleach implements AutoCloseable {
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
       var subjects = new ProblemSubjects(replica, executor, databases);
-      components.complete(new DatabaseDirectory.Components(databases, subjects, attachments));
+      components.complete(
+          new DatabaseDirectory.Components(
+              databases, subjects, attachments, options.roomForAttachments()));
       peerDiscovery = new PeerDiscovery(replica);
       relays = new RelaySettings(options.store(), options.transports());
       invites = new InviteFactory(replica, executor, relays);
@@ -214,7 +216,9 @@ public final class Pleach implements AutoCloseable {
           new PrivateDatabaseFactory(
               replica, executor, names, invites, options.entropy(), this::getOrJoin);
       leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery, relays);
-      deleter = new DatabaseDeleter(replica, executor, options.store(), databases, names, leaver);
+      deleter =
+          new DatabaseDeleter(
+              replica, executor, options.store(), databases, names, leaver, chunkSets);
     } catch (RuntimeException | Error e) {
       shutDown();
       throw e;
@@ -883,21 +887,21 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Leaves a database, and deletes its documents, histories, indexes and local name from this
-   * device. Other devices retain the database. The database may have been left earlier. The disk
-   * space is freed at the next {@linkplain #compact compaction}. This method is idempotent. See
-   * docs/how-to/open.md.
+   * Leaves a database, and deletes its documents, attachments, histories, indexes and local name
+   * from this device. Other devices retain the database. The database may have been left earlier.
+   * The disk space is freed at the next {@linkplain #compact compaction}. This method is
+   * idempotent. See docs/how-to/open.md.
    *
-   * <p>With {@link UnsentChanges#KEEP}, no document is deleted until a peer or a remote storage has
-   * accepted the data, and the attachments that were added on this device are kept unless a peer
-   * accepts them. If a private database has a host, the deletion also waits for their upload.
-   * Joining the database before then cancels the deletion. A database that was never shared needs
-   * {@link UnsentChanges#DISCARD}.
+   * <p>With {@link UnsentChanges#KEEP}, nothing is deleted until peers or remote storages have
+   * accepted the documents and the attachments. A peer downloads the attachments that no other
+   * holder has. If a private database has a host, the deletion also waits for their upload. Joining
+   * the database before then cancels the deletion. A database that was never shared needs {@link
+   * UnsentChanges#DISCARD}.
    *
    * @return true if the database is deleted, or false if the database is among the {@linkplain
    *     #pendingRemovals pending removals}
-   * @throws IllegalArgumentException if this node {@linkplain #hostFor hosts} the database or still
-   *     has its hosted attachments, and {@code unsent} is {@link UnsentChanges#KEEP}
+   * @throws IllegalArgumentException if this node {@linkplain #hostFor hosts} the database, and
+   *     {@code unsent} is {@link UnsentChanges#KEEP}
    */
   public boolean deleteDatabase(DatabaseId database, UnsentChanges unsent) {
     return executor.awaitWrite(() -> deleter.delete(database, unsent, host));
@@ -905,7 +909,7 @@ public final class Pleach implements AutoCloseable {
 
   /**
    * Returns the evicted collections and the left databases that still sync, because no peer has
-   * accepted their data yet.
+   * accepted their data yet. Each element names its reason and its remedy.
    */
   public List<PendingRemoval> pendingRemovals() {
     return executor.await(new PendingRemovals(replica)::list);
@@ -1094,6 +1098,7 @@ public final class Pleach implements AutoCloseable {
     RestoreResult result =
         new BackupManager(replica, executor)
             .restore(in, progress, databases::contains, this::joinRestored);
+    result.databases().forEach(Database::joinStoredCollections);
     host.ifPresent(one -> runOnEngineThread(one::load));
     return result;
   }

@@ -28,6 +28,8 @@ import java.util.Optional;
  * @param peersWithFormerRules the connected peers that share the database and still merge by the
  *     rules of an earlier release, sorted. These peers may show other values until they are
  *     upgraded.
+ * @param isInFolder whether the work is not saved yet, but all unsent work is in a sync folder on
+ *     this device. The work is saved when another device has read the folder.
  */
 public record SyncState(
     long unsentDocuments,
@@ -38,11 +40,36 @@ public record SyncState(
     boolean isComplete,
     Optional<Instant> lastSync,
     Optional<SyncReason> reason,
-    List<PeerId> peersWithFormerRules) {
+    List<PeerId> peersWithFormerRules,
+    boolean isInFolder) {
   /** Copies the lists. */
   public SyncState {
     incompleteCollections = List.copyOf(incompleteCollections);
     peersWithFormerRules = List.copyOf(peersWithFormerRules);
+  }
+
+  /** Creates a state in which no work waits in a sync folder. */
+  public SyncState(
+      long unsentDocuments,
+      long unsentAttachments,
+      long missingAttachments,
+      List<String> incompleteCollections,
+      boolean isSaved,
+      boolean isComplete,
+      Optional<Instant> lastSync,
+      Optional<SyncReason> reason,
+      List<PeerId> peersWithFormerRules) {
+    this(
+        unsentDocuments,
+        unsentAttachments,
+        missingAttachments,
+        incompleteCollections,
+        isSaved,
+        isComplete,
+        lastSync,
+        reason,
+        peersWithFormerRules,
+        false);
   }
 
   /** Creates a state in which no peer merges by the former rules. */

@@ -48,6 +48,15 @@ public interface ContentStore extends AutoCloseable {
    */
   void drop(Digest name);
 
+  /**
+   * Returns true if written content stays on this device until another program copies the content,
+   * as in the folder of a cloud drive. Such a storage is a second copy only after another device
+   * has read the content. The default is false.
+   */
+  default boolean isOnThisDevice() {
+    return false;
+  }
+
   @Override
   void close();
 }

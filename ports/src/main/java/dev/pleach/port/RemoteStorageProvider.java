@@ -1,6 +1,8 @@
 package dev.pleach.port;
 
+import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.BiFunction;
 
 /**
  * Opens the remote storages whose addresses begin with the {@link #name} of this provider and a
@@ -19,12 +21,31 @@ public non-sealed interface RemoteStorageProvider extends Provider {
   RemoteStorage open(String address);
 
   /**
+   * Opens a storage like {@link #open(String)}, for a device whose data is in the given folder. The
+   * folder lets a provider decide {@link ContentStore#isOnThisDevice}. The default ignores the
+   * folder.
+   */
+  default RemoteStorage open(String address, Path dataFolder) {
+    return open(address);
+  }
+
+  /**
    * Opens a storage with the provider that the prefix of the address selects.
    *
    * @throws IllegalArgumentException if there is no such provider; the message lists the available
    *     providers
    */
   static RemoteStorage openAny(String address) {
+    return openAny(address, RemoteStorageProvider::open);
+  }
+
+  /** Like {@link #openAny(String)}, but calls {@link #open(String, Path)}. */
+  static RemoteStorage openAny(String address, Path dataFolder) {
+    return openAny(address, (provider, normalized) -> provider.open(normalized, dataFolder));
+  }
+
+  private static RemoteStorage openAny(
+      String address, BiFunction<RemoteStorageProvider, String, RemoteStorage> opener) {
     int colon = address.indexOf(':');
     if (colon < 2) { // a single character is a Windows drive
       throw new IllegalArgumentException(
@@ -34,6 +55,7 @@ public non-sealed interface RemoteStorageProvider extends Provider {
               + address);
     }
     String kind = address.substring(0, colon).toLowerCase(Locale.ROOT);
-    return Provider.named(RemoteStorageProvider.class, kind).open(kind + address.substring(colon));
+    return opener.apply(
+        Provider.named(RemoteStorageProvider.class, kind), kind + address.substring(colon));
   }
 }

@@ -27,12 +27,13 @@ import java.util.function.Function;
  * <ul>
  *   <li>No stored document has referred to the set for one day of replica uptime. This rule does
  *       not apply to a set that was created on this device and was never referenced, or whose
- *       documents were evicted without discarding unsent changes.
+ *       documents were evicted before another holder has accepted the set.
  *   <li>The set was {@linkplain ChunkHold.Purpose#STAGE staged} and never finished.
  *   <li>{@link #collect} is called, and all documents that ever referred to the set have been
  *       removed from the store.
  *   <li>The store exceeds its size limit, and the set came from another device. The least recently
- *       used set is deleted first.
+ *       used set is deleted first. Unless the database has a host, another holder must accept the
+ *       set.
  * </ul>
  *
  * <p>Thread-safe. Results complete on the engine thread, unless remote storages are involved.
@@ -148,6 +149,16 @@ public final class ChunkSets {
    */
   public CompletionStage<Void> collect() {
     return executor.call(collector::collect).thenCompose(done -> done);
+  }
+
+  /**
+   * Deletes the chunk sets whose documents have all been removed from the store.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> deleteGarbage() {
+    return executor.call(collector::deleteGarbage).thenCompose(done -> done);
   }
 
   /**

@@ -3,12 +3,14 @@ package dev.pleach.replica;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.engine.DeferredLeaves;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -50,7 +52,11 @@ public final class Leaves {
     return request(scope, DeferredLeaves.Mode.LEAVE_LAST, label);
   }
 
-  /** Does what {@link Replica#discard} does, now or later. See {@link #leaveWhenSent}. */
+  /**
+   * Does what {@link Replica#discard} does, as soon as other holders have accepted the documents
+   * and the attachments. A scope that is not joined is deleted only if {@link #mayDiscard} is true.
+   * See {@link #leaveWhenSent}.
+   */
   public CompletionStage<Boolean> discardWhenSent(ScopeId scope, String label) {
     return request(scope, DeferredLeaves.Mode.DISCARD, label);
   }
@@ -69,10 +75,45 @@ public final class Leaves {
 
   /**
    * Leaves a leaving scope that no peer syncs any more, if its local edits have been sent at some
-   * time.
+   * time. Does not leave a scope that is about to be deleted.
+   *
+   * @deprecated an earlier sync does not prove that another copy exists; use {@link #awaitAnswers},
+   *     or {@link #leaveNow} to give the data up
    */
+  @Deprecated
   public CompletionStage<Boolean> leaveIfSent(ScopeId scope) {
     return executor.call(() -> leaves.leaveIfSent(scope)).thenCompose(left -> left);
+  }
+
+  /**
+   * Returns a record that makes the next leave of a joined scope collect a receipt, with which
+   * {@link #discardWhenSent} can delete the scope later. Joining the scope again voids the receipt.
+   */
+  public StateRecord receiptRequest(ScopeId scope) {
+    return DeferredLeaves.receiptRequest(scope);
+  }
+
+  /** Returns the record that deletes a requested or granted receipt. */
+  public StateRecord receiptRemoval(ScopeId scope) {
+    return DeferredLeaves.receiptRemoval(scope);
+  }
+
+  /** Completes with true if none of some scopes is joined, and each has a receipt or no data. */
+  public CompletionStage<Boolean> mayDiscard(Set<ScopeId> all) {
+    return executor.call(() -> all.stream().allMatch(leaves::mayDiscard));
+  }
+
+  /**
+   * Completes with those scopes of which the store has documents, or attachments of evicted
+   * documents. The value is true if the scope has documents.
+   */
+  public CompletionStage<Map<ScopeId, Boolean>> findStored(Set<ScopeId> candidates) {
+    return executor.call(() -> leaves.findStored(candidates));
+  }
+
+  /** Returns the reason why each scope is leaving, except for scopes that only wait for others. */
+  public CompletionStage<Map<ScopeId, RemovalReason>> reasons() {
+    return executor.call(leaves::reasons);
   }
 
   /** Returns the joined scopes of a private database, with the member log last. */

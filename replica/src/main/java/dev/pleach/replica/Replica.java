@@ -43,6 +43,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LogicalStore;
 import java.time.Duration;
 import java.util.List;
@@ -207,7 +208,9 @@ public final class Replica implements AutoCloseable {
    * the replica joins the scope again, it fetches the documents from peers.
    */
   public CompletionStage<Void> discard(ScopeId scope) {
-    return executor.call(() -> engine.scopeRemover().discard(scope)).thenCompose(done -> done);
+    return executor
+        .call(() -> engine.scopeRemover().discard(scope, DeletionPermit.WithoutReceipt.DISCARD))
+        .thenCompose(done -> done);
   }
 
   /** Returns the API that purges former values from the histories of documents on all devices. */

@@ -42,4 +42,16 @@ public interface ScopeDirectory {
   default CompletionStage<Void> download(ChunkSet set) {
     return CompletableFuture.completedFuture(null);
   }
+
+  /** Returns false if this device must not download attachments that no reader has requested. */
+  default boolean hasRoomForAttachments() {
+    return true;
+  }
+
+  /**
+   * Joins a scope if the catalogue lists the scope as a dropped collection that this device wants.
+   */
+  default CompletionStage<Void> joinIfDropped(ScopeMembership catalogue, ScopeId scope) {
+    return CompletableFuture.completedFuture(null);
+  }
 }

@@ -73,6 +73,7 @@ public final class SyncStates {
    * @param reason why the database does not sync
    * @param peersWithFormerRules the connected peers that share a scope and merge by the former
    *     rules
+   * @param isInLocalFolder true if a folder on this device has everything that is unsent
    */
   public record Summary(
       Map<ScopeId, Long> unsentDocuments,
@@ -80,7 +81,26 @@ public final class SyncStates {
       Set<ScopeId> incomplete,
       Optional<Instant> lastSync,
       Optional<SyncReason> reason,
-      List<PeerId> peersWithFormerRules) {}
+      List<PeerId> peersWithFormerRules,
+      boolean isInLocalFolder) {
+    /** Creates a summary in which no folder has the unsent data. */
+    public Summary(
+        Map<ScopeId, Long> unsentDocuments,
+        long unsentAttachments,
+        Set<ScopeId> incomplete,
+        Optional<Instant> lastSync,
+        Optional<SyncReason> reason,
+        List<PeerId> peersWithFormerRules) {
+      this(
+          unsentDocuments,
+          unsentAttachments,
+          incomplete,
+          lastSync,
+          reason,
+          peersWithFormerRules,
+          false);
+    }
+  }
 
   SyncStates(
       EngineExecutor executor,
@@ -254,7 +274,10 @@ public final class SyncStates {
   /**
    * Returns the scopes that this device has left, although it has the only copy of some of their
    * attachments.
+   *
+   * @deprecated a scope now stays joined until another holder has its attachments
    */
+  @Deprecated
   public CompletionStage<Set<ScopeId>> leftScopesWithUnsentAttachments() {
     return executor.call(
         () ->
@@ -369,11 +392,31 @@ public final class SyncStates {
   }
 
   /**
-   * Protects the downloaded attachments of some scopes from eviction, because no other copy may
-   * exist.
+   * Does nothing.
+   *
+   * @deprecated the attachments of a former host are deleted only with a receipt
    */
+  @Deprecated
   public CompletionStage<Void> keepAttachments(Set<ScopeId> scopes) {
-    return executor.composeWait(() -> syncState.attachments().keepAll(scopes));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Declares that a joined scope syncs only because this device stores its data. Such a scope need
+   * not be complete. The declaration is not durable. Must be called on the engine thread.
+   */
+  public void markInactive(ScopeId scope, ScopeId catalogue) {
+    syncState.inactive().add(scope, catalogue);
+  }
+
+  /** Reverts {@link #markInactive}. Must be called on the engine thread. */
+  public void markActive(ScopeId scope) {
+    syncState.inactive().remove(scope);
+  }
+
+  /** Returns true if a connected peer syncs a scope. Must be called on the engine thread. */
+  public boolean isSharedWith(PeerId peer, ScopeId scope) {
+    return links.shares(peer, scope);
   }
 
   /** Returns the hosts of the last redirect that this device has followed or recorded. */

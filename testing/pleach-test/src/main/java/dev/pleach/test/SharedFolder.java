@@ -122,6 +122,11 @@ final class SharedFolder {
     }
 
     @Override
+    public boolean isOnThisDevice() {
+      return syncTool.isPresent();
+    }
+
+    @Override
     public void drop(Digest name) {
       change(CONTENTS + name.hex(), Optional.empty());
     }

@@ -124,16 +124,6 @@ public final class Catalogue {
     return database().isPrivate() ? ScopeMembership.memberLog(database()).scopeId() : scope();
   }
 
-  /** Reads all names unless the set is empty. */
-  Stream<ScopeId> ownScopesAmong(Set<ScopeId> scopes) {
-    return scopes.isEmpty()
-        ? Stream.empty()
-        : listedNames()
-            .filter(knownSecrets::has)
-            .map(name -> secrets.membership(name).scopeId())
-            .filter(scopes::contains);
-  }
-
   Stream<String> listedNames() {
     Stream<String> listed =
         listing

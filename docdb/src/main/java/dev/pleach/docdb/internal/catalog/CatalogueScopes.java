@@ -1,17 +1,19 @@
 package dev.pleach.docdb.internal.catalog;
 
-import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionName;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Maps scopes to the names of the collections that a catalogue lists or has listed. The entries are
@@ -43,18 +45,35 @@ final class CatalogueScopes {
   }
 
   private CompletionStage<Optional<String>> continueWith(Changes page, ScopeId scope) {
-    for (DocumentId entry : page.documents()) {
-      catalogue
-          .listing()
-          .scope()
-          .idMapper()
-          .findIdInHistory(entry, replica.historyOnLane(entry))
-          .flatMap(CollectionName::fromId)
-          .ifPresent(name -> names.put(catalogue.secrets().membership(name).scopeId(), name));
-    }
+    namesIn(page).forEach(name -> names.put(catalogue.secrets().membership(name).scopeId(), name));
     position = page.next();
     return page.documents().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
         : findName(scope);
+  }
+
+  /**
+   * Visits the names whose entries have changed after a position, a page at a time. Completes with
+   * the position after the last entry.
+   */
+  CompletionStage<Position> visitSince(
+      Position from, Function<List<String>, CompletionStage<Void>> visitor) {
+    return replica
+        .changes(catalogue.scope(), from, ENTRIES_PER_TASK)
+        .thenCompose(
+            page ->
+                page.documents().isEmpty()
+                    ? CompletableFuture.completedFuture(from)
+                    : executor
+                        .compose(() -> visitor.apply(namesIn(page)))
+                        .thenCompose(visited -> visitSince(page.next(), visitor)));
+  }
+
+  private List<String> namesIn(Changes page) {
+    DocumentIdMapper ids = catalogue.listing().scope().idMapper();
+    return page.documents().stream()
+        .flatMap(entry -> ids.findIdInHistory(entry, replica.historyOnLane(entry)).stream())
+        .flatMap(id -> CollectionName.fromId(id).stream())
+        .toList();
   }
 }

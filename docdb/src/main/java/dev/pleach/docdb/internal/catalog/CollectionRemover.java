@@ -115,14 +115,23 @@ public final class CollectionRemover {
    */
   public CompletionStage<Void> leave(UnsentChanges unsent) {
     selector.markLeft();
-    return executor
-        .compose(() -> joined.runSerialized(Catalogue.LISTING, this::closeListing))
+    return selector
+        .inactive()
+        .whenSearched()
+        .thenCompose(
+            searched ->
+                executor.compose(() -> joined.runSerialized(Catalogue.LISTING, this::closeListing)))
         .thenCompose(
             ignored ->
                 executor.compose(
                     () ->
                         SequentialRunner.run(
                             states.localNames(), name -> joined.leave(name, unsent))))
+        .thenCompose(
+            left ->
+                SequentialRunner.run(
+                    selection.inactiveNames().stream().filter(secrets.known()::has).toList(),
+                    name -> executor.compose(() -> joined.leaveInactive(name, unsent))))
         .thenCompose(
             left ->
                 new PendingRemovals(replica)

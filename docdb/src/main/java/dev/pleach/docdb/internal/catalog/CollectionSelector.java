@@ -63,7 +63,7 @@ public final class CollectionSelector {
   private final int collectionsMax;
   private final DatabaseSecrets secrets;
   final CatalogueScopes knownScopes;
-  private final DroppedCollections dropped;
+  private final InactiveCollections inactive;
 
   private volatile boolean hasLeft;
 
@@ -97,7 +97,9 @@ public final class CollectionSelector {
     this.collectionsMax = collectionsMax;
     secrets = catalogue.secrets();
     knownScopes = new CatalogueScopes(replica, executor, catalogue);
-    dropped = new DroppedCollections(replica, catalogue, knownScopes, joined);
+    inactive =
+        new InactiveCollections(
+            replica, executor, catalogue, knownScopes, selection, joined, resources, () -> hasLeft);
   }
 
   // ---- Startup
@@ -113,6 +115,7 @@ public final class CollectionSelector {
         .thenCompose(
             scanned -> SequentialRunner.run(selection.requestedNames(), this::deleteRequestIfStale))
         .thenCompose(resumed -> executor.compose(this::joinNewlyListed))
+        .thenCompose(joinedAll -> executor.compose(inactive::resume))
         .whenComplete(
             (all, failure) -> {
               if (failure != null) {
@@ -171,21 +174,13 @@ public final class CollectionSelector {
     }
   }
 
-  /** Joins or leaves the {@link DroppedCollections}. */
-  public CompletionStage<Void> setDroppedJoined(MembersHandle members, boolean isJoined) {
-    return catalogue.isOpen()
-        ? members
-            .state()
-            .thenCompose(state -> executor.compose(() -> dropped.setJoined(state, isJoined)))
-        : CompletableFuture.completedFuture(null);
+  public InactiveCollections inactive() {
+    return inactive;
   }
 
-  /** Starts to sync the {@link DroppedCollections}. */
-  void syncDropped(MembersHandle members) {
-    if (!hasLeft && catalogue.isOpen()) {
-      JoinedCollections.logFailure(
-          "sync", resources.keepLoadedDuring(members.state().thenCompose(dropped::syncOnce)));
-    }
+  /** Starts to sync all dropped collections. */
+  void syncDropped() {
+    JoinedCollections.logFailure("sync", resources.keepLoadedDuring(inactive.joinAllDropped()));
   }
 
   private CompletionStage<Void> applyReadAccess(ReadAccess access) {
@@ -246,6 +241,7 @@ public final class CollectionSelector {
   private boolean wasJoined(String name) {
     return secrets.known().has(name)
         && isResuming
+        && !selection.isInactive(name)
         && replica.hasJoined(secrets.membership(name).scopeId());
   }
 
@@ -270,7 +266,7 @@ public final class CollectionSelector {
         .ifPresent(
             name -> {
               if (after.isEmpty()) {
-                leaveCollection(name);
+                deactivate(name);
               } else if (before.isEmpty()) {
                 joinIfSelected(name, false);
               }
@@ -291,6 +287,7 @@ public final class CollectionSelector {
    */
   private void resetCollection(String name) {
     leaveCollection(name);
+    JoinedCollections.logFailure("reset", selection.recordInactive(name, false));
     JoinedCollections.logFailure("reset", selection.clearEviction(name));
     if (catalogue.contains(name)) {
       joinIfSelected(name, false);
@@ -397,10 +394,20 @@ public final class CollectionSelector {
     overLimit.add(name);
   }
 
+  private void deactivate(String name) {
+    overLimit.remove(name);
+    if (states.isLocalCollection(name)) {
+      CompletionStage<Void> done = joined.deactivate(name);
+      JoinedCollections.logFailure("drop", done);
+      resources.retryOnStoreFailure(
+          catalogue.commonScope(), done, () -> inactive.startSearch(selection.checked()));
+    }
+  }
+
   private void leaveCollection(String name) {
     overLimit.remove(name);
     if (states.isLocalCollection(name)) {
-      // Peers leave the collection too, so no peer would accept its unsent changes.
+
       JoinedCollections.logFailure("leave", joined.leave(name, UnsentChanges.DISCARD));
     }
   }

@@ -70,6 +70,14 @@ public final class CollectionStates {
     return joined.names().stream().sorted().toList();
   }
 
+  /** Returns the scopes of the {@link InactiveCollections}. */
+  public List<ScopeId> inactiveScopes() {
+    return selection.inactiveNames().stream()
+        .filter(secrets.known()::has)
+        .map(name -> secrets.membership(name).scopeId())
+        .toList();
+  }
+
   /** Returns the name of the local collection that has a scope. */
   public Optional<String> localNameOf(ScopeId scope) {
     return joined.names().stream()

@@ -11,6 +11,7 @@ import dev.pleach.replica.ScopeMembership;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Answers the questions of the replica from the databases of a node. The components that know the
@@ -20,7 +21,10 @@ import java.util.concurrent.CompletionStage;
 public final class DatabaseDirectory implements ScopeDirectory {
   /** The components that are created after the replica. */
   public record Components(
-      DatabaseRegistry databases, ProblemSubjects subjects, Attachments attachments) {}
+      DatabaseRegistry databases,
+      ProblemSubjects subjects,
+      Attachments attachments,
+      BooleanSupplier hasRoom) {}
 
   private final CompletableFuture<Components> components;
   private final CompletionStage<DatabaseRegistry> resumed;
@@ -67,5 +71,15 @@ public final class DatabaseDirectory implements ScopeDirectory {
     return components.isDone()
         ? components.join().attachments().fetchAsync(ApiBridge.toAttachment(set))
         : ScopeDirectory.super.download(set);
+  }
+
+  @Override
+  public boolean hasRoomForAttachments() {
+    return components.isDone() && components.join().hasRoom().getAsBoolean();
+  }
+
+  @Override
+  public CompletionStage<Void> joinIfDropped(ScopeMembership catalogue, ScopeId scope) {
+    return resumed.thenCompose(databases -> databases.joinIfDropped(catalogue, scope));
   }
 }

@@ -141,10 +141,7 @@ public final class DatabaseRegistry {
                       database ->
                           database
                               .collectionsIfReadable()
-                              .ifPresent(
-                                  all ->
-                                      all.selector()
-                                          .syncDropped(database.members().orElseThrow())));
+                              .ifPresent(all -> all.selector().syncDropped()));
             });
   }
 
@@ -203,6 +200,26 @@ public final class DatabaseRegistry {
                         .map(all -> all.selector().mayJoin(scope))
                         .orElse(never))
             .whenComplete((answer, failure) -> lease.release().run());
+  }
+
+  /** Implements {@link dev.pleach.replica.ScopeDirectory#joinIfDropped}. */
+  CompletionStage<Void> joinIfDropped(ScopeMembership catalogue, ScopeId scope) {
+    CompletionStage<Void> nothing = CompletableFuture.completedFuture(null);
+    Lease lease = databaseOf(catalogue).map(this::acquire).orElse(null);
+    return lease == null
+        ? nothing
+        : lease
+            .joined()
+            .thenCompose(
+                joined ->
+                    joined
+                        .collectionsIfReadable()
+                        .map(
+                            all ->
+                                executor.compose(
+                                    () -> all.selector().inactive().joinIfDropped(scope)))
+                        .orElse(nothing))
+            .whenComplete((done, failure) -> lease.release().run());
   }
 
   /** Opens an evaluator, which keeps its database loaded. */

@@ -21,7 +21,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,21 +62,17 @@ public final class DatabaseSyncState {
   }
 
   public CompletionStage<SyncState> read() {
-    return new PendingRemovals(replica)
-        .scopesOf(database.id())
-        .thenCombine(
-            replica.syncStates().leftScopesWithUnsentAttachments(),
-            (leaving, left) ->
-                Stream.concat(
-                        leaving.stream(),
-                        database.collectionsIfReadable().stream()
-                            .flatMap(all -> all.catalogue().ownScopesAmong(left)))
-                    .toList())
+    return database
+        .whenStoredCollectionsKnown()
+        .thenCompose(searched -> new PendingRemovals(replica).scopesOf(database.id()))
         .thenCompose(
             leaving -> {
               Set<ScopeId> scopes = new HashSet<>(database.metadataScopes());
               scopes.addAll(collections().keySet());
               scopes.addAll(leaving);
+              database
+                  .collectionsIfReadable()
+                  .ifPresent(all -> scopes.addAll(all.states().inactiveScopes()));
               return replica
                   .syncStates()
                   .summarize(database.id(), scopes, database.metadataScopes())
@@ -101,6 +96,8 @@ public final class DatabaseSyncState {
             .map(Map.Entry::getValue)
             .sorted()
             .toList();
+    boolean isSaved =
+        summary.unsentAttachments() == 0 && unsent.values().stream().allMatch(count -> count == 0);
     return new SyncState(
         unsent.entrySet().stream()
             .filter(one -> !metadata.contains(one.getKey()))
@@ -109,14 +106,15 @@ public final class DatabaseSyncState {
         summary.unsentAttachments(),
         missing,
         incomplete,
-        summary.unsentAttachments() == 0 && unsent.values().stream().allMatch(count -> count == 0),
+        isSaved,
         knowsCollections
             && leaving.containsAll(summary.incomplete())
             && incomplete.isEmpty()
             && missing == 0,
         summary.lastSync(),
         summary.reason(),
-        summary.peersWithFormerRules());
+        summary.peersWithFormerRules(),
+        !isSaved && summary.isInLocalFolder());
   }
 
   /** Describes the given devices, or all known peers if the set is empty. */

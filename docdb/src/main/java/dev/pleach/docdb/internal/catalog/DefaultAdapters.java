@@ -4,6 +4,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Starter;
+import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.port.Store;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -38,7 +39,8 @@ public final class DefaultAdapters implements AutoCloseable {
 
   public PleachOptions.Builder builder() {
     return ApiBridge.newOptionsBuilder(
-        this::store, () -> starter.keys(folder), Optional.of(starter));
+            this::store, () -> starter.keys(folder), Optional.of(starter))
+        .storages(address -> RemoteStorageProvider.openAny(address, folder));
   }
 
   private Store store() {

@@ -86,6 +86,11 @@ final class JoinedCollections {
     return names;
   }
 
+  /** Returns true if a collection is local, or is being joined, left or evicted. */
+  boolean isInUse(String name) {
+    return names.contains(name) || lastOperations.containsKey(name);
+  }
+
   /** Returns a collection if it was opened before. Thread-safe. */
   Optional<CompletionStage<LocalCollection>> opened(String name) {
     return Optional.ofNullable(opened.get(name));
@@ -174,6 +179,7 @@ final class JoinedCollections {
     erasureCounts.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
     setLimits(scope);
     replica.purges().continueRetentionOnEngineThread(scope.retentionOwner(), scope.id());
+    replica.syncStates().markActive(scope.id());
     return scope
         .join()
         .thenAccept(
@@ -335,6 +341,54 @@ final class JoinedCollections {
                             .thenCompose(deleted -> finishLeave(name))));
   }
 
+  /** Closes a dropped collection, and deletes its derived data. The scope continues to sync. */
+  CompletionStage<Void> deactivate(String name) {
+    Supplier<CompletionStage<LocalCollection>> detached = detach(name);
+    markInactive(secrets.membership(name).scopeId());
+    return runSerialized(
+        name,
+        () ->
+            detached
+                .get()
+                .thenCompose(LocalCollection::deleteDerivedData)
+                .thenCompose(deleted -> finishLeave(name))
+                .thenCompose(closed -> joinInactiveNow(name)));
+  }
+
+  /** Joins the scope of a collection that is not local, without opening the collection. */
+  CompletionStage<Void> joinInactive(String name) {
+    return runSerialized(name, () -> joinInactiveNow(name));
+  }
+
+  private CompletionStage<Void> joinInactiveNow(String name) {
+    CollectionScope scope = factory.create(resources, secrets, name).scope();
+    if (names.contains(name)) {
+      return done();
+    }
+    return selection
+        .recordInactive(name, true)
+        .thenCompose(recorded -> replica.syncStates().expectData(scope.id()))
+        .thenCompose(
+            expected -> {
+              setLimits(scope);
+              return scope.join();
+            })
+        .thenAccept(this::markInactive);
+  }
+
+  private void markInactive(ScopeId scope) {
+    replica.syncStates().markInactive(scope, secrets.membership(Catalogue.LISTING).scopeId());
+  }
+
+  /** Leaves the scope of an inactive collection. */
+  CompletionStage<Void> leaveInactive(String name, UnsentChanges unsent) {
+    return runSerialized(
+        name,
+        () ->
+            new PendingRemovals(replica)
+                .leave(secrets.database(), secrets.membership(name).scopeId(), unsent));
+  }
+
   /**
    * Leaves a collection and deletes all its local data. The documents are deleted last, so after a
    * crash either the collection is still local with all its documents, or the deletion continues.
@@ -354,6 +408,11 @@ final class JoinedCollections {
                             .thenCompose(deleted -> selection.recordEviction(name))
                             .thenCompose(
                                 recorded ->
+                                    unsent == UnsentChanges.KEEP
+                                        ? joinIfStored(collection.scope())
+                                        : done())
+                            .thenCompose(
+                                recorded ->
                                     new PendingRemovals(replica)
                                         .evict(
                                             secrets.database(),
@@ -363,6 +422,7 @@ final class JoinedCollections {
                             .thenCompose(
                                 isDeleted ->
                                     finishLeave(name)
+                                        .thenCompose(left -> selection.recordInactive(name, false))
                                         .thenCompose(left -> selection.deleteSubscriptions(name))
                                         .thenApply(left -> isDeleted))
                             .whenComplete(
@@ -371,6 +431,17 @@ final class JoinedCollections {
                                     keepIfStillJoined(name, collection.scope().id());
                                   }
                                 })));
+  }
+
+  /** Only a joined scope can be accepted by a peer. */
+  private CompletionStage<Void> joinIfStored(CollectionScope scope) {
+    return replica.syncStates().isSyncing(scope.id())
+        ? done()
+        : replica
+            .leaves()
+            .findStored(Set.of(scope.id()))
+            .thenCompose(
+                stored -> stored.isEmpty() ? done() : scope.join().thenAccept(joined -> {}));
   }
 
   /** A collection that still syncs after a failed eviction is still local. */

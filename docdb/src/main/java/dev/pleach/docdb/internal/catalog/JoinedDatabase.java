@@ -273,4 +273,11 @@ public final class JoinedDatabase {
                         + " another member: wait for that (awaitCollection), or check why"
                         + " joining fails (Members.joinFailure, or the status of a node)"));
   }
+
+  /** Completes when all collections that have data in the store are known. Never fails. */
+  public CompletionStage<Void> whenStoredCollectionsKnown() {
+    return collectionsIfReadable()
+        .map(all -> all.selector().inactive().whenSearched())
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
 }

@@ -5,10 +5,15 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
+import dev.pleach.replica.RemovalReason;
 import dev.pleach.replica.Replica;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -33,7 +38,7 @@ public final class PendingRemovals {
   }
 
   /** Leaves a scope of a database. Does not change an earlier request for the same scope. */
-  CompletionStage<Void> leave(DatabaseId database, ScopeId scope, UnsentChanges unsent) {
+  public CompletionStage<Void> leave(DatabaseId database, ScopeId scope, UnsentChanges unsent) {
     if (!replica.hasJoined(scope)) {
       return CompletableFuture.completedFuture(null);
     }
@@ -57,12 +62,31 @@ public final class PendingRemovals {
         .thenCompose(all -> SequentialRunner.run(all, scope -> leave(database, scope, unsent)));
   }
 
+  /** Lists the requests, each with the most specific reason of its scopes. */
   public CompletionStage<List<PendingRemoval>> list() {
     return replica
         .leaves()
         .labels()
-        .thenApply(
-            all -> all.values().stream().distinct().sorted().map(PendingRemovals::parse).toList());
+        .thenCombine(replica.leaves().reasons(), PendingRemovals::toRemovals);
+  }
+
+  private static List<PendingRemoval> toRemovals(
+      Map<ScopeId, String> labels, Map<ScopeId, RemovalReason> reasons) {
+    Map<String, Set<RemovalReason>> byLabel = new TreeMap<>();
+    labels.forEach(
+        (scope, label) -> {
+          Set<RemovalReason> own = byLabel.computeIfAbsent(label, any -> new TreeSet<>());
+          Optional.ofNullable(reasons.get(scope)).ifPresent(own::add);
+        });
+    List<PendingRemoval> removals = new ArrayList<>();
+    byLabel.forEach(
+        (label, own) -> {
+          PendingRemoval removal = parse(label);
+          // A database whose own scopes are accepted waits for the eviction of a collection.
+          RemovalReason reason = own.stream().findFirst().orElse(RemovalReason.NOT_ACCEPTED);
+          removals.add(new PendingRemoval(removal.database(), removal.collection(), reason));
+        });
+    return List.copyOf(removals);
   }
 
   private static PendingRemoval parse(String label) {
@@ -72,7 +96,7 @@ public final class PendingRemovals {
   }
 
   /** Returns the leaving scopes of a database. */
-  CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
+  public CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
     return replica
         .leaves()
         .labels()

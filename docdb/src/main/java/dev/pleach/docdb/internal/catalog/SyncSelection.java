@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
+import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,6 +43,9 @@ final class SyncSelection {
   private final Map<String, SubscriptionRecord> subscriptions = new ConcurrentHashMap<>();
   private volatile CollectionPatterns patterns;
 
+  private final Set<String> inactive = ConcurrentHashMap.newKeySet();
+  private volatile Position checked;
+
   /**
    * Loads the stored selection.
    *
@@ -60,6 +64,9 @@ final class SyncSelection {
             MetadataRecords.syncPatterns(database),
             states.get(MetadataRecords.syncPatterns(database)));
     evicted.addAll(MetadataRecords.evicted(states, database));
+    inactive.addAll(MetadataRecords.inactive(states, database));
+    checked =
+        states.get(MetadataRecords.checked(database)).map(Position::of).orElse(Position.START);
     requested.putAll(MetadataRecords.requested(states, database));
     SubscriptionRecord.loadAll(states, database).forEach(this::onSubscriptionsStored);
   }
@@ -81,6 +88,42 @@ final class SyncSelection {
           e);
       return false;
     }
+  }
+
+  /** Returns the {@link InactiveCollections}, sorted. */
+  List<String> inactiveNames() {
+    return inactive.stream().sorted().toList();
+  }
+
+  boolean isInactive(String name) {
+    return inactive.contains(name);
+  }
+
+  CompletionStage<Void> recordInactive(String name, boolean isInactive) {
+    if (!(isInactive ? inactive.add(name) : inactive.remove(name))) {
+      return done();
+    }
+    return replica
+        .putState(MetadataRecords.inactive(database, name, isInactive))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null && isInactive) {
+                inactive.remove(name); // Lets the next attempt write the record.
+              }
+            });
+  }
+
+  /** Returns the position in the catalogue up to which each stored collection is known to sync. */
+  Position checked() {
+    return checked;
+  }
+
+  CompletionStage<Void> recordChecked(Position position) {
+    return position.equals(checked)
+        ? done()
+        : replica
+            .putState(StateRecord.put(MetadataRecords.checked(database), position.bytes()))
+            .thenRun(() -> checked = position);
   }
 
   boolean isEvicted(String name) {
@@ -148,7 +191,9 @@ final class SyncSelection {
     CompletionStage<Void> recorded =
         isIncomplete || !isJoinedAtStartup ? recordRequest(name, !isIncomplete) : done();
     CompletionStage<Void> evictionCleared = clearEviction(name);
-    return recorded.thenCompose(done -> evictionCleared);
+    return recorded
+        .thenCompose(done -> evictionCleared)
+        .thenCompose(done -> recordInactive(name, false));
   }
 
   CompletionStage<Void> clearEviction(String name) {
@@ -186,6 +231,7 @@ final class SyncSelection {
   /** Deletes all records about individual collections. */
   CompletionStage<Void> deleteRecords() {
     List<StateRecord> deletions = new ArrayList<>();
+    inactive.forEach(name -> deletions.add(MetadataRecords.inactive(database, name, false)));
     evicted.forEach(name -> deletions.add(MetadataRecords.evictedRemoval(database, name)));
     requested
         .keySet()

@@ -72,7 +72,9 @@ public final class BackupManager {
   public BackupResult backUp(Database database, OutputStream out, BackupOptions options)
       throws IOException {
     executor.writes().awaitEarlierWrites();
-    return write(List.of(database), database.scopes()::contains, false, out, options);
+    Set<ScopeId> scopes = new HashSet<>(database.scopes());
+    scopes.addAll(ApiBridge.otherStoredScopes(database));
+    return write(List.of(database), scopes::contains, false, out, options);
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ScopeMembership;
@@ -32,12 +33,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Deletes databases from this device. A deletion records the scopes of the database, leaves the
- * database, and deletes the recorded scopes once all unsent changes are sent. After a crash, either
+ * database, and deletes the recorded scopes once each scope has a receipt. After a crash, either
  * the database is still joined with all its documents, or the deletion continues. Thread-safe.
  */
 public final class DatabaseDeleter {
@@ -50,6 +52,7 @@ public final class DatabaseDeleter {
   private final DatabaseNames names;
   private final DatabaseLeaver leaver;
   private final PendingRemovals removals;
+  private final ChunkSets attachments;
 
   /** The last operation on each database that is being deleted. These futures never fail. */
   private final Map<DatabaseId, CompletableFuture<Void>> operations = new ConcurrentHashMap<>();
@@ -63,7 +66,9 @@ public final class DatabaseDeleter {
       Store store,
       DatabaseRegistry databases,
       DatabaseNames names,
-      DatabaseLeaver leaver) {
+      DatabaseLeaver leaver,
+      ChunkSets attachments) {
+    this.attachments = attachments;
     this.replica = replica;
     this.executor = executor;
     this.store = store;
@@ -92,7 +97,7 @@ public final class DatabaseDeleter {
     }
   }
 
-  /** Deletes a database. Completes with false if unsent changes defer the deletion. */
+  /** Deletes a database. Completes with false if missing receipts defer the deletion. */
   public CompletionStage<Boolean> delete(
       DatabaseId id, UnsentChanges unsent, Optional<DatabaseHost> host) {
     return runSerialized(id, () -> leave(id, unsent, host).thenCompose(left -> finish(id)))
@@ -117,18 +122,24 @@ public final class DatabaseDeleter {
   private CompletionStage<Void> leave(
       DatabaseId id, UnsentChanges unsent, Optional<DatabaseHost> host) {
     if (unsent == UnsentChanges.KEEP
-        && (store.states().get(DatabaseHost.removal(id).name()).isPresent()
-            || (id.isPrivate() && replica.syncStates().hostedAttachmentBytes(id) > 0))) {
+        && store.states().get(DatabaseHost.removal(id).name()).isPresent()) {
       throw new IllegalArgumentException(
-          "this node hosts the database or its attachments, and may have the only copy;"
-              + " to delete the database anyway, use UnsentChanges.DISCARD (--discard-unsent)");
+          "this node hosts the database, and may have the only copy; leave the database first,"
+              + " or use UnsentChanges.DISCARD (--discard-unsent) to delete the database anyway");
     }
     Set<ScopeId> pending = readRecords(id).keySet();
     if (!pending.isEmpty() && !databases.contains(id)) {
       return unsent == UnsentChanges.KEEP
           ? CompletableFuture.completedFuture(null)
-          : writeRecords(id, pending, unsent).thenCompose(written -> removals.discardUnsent(id));
+          : writeRecords(
+                  id, pending.stream().collect(Collectors.toMap(scope -> scope, scope -> unsent)))
+              .thenCompose(written -> removals.discardUnsent(id));
     }
+    return joinAndLeave(id, unsent, host);
+  }
+
+  private CompletionStage<Void> joinAndLeave(
+      DatabaseId id, UnsentChanges unsent, Optional<DatabaseHost> host) {
     // A database that was left is joined again, because only its catalogue knows its scopes.
     return databases
         .join(id)
@@ -139,83 +150,111 @@ public final class DatabaseDeleter {
                     .thenCompose(joined -> prepare(joined, unsent))
                     .whenComplete((done, failure) -> lease.release().run()))
         .thenCompose(prepared -> leaver.leave(id, unsent, host))
-        .thenAccept(hasLeft -> {});
+        .thenCompose(
+            hasLeft ->
+                // A program may have joined a scope that belongs to no local collection.
+                SequentialRunner.run(
+                    readRecords(id).keySet(), scope -> removals.leave(id, scope, unsent)));
   }
 
   private CompletionStage<Void> prepare(JoinedDatabase database, UnsentChanges unsent) {
     DatabaseId id = database.id();
-    return new StoredScopeFinder(replica)
-        .find(database)
+    return database
+        .whenStoredCollectionsKnown()
+        .thenCompose(searched -> new StoredScopeFinder(replica).find(database))
         .thenCompose(
             scopes -> {
-              Set<ScopeId> ids = new TreeSet<>();
-              scopes.forEach(scope -> ids.add(scope.scopeId()));
+              Map<ScopeId, UnsentChanges> choices = new TreeMap<>();
+              scopes.forEach(scope -> choices.put(scope.scopeId(), unsent));
               // A member keeps the member log, which may be the only record of its rights and keys.
+              // A device that has never had a collection has nothing to lose with the log.
               if (database.collectionsIfReadable().isEmpty()) {
-                ids.add(database.commonScope());
+                choices.put(
+                    database.commonScope(), scopes.isEmpty() ? UnsentChanges.DISCARD : unsent);
               }
-              return writeRecords(id, ids, unsent)
-                  .thenCompose(written -> replica.scopes())
+              // Only a joined scope can be accepted.
+              List<ScopeMembership> unjoined =
+                  scopes.stream()
+                      .filter(
+                          scope ->
+                              unsent == UnsentChanges.KEEP && !replica.hasJoined(scope.scopeId()))
+                      .toList();
+              return SequentialRunner.run(
+                      unjoined, scope -> replica.join(scope).thenAccept(joined -> {}))
+                  .thenCompose(joined -> writeRecords(id, choices))
                   .thenCompose(
-                      joined ->
+                      written ->
                           SequentialRunner.run(
-                              scopes.stream()
-                                  .filter(
-                                      scope ->
-                                          unsent == UnsentChanges.KEEP
-                                              && !joined.contains(scope.scopeId()))
-                                  .toList(),
-                              scope -> sendUnsent(id, scope)));
+                              unjoined,
+                              scope ->
+                                  replica
+                                      .leaves()
+                                      .leaveWhenSent(scope.scopeId(), id.address())
+                                      .thenAccept(hasLeft -> {})));
             });
   }
 
-  /** Makes the deletion wait for the unsent changes of a scope that is not joined. */
-  private CompletionStage<Void> sendUnsent(DatabaseId id, ScopeMembership scope) {
-    return replica
-        .join(scope)
-        .thenCompose(joined -> replica.leaves().leaveWhenSent(joined, id.address()))
-        .thenCompose(hasLeft -> replica.leaves().leaveIfSent(scope.scopeId()))
-        .thenAccept(hasLeft -> {});
+  private void finishWhenLeft(DatabaseId id) {
+    logFailure(
+        removals
+            .whenEnded(id)
+            .thenCompose(
+                ended ->
+                    runSerialized(
+                        id, () -> finish(id).thenCompose(isDeleted -> restartIfStuck(id)))));
   }
 
-  private void finishWhenLeft(DatabaseId id) {
-    logFailure(removals.whenEnded(id).thenCompose(ended -> runSerialized(id, () -> finish(id))));
+  /**
+   * Begins a deletion again if a scope was left without a receipt, as earlier releases have done.
+   */
+  private CompletionStage<Void> restartIfStuck(DatabaseId id) {
+    return removals
+        .hasAny(id)
+        .thenCompose(
+            isPending ->
+                isPending || readRecords(id).isEmpty() || databases.contains(id)
+                    ? CompletableFuture.completedFuture(null)
+                    : joinAndLeave(id, UnsentChanges.KEEP, Optional.empty())
+                        .thenRun(() -> finishWhenLeft(id)));
   }
 
   /** Deletes the recorded scopes. Completes with false if the deletion is deferred or cancelled. */
   private CompletionStage<Boolean> finish(DatabaseId id) {
+    Map<ScopeId, Boolean> scopes = readRecords(id);
+    Set<ScopeId> kept = scopes.keySet().stream().filter(scopes::get).collect(Collectors.toSet());
     return removals
         .hasAny(id)
+        .thenCombine(
+            replica.leaves().mayDiscard(kept),
+            (isPending, hasReceipts) -> !isPending && hasReceipts)
         .thenCompose(
-            isPending -> {
-              Map<ScopeId, Boolean> scopes = readRecords(id);
-              if (isPending || scopes.isEmpty() || databases.contains(id)) {
-                return CompletableFuture.completedFuture(false);
-              }
-              return names
-                  .deleteNames(id)
-                  .thenCompose(
-                      done ->
-                          SequentialRunner.run(
-                              scopes.entrySet(),
-                              scope -> discard(id, scope.getKey(), scope.getValue())))
-                  .thenCompose(
-                      done ->
-                          SequentialRunner.run(
-                              scopes.keySet(),
-                              scope ->
-                                  replica
-                                      .purges()
-                                      .setRetention(scope, Optional.empty())
-                                      .thenAccept(removed -> {})))
-                  .thenCompose(
-                      done ->
-                          replica.purges().removeRetentions(MetadataRecords.retentionOwners(id)))
-                  .thenCompose(done -> removeReplicators(id, scopes.keySet()))
-                  .thenCompose(done -> deleteSettings(id))
-                  .thenCompose(done -> deleteRecords(id))
-                  .thenApply(done -> true);
-            });
+            isReady ->
+                isReady && !scopes.isEmpty() && !databases.contains(id)
+                    ? deleteData(id, scopes).thenApply(done -> true)
+                    : CompletableFuture.completedFuture(false));
+  }
+
+  private CompletionStage<Void> deleteData(DatabaseId id, Map<ScopeId, Boolean> scopes) {
+    return names
+        .deleteNames(id)
+        .thenCompose(
+            done ->
+                SequentialRunner.run(
+                    scopes.entrySet(), scope -> discard(id, scope.getKey(), scope.getValue())))
+        .thenCompose(done -> attachments.deleteGarbage())
+        .thenCompose(
+            done ->
+                SequentialRunner.run(
+                    scopes.keySet(),
+                    scope ->
+                        replica
+                            .purges()
+                            .setRetention(scope, Optional.empty())
+                            .thenAccept(removed -> {})))
+        .thenCompose(done -> replica.purges().removeRetentions(MetadataRecords.retentionOwners(id)))
+        .thenCompose(done -> removeReplicators(id, scopes.keySet()))
+        .thenCompose(done -> deleteSettings(id))
+        .thenCompose(done -> deleteRecords(id));
   }
 
   private CompletionStage<Void> removeReplicators(DatabaseId id, Set<ScopeId> scopes) {
@@ -233,17 +272,28 @@ public final class DatabaseDeleter {
     return write(records);
   }
 
-  private CompletionStage<Void> discard(DatabaseId id, ScopeId scope, boolean keepsAttachments) {
-    return keepsAttachments
-        ? replica.leaves().discardWhenSent(scope, id.address()).thenAccept(isDeleted -> {})
-        : replica.discard(scope);
+  private CompletionStage<Void> discard(DatabaseId id, ScopeId scope, boolean needsReceipt) {
+    return !needsReceipt
+        ? replica.discard(scope)
+        : replica
+            .leaves()
+            .discardWhenSent(scope, id.address())
+            .thenAccept(
+                isDeleted -> {
+                  if (!isDeleted) {
+                    throw new IllegalStateException(
+                        "the database "
+                            + id.address()
+                            + " has changed during its deletion; repeat the call");
+                  }
+                });
   }
 
   private static String prefix(DatabaseId id) {
     return StoreSchema.PENDING_DELETIONS + MetadataRecords.hash(id) + "/";
   }
 
-  /** Returns the recorded scopes, each with true if its locally added attachments are kept. */
+  /** Returns the recorded scopes, each with true if its deletion needs a receipt. */
   private Map<ScopeId, Boolean> readRecords(DatabaseId id) {
     Map<ScopeId, Boolean> scopes = new TreeMap<>();
     String prefix = prefix(id);
@@ -258,20 +308,38 @@ public final class DatabaseDeleter {
     return scopes;
   }
 
-  private CompletionStage<Void> writeRecords(
-      DatabaseId id, Set<ScopeId> scopes, UnsentChanges unsent) {
+  /** Replaces the records of a deletion, and requests the receipts. */
+  private CompletionStage<Void> writeRecords(DatabaseId id, Map<ScopeId, UnsentChanges> choices) {
     recorded.add(id);
-    byte[] value =
-        DagCbor.encode(
-            Value.of(List.of(Value.of(id.address()), Value.of(unsent == UnsentChanges.KEEP))));
-    return write(
-        scopes.stream().map(scope -> StateRecord.put(prefix(id) + scope.hex(), value)).toList());
+    List<StateRecord> records = new ArrayList<>();
+    readRecords(id).keySet().stream()
+        .filter(scope -> !choices.containsKey(scope))
+        .forEach(scope -> records.addAll(removals(id, scope)));
+    choices.forEach(
+        (scope, unsent) -> {
+          boolean needsReceipt = unsent == UnsentChanges.KEEP;
+          records.add(
+              StateRecord.put(
+                  prefix(id) + scope.hex(),
+                  DagCbor.encode(
+                      Value.of(List.of(Value.of(id.address()), Value.of(needsReceipt))))));
+          records.add(
+              needsReceipt
+                  ? replica.leaves().receiptRequest(scope)
+                  : replica.leaves().receiptRemoval(scope));
+        });
+    return write(records);
+  }
+
+  private List<StateRecord> removals(DatabaseId id, ScopeId scope) {
+    return List.of(
+        StateRecord.delete(prefix(id) + scope.hex()), replica.leaves().receiptRemoval(scope));
   }
 
   private CompletionStage<Void> deleteRecords(DatabaseId id) {
     return write(
             readRecords(id).keySet().stream()
-                .map(scope -> StateRecord.delete(prefix(id) + scope.hex()))
+                .flatMap(scope -> removals(id, scope).stream())
                 .toList())
         .thenRun(() -> recorded.remove(id));
   }

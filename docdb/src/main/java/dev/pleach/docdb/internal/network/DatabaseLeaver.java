@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.List;
@@ -74,9 +75,6 @@ public final class DatabaseLeaver {
                 + " has not confirmed all attachments: check its connection, quota and disk, and"
                 + " repeat hostAt and this call, or use UnsentChanges.DISCARD (--discard-unsent)");
       }
-    } else if (executor.await(hosts::isHostedHere)) {
-      Set<ScopeId> scopes = database.scopes();
-      executor.await(() -> replica.syncStates().keepAttachments(scopes));
     }
     executor.await(() -> hosts.recordRedirect(List.of()));
   }
@@ -137,6 +135,7 @@ public final class DatabaseLeaver {
   private CompletionStage<Void> deleteRecords(DatabaseId database) {
     return SequentialRunner.run(
         List.of(
+            StateRecord.delete(MetadataRecords.checked(database)),
             MetadataRecords.databaseRemoval(database),
             UnloadCheckpoint.removal(database),
             DatabaseHost.removal(database),

@@ -13,6 +13,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,14 @@ public final class HostRemoval {
   }
 
   private CompletionStage<Value> downloadAttachments(PeerId peer) {
-    Set<ScopeId> scopes = local.scopes();
+    Set<ScopeId> scopes = new HashSet<>(local.scopes());
+    for (ScopeId other : ApiBridge.otherStoredScopes(local)) {
+      // The host of a public database may lack a dropped collection.
+      if (executor.await(
+          () -> executor.call(() -> replica.syncStates().isSharedWith(peer, other)))) {
+        scopes.add(other);
+      }
+    }
     // The digest comes first, so that the host refuses if a later document adds an attachment.
     Value digest =
         executor.await(() -> executor.call(() -> UnhostRequest.digestOf(replica, scopes)));

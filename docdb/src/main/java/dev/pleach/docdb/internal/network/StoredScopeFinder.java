@@ -12,7 +12,6 @@ import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,11 +31,11 @@ final class StoredScopeFinder {
     this.replica = replica;
   }
 
-  /** Returns the scopes that are joined or have documents, without the member log. */
+  /** Returns the scopes that are joined or have data, without the member log. */
   CompletionStage<List<ScopeMembership>> find(JoinedDatabase database) {
     Map<ScopeId, ScopeMembership> candidates = new TreeMap<>();
     Consumer<ScopeMembership> add = scope -> candidates.put(scope.scopeId(), scope);
-    List<ScopeMembership> found = new ArrayList<>();
+
     return SequentialRunner.run(
             database.collectionsIfReadable().stream().toList(),
             all -> visitCatalogue(all.catalogue(), all.states(), add))
@@ -44,9 +43,15 @@ final class StoredScopeFinder {
             done ->
                 SequentialRunner.run(
                     database.members().stream().toList(), members -> visitMemberLog(members, add)))
-        .thenCompose(
-            done -> SequentialRunner.run(candidates.values(), scope -> addIfStored(scope, found)))
-        .thenApply(done -> found);
+        .thenCompose(done -> replica.leaves().findStored(candidates.keySet()))
+        .thenApply(
+            stored ->
+                candidates.values().stream()
+                    .filter(
+                        scope ->
+                            stored.containsKey(scope.scopeId())
+                                || replica.hasJoined(scope.scopeId()))
+                    .toList());
   }
 
   private static CompletionStage<Void> visitMemberLog(
@@ -85,20 +90,5 @@ final class StoredScopeFinder {
     return replica
         .documents(catalogue.scope())
         .thenCompose(entries -> SequentialRunner.run(entries, visitEntry));
-  }
-
-  private CompletionStage<Void> addIfStored(ScopeMembership scope, List<ScopeMembership> found) {
-    if (replica.hasJoined(scope.scopeId())) {
-      found.add(scope);
-      return CompletableFuture.completedFuture(null);
-    }
-    return replica
-        .documents(scope.scopeId())
-        .thenAccept(
-            documents -> {
-              if (!documents.isEmpty()) {
-                found.add(scope);
-              }
-            });
   }
 }

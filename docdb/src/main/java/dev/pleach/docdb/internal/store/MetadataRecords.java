@@ -168,6 +168,30 @@ public final class MetadataRecords {
     return StateRecord.delete(collectionRecordName(EVICTED_COLLECTIONS, database, collection));
   }
 
+  public static StateRecord inactive(DatabaseId database, String collection, boolean isInactive) {
+    String name = collectionRecordName(StoreSchema.INACTIVE_COLLECTIONS, database, collection);
+    return isInactive
+        ? StateRecord.put(name, DagCbor.encode(Value.of(List.of(Value.of(collection)))))
+        : StateRecord.delete(name);
+  }
+
+  /** Returns the names of the collections that sync only because this device stores their data. */
+  public static List<String> inactive(StateStore states, DatabaseId database) {
+    List<String> found = new ArrayList<>();
+    states.forEach(
+        StoreSchema.INACTIVE_COLLECTIONS + hash(database) + "/",
+        (name, value) -> found.add(((Value.Text) decodeList(name, value).get(0)).value()));
+    return found;
+  }
+
+  /**
+   * Returns the name of the record with the position in a catalogue up to which each stored
+   * collection is known to be local or inactive.
+   */
+  public static String checked(DatabaseId database) {
+    return StoreSchema.CHECKED_CATALOGUES + hash(database);
+  }
+
   public static StateRecord requested(
       DatabaseId database, String collection, boolean isInitialSyncDone) {
     Value value = Value.of(List.of(Value.of(collection), Value.of(isInitialSyncDone)));

@@ -31,6 +31,12 @@ public final class StoreSchema {
   /** The collections that were removed from this device only. */
   public static final String EVICTED_COLLECTIONS = "docdb/dropped/";
 
+  /** The collections that sync only because this device stores their data. */
+  public static final String INACTIVE_COLLECTIONS = "docdb/inactive/";
+
+  /** The position in each catalogue up to which the stored collections are known to sync. */
+  public static final String CHECKED_CATALOGUES = "docdb/checked/";
+
   /** The subscriptions of collections. */
   public static final String SUBSCRIPTIONS = "docdb/subscriptions/";
 

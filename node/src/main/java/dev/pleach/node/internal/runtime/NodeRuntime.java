@@ -11,6 +11,7 @@ import dev.pleach.node.internal.text.Failures;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
@@ -120,7 +121,9 @@ public final class NodeRuntime implements AutoCloseable {
     try {
       KeyStore keys = directory.keys();
       PleachOptions.Builder options =
-          customizer.apply(PleachOptions.builder(new CountingStore(store, counters), keys));
+          customizer.apply(
+              PleachOptions.builder(new CountingStore(store, counters), keys)
+                  .storages(address -> RemoteStorageProvider.openAny(address, directory.path())));
       if (adapters.isInDirectory()) {
         options.roomForAttachments(directory::hasSpaceForAttachments);
       }

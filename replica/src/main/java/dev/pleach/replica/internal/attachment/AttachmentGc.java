@@ -12,6 +12,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.ReplicaClosedException;
@@ -28,6 +29,7 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,7 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +81,9 @@ public final class AttachmentGc
   private final LocalAttachments attachments;
   private final AttachmentSweeper sweeper;
   private final AttachmentInventory inventory;
+  private final StoredCopies copies;
+  private final StorageLimit storageLimit;
+  private final EvictionScheduler evictions;
   private final boolean hasLimit;
   private final Set<ChunkLease> leases = ConcurrentHashMap.newKeySet();
   private final Deque<Job> jobs = new ArrayDeque<>();
@@ -90,7 +95,7 @@ public final class AttachmentGc
   private final JobRunner.Handle runner;
   private boolean isSweepScheduled = true;
   private boolean isUpdateScheduled;
-  private boolean isEvictionPending;
+  private boolean hasNewErasures;
   private boolean isClosed;
   private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
 
@@ -99,6 +104,8 @@ public final class AttachmentGc
    *
    * @param states returns the state of a document in the cheapest available way
    * @param downloader downloads a set, and completes on the engine thread
+   * @param hasHost tests whether another node hosts the attachments of a scope
+   * @param receipts asks the other holders to keep some attachments
    * @param limit the maximum size of the store in bytes
    */
   public AttachmentGc(
@@ -111,6 +118,8 @@ public final class AttachmentGc
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder,
       Function<ChunkSet, CompletionStage<Void>> downloader,
+      Predicate<ScopeId> hasHost,
+      Function<List<StoredCopy>, CompletableFuture<DeletionPermit.Receipt>> receipts,
       OptionalLong limit) {
     scheduler = ports.scheduler();
     ticker = ports.ticker();
@@ -123,7 +132,7 @@ public final class AttachmentGc
     referrers =
         new ChunkReferrers(
             refCounts, chunkSets, attachments, local, scopes, histories, states, finder, events);
-    sweeper = new AttachmentSweeper(ports.store(), refCounts, chunkSets, leases, limit);
+    sweeper = new AttachmentSweeper(refCounts, chunkSets, leases);
     inventory =
         new AttachmentInventory(
             local,
@@ -138,6 +147,13 @@ public final class AttachmentGc
                     .orElse(List.of()),
             downloader);
     hasLimit = limit.isPresent();
+    copies = new StoredCopies(local, refCounts, chunkSets, inventory, hasHost, hasLimit);
+    storageLimit =
+        new StorageLimit(ports.store(), refCounts, sweeper, copies, this::submit, receipts, limit);
+    evictions = new EvictionScheduler(scheduler, storageLimit, this::persistUsage);
+    if (hasLimit) {
+      events.addObserver(evictions);
+    }
     runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
     nextSweep = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> sweep(true));
     scheduleUpdate();
@@ -154,6 +170,7 @@ public final class AttachmentGc
       case RELEASED,
           REPLACED -> {} // References are counted in the latest state, whether visible or not.
     }
+    hasNewErasures |= change.cause() == ChangeCause.ERASED && attachments.mayHaveAny();
     scheduleUpdate();
   }
 
@@ -171,6 +188,11 @@ public final class AttachmentGc
   public void hiddenChanged(DocumentId document) {
     referrers.rescan(document);
     scheduleUpdate();
+  }
+
+  @Override
+  public void scopeDiscarded(ScopeId scope) {
+    attachments.retentions().removeAll(one -> one.scope().equals(scope));
   }
 
   @Override
@@ -241,7 +263,11 @@ public final class AttachmentGc
             var unused = submit(sweeper.deleteIfGarbageJob(lease.id));
           });
     } else if (hasLimit) {
-      scheduler.run(this::scheduleUpdate);
+      scheduler.run(
+          () -> {
+            storageLimit.onDownloadChanged();
+            scheduleUpdate();
+          });
     }
   }
 
@@ -249,6 +275,7 @@ public final class AttachmentGc
     lease.renew();
     chunkSets.put(lease, hashes, chunks, isLast);
     lease.isFinished |= isLast;
+    storageLimit.onDownloadChanged();
     referrers.requireAllReferences();
     scheduleUpdate();
   }
@@ -261,12 +288,20 @@ public final class AttachmentGc
     } catch (StoreException e) {
       LOG.debug("cannot update the disk usage; reporting the previous values", e);
     }
-    return sweeper.usage();
+    return storageLimit.usage();
   }
 
-  /** Keeps the attachments that may exist only here, although their documents are evicted. */
-  public void retainLocalOnlySets(Supplier<List<DocumentId>> documents) {
-    referrers.retainLocalOnlySets(documents);
+  public StoredCopies copies() {
+    return copies;
+  }
+
+  public boolean hasLimit() {
+    return hasLimit;
+  }
+
+  /** Returns true if this device downloads all attachments. */
+  public boolean prefetches() {
+    return referrers.reportsMissing();
   }
 
   public boolean hasLocalAttachments() {
@@ -290,7 +325,7 @@ public final class AttachmentGc
   }
 
   public boolean hasCapacityFor(long bytes) {
-    return sweeper.hasCapacityFor(bytes);
+    return storageLimit.hasCapacityFor(bytes);
   }
 
   public boolean isErased(Digest id) {
@@ -301,11 +336,17 @@ public final class AttachmentGc
     }
   }
 
+  /** Deletes the garbage, and applies the size limit. */
   public CompletableFuture<Void> collect() {
+    return deleteGarbage().thenCompose(done -> evictions.evictNow());
+  }
+
+  /** Deletes the attachments of removed documents without the grace period. */
+  public CompletableFuture<Void> deleteGarbage() {
     scheduleSweep();
     return submit(
         BackgroundJob.inOrder(
-            List.of(recheckReferencesJob(), sweeper.deleteUnreferencedJob(true), evictionJob())));
+            List.of(recheckReferencesJob(), sweeper.deleteUnreferencedJob(true))));
   }
 
   public CompletableFuture<Void> erase(ChunkSet set) {
@@ -314,7 +355,7 @@ public final class AttachmentGc
     edit.rowFor(set.id()).setFlags(ChunkSetRow.ERASED);
     edit.write();
     chunkSets.adoptIfStored(set);
-    return submit(() -> !sweeper.deleteSome(set.id()));
+    return submit(sweeper.deleteErasedJob(set.id()));
   }
 
   // ---- steps
@@ -322,22 +363,17 @@ public final class AttachmentGc
   private BackgroundJob recheckReferencesJob() {
     return BackgroundJob.inOrder(
         List.of(
+            this::releaseErased,
             BackgroundJob.scanning(
                 from -> referrers.recheckPage(ChunkReferrers.REFERENCES_TABLE, from)),
             BackgroundJob.scanning(
                 from -> referrers.recheckPage(ChunkReferrers.UNREADABLE_TABLE, from))));
   }
 
-  private BackgroundJob evictionJob() {
-    BackgroundJob work = sweeper.evictionJob();
-    boolean[] isStarted = {false};
-    return () -> {
-      if (!isStarted[0] && sweeper.needsEviction()) {
-        isStarted[0] = true;
-        persistUsage();
-      }
-      return isStarted[0] && work.step();
-    };
+  private boolean releaseErased() {
+    copies.releaseErased();
+    hasNewErasures = false;
+    return false;
   }
 
   /** Schedules a sweep after any activity. An idle device without garbage needs no timer. */
@@ -354,7 +390,7 @@ public final class AttachmentGc
       search = submit(() -> false);
       publishSearch(search);
     }
-    if (!isUpdateScheduled && !isClosed && (hasLimit || referrers.isBehind())) {
+    if (!isUpdateScheduled && !isClosed && (hasLimit || hasNewErasures || referrers.isBehind())) {
       isUpdateScheduled = true;
       var unused = scheduler.runAfter(UPDATE_DELAY, this::update);
     }
@@ -362,10 +398,10 @@ public final class AttachmentGc
 
   private void update() {
     isUpdateScheduled = false;
-    if (hasLimit && !isEvictionPending) {
-      isEvictionPending = true;
-      var unused = submit(evictionJob()).whenComplete((done, failure) -> isEvictionPending = false);
+    if (hasNewErasures) {
+      var unused = submit(this::releaseErased);
     }
+    evictions.start();
     startIfNeeded();
   }
 
@@ -476,6 +512,7 @@ public final class AttachmentGc
   public void close() {
     isClosed = true;
     nextSweep.cancel();
+    evictions.close();
     failJobs(new ReplicaClosedException());
     try {
       referrers.step();

@@ -8,6 +8,7 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +82,7 @@ public final class AttachmentInventory {
             this::updateSome,
             BackgroundJob.scanning(from -> visitPage(from, visitor)),
             () -> {
-              attachments.retainedReferences().forEach(visitor);
+              attachments.retentions().all().forEach(visitor);
               return false;
             }));
   }
@@ -205,6 +206,11 @@ public final class AttachmentInventory {
 
   /** Returns a page of the chunks of an attachment, in the order of their hashes. */
   public List<Digest> chunksOf(Digest id, Optional<Digest> after, int max) {
+    return List.copyOf(chunkSets.page(id, after, max).keySet());
+  }
+
+  /** Does what {@link #chunksOf} does, and also returns the length of each chunk. */
+  public Map<Digest, Integer> chunkLengthsOf(Digest id, Optional<Digest> after, int max) {
     return chunkSets.page(id, after, max);
   }
 }

@@ -1,20 +1,16 @@
 package dev.pleach.replica.internal.attachment;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.port.Store;
-import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
  * Creates the jobs that select and delete attachments. The garbage collector runs a step of such a
@@ -24,36 +20,20 @@ final class AttachmentSweeper {
   /** The uptime for which an unreferenced set is retained. */
   private static final Duration GRACE_PERIOD = Duration.ofDays(1);
 
-  /**
-   * The divisor for the fraction of the limit that is freed at once, so that the store is not
-   * compacted for each set.
-   */
-  private static final int HEADROOM_DIVISOR = 10;
-
   private static final int SETS_PER_STEP = 1_024;
 
-  private record EvictionCandidate(long lastUse, Digest id) {}
-
-  private final Store store;
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
   private final Set<ChunkLease> leases;
-  private final OptionalLong limit;
 
-  AttachmentSweeper(
-      Store store,
-      ChunkRefCounts refCounts,
-      ChunkSetIndex chunkSets,
-      Set<ChunkLease> leases,
-      OptionalLong limit) {
-    this.store = store;
+  AttachmentSweeper(ChunkRefCounts refCounts, ChunkSetIndex chunkSets, Set<ChunkLease> leases) {
+
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.leases = leases;
-    this.limit = limit;
   }
 
-  private BackgroundJob scanJob(BiConsumer<Digest, ChunkSetRow> visitor) {
+  BackgroundJob scanJob(BiConsumer<Digest, ChunkSetRow> visitor) {
     return BackgroundJob.scanning(
         from -> {
           List<ChunkRefCounts.Row> rows =
@@ -66,26 +46,34 @@ final class AttachmentSweeper {
   }
 
   /**
-   * Returns a job that deletes sets. The condition is checked again for each set just before its
-   * deletion.
+   * Returns a job that deletes sets.
+   *
+   * @param permits returns the permit for a set just before its deletion, or empty to keep the set
    */
-  private BackgroundJob deletionJob(Deque<Digest> ids, Predicate<Digest> isStillDeletable) {
+  BackgroundJob deletionJob(Deque<Digest> ids, Function<Digest, Optional<DeletionPermit>> permits) {
     return () -> {
-      Optional.ofNullable(ids.peekFirst())
-          .filter(id -> !(isBeingDeleted(id) || isStillDeletable.test(id)) || deleteSome(id))
-          .ifPresent(id -> ids.removeFirst());
+      Digest id = ids.peekFirst();
+      if (id != null) {
+        Optional<DeletionPermit> permit =
+            isBeingDeleted(id)
+                ? Optional.of(DeletionPermit.WithoutReceipt.BEGUN)
+                : permits.apply(id);
+        if (permit.isEmpty() || deleteSome(id, permit.get())) {
+          ids.removeFirst();
+        }
+      }
       return !ids.isEmpty();
     };
   }
 
-  private boolean isBeingDeleted(Digest id) {
+  boolean isBeingDeleted(Digest id) {
     return refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.DELETING)).isPresent();
   }
 
   /** Deletes some chunks of a set, and returns true if none is left. */
-  boolean deleteSome(Digest id) {
+  boolean deleteSome(Digest id, DeletionPermit permit) {
     try {
-      return chunkSets.deleteSome(id);
+      return chunkSets.deleteSome(id, permit);
     } finally {
       leases.stream()
           .filter(lease -> lease.id.equals(id))
@@ -109,16 +97,28 @@ final class AttachmentSweeper {
                     ids.add(id);
                   }
                 }),
-            deletionJob(ids, id -> isGarbage(id, isExplicit))));
+            deletionJob(ids, id -> permitIfGarbage(id, isExplicit))));
   }
 
   /** Returns a job that deletes one set, if a periodic sweep would delete the set. */
   BackgroundJob deleteIfGarbageJob(Digest id) {
-    return deletionJob(new ArrayDeque<>(List.of(id)), same -> isGarbage(id, false));
+    return deletionJob(new ArrayDeque<>(List.of(id)), same -> permitIfGarbage(id, false));
   }
 
-  private boolean isGarbage(Digest id, boolean isExplicit) {
-    return refCounts.find(id).filter(set -> isGarbage(id, set, isExplicit)).isPresent();
+  private Optional<DeletionPermit> permitIfGarbage(Digest id, boolean isExplicit) {
+    return refCounts
+        .find(id)
+        .filter(set -> isGarbage(id, set, isExplicit))
+        .map(
+            set ->
+                set.hasAnyFlag(ChunkSetRow.ERASED)
+                    ? DeletionPermit.WithoutReceipt.ERASURE
+                    : DeletionPermit.WithoutReceipt.UNUSED);
+  }
+
+  /** Returns a job that deletes a set which has the flag {@link ChunkSetRow#ERASED}. */
+  BackgroundJob deleteErasedJob(Digest id) {
+    return () -> !deleteSome(id, DeletionPermit.WithoutReceipt.ERASURE);
   }
 
   private boolean isGarbage(Digest id, ChunkSetRow set, boolean isExplicit) {
@@ -144,59 +144,7 @@ final class AttachmentSweeper {
             && refCounts.hasAny(ChunkReferrers.UNREADABLE_TABLE));
   }
 
-  /**
-   * Returns the used bytes. Data that is deleted but not yet compacted is excluded, because it
-   * would otherwise cause everything else to be evicted.
-   */
-  private long usedBytes() {
-    return Math.max(store.liveBytes().orElse(0), refCounts.totals().bytes());
-  }
-
-  boolean hasCapacityFor(long bytes) {
-    return limit.isEmpty()
-        || usedBytes() + bytes <= limit.getAsLong() - limit.getAsLong() / HEADROOM_DIVISOR;
-  }
-
-  /** Returns true if the limit is exceeded and some sets can be evicted. */
-  boolean needsEviction() {
-    return limit.isPresent()
-        && refCounts.totals().fetchedBytes() > 0
-        && usedBytes() > limit.getAsLong();
-  }
-
-  /**
-   * Returns a job that evicts sets that other devices also have, until enough disk space is free.
-   */
-  BackgroundJob evictionJob() {
-    List<EvictionCandidate> found = new ArrayList<>();
-    Deque<Digest> ids = new ArrayDeque<>();
-    BackgroundJob deleting = deletionJob(ids, this::isEvictable);
-    return BackgroundJob.inOrder(
-        List.of(
-            scanJob(
-                (id, set) -> {
-                  if (set.fetchedBytes() > 0) {
-                    found.add(new EvictionCandidate(set.lastUse, id));
-                  }
-                }),
-            () -> {
-              found.sort(Comparator.comparingLong(EvictionCandidate::lastUse));
-              found.forEach(one -> ids.add(one.id()));
-              return false;
-            },
-            () -> deleting.step() && (isBeingDeleted(ids.element()) || !hasCapacityFor(0))));
-  }
-
-  private boolean isEvictable(Digest id) {
-    return leases.stream().noneMatch(lease -> lease.id.equals(id) && !lease.isExpired())
-        && refCounts.find(id).filter(set -> set.fetchedBytes() > 0).isPresent();
-  }
-
-  RoomUsage usage() {
-    ChunkRefCounts.Totals totals = refCounts.totals();
-    boolean isOverLimit =
-        limit.isPresent() && usedBytes() - totals.fetchedBytes() > limit.getAsLong();
-    return new RoomUsage(
-        store.bytes(), totals.bytes(), totals.unreferencedBytes(), limit, isOverLimit);
+  boolean isLeased(Digest id) {
+    return leases.stream().anyMatch(lease -> lease.id.equals(id) && !lease.isExpired());
   }
 }

@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -277,28 +276,6 @@ final class ChunkReferrers {
 
   private PendingScan pendingScanOf(DocumentId document) {
     return pending.computeIfAbsent(document, any -> new PendingScan());
-  }
-
-  /**
-   * Retains the sets that some documents reference now and that no other device is known to have,
-   * until a peer accepts them or the documents return.
-   */
-  void retainLocalOnlySets(Supplier<List<DocumentId>> documents) {
-    while (isBehind()) {
-      step();
-    }
-    if (!hasRows || refCounts.totals().bytes() == refCounts.totals().fetchedBytes()) {
-      return;
-    }
-    ChunkRefCounts.Edit edit = refCounts.edit();
-    for (DocumentId document : documents.get()) {
-      refCounts
-          .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
-          .stream()
-          .filter(row -> row.value()[0] == 1)
-          .forEach(row -> attachments.retain(document, ChunkRefCounts.secondId(row.key()), edit));
-    }
-    edit.write();
   }
 
   /** Scans some of the pending documents. */

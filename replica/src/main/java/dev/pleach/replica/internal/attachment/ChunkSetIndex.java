@@ -6,6 +6,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
@@ -153,7 +154,8 @@ final class ChunkSetIndex {
    * Deletes some chunks of a set, and returns true if none is left. A deletion that has started is
    * always completed later.
    */
-  boolean deleteSome(Digest id) {
+  boolean deleteSome(Digest id, DeletionPermit permit) {
+    permit.requireCovers(id.bytes());
     ChunkRefCounts.Edit edit = refCounts.edit();
     ChunkSetRow set = edit.rowFor(id);
     List<ChunkRefCounts.Row> rows =
@@ -173,7 +175,8 @@ final class ChunkSetIndex {
               | ChunkSetRow.LOCAL_ONLY
               | ChunkSetRow.ADOPTED
               | ChunkSetRow.UNFINISHED
-              | ChunkSetRow.DELIVERED);
+              | ChunkSetRow.DELIVERED
+              | ChunkSetRow.CONFIRMED);
     } else {
       set.setFlags(ChunkSetRow.DELETING);
     }
@@ -185,14 +188,20 @@ final class ChunkSetIndex {
     return refCounts.get(TABLE, RowKeys.concat(id.bytes(), hash.bytes())).isPresent();
   }
 
-  /** Returns some chunks of a set, in the order of their hashes. */
-  List<Digest> page(Digest id, Optional<Digest> after, int max) {
+  /** Returns some chunks of a set with their lengths, in the order of their hashes. */
+  Map<Digest, Integer> page(Digest id, Optional<Digest> after, int max) {
     byte[] from =
         after
             .map(hash -> RowKeys.concat(hash.bytes(), new byte[1]))
             .orElse(ChunkRefCounts.EMPTY_KEY);
-    return refCounts.page(TABLE, id.bytes(), RowKeys.concat(id.bytes(), from), max).stream()
-        .map(row -> ChunkRefCounts.secondId(row.key()))
-        .toList();
+    Map<Digest, Integer> lengths = new LinkedHashMap<>();
+    refCounts
+        .page(TABLE, id.bytes(), RowKeys.concat(id.bytes(), from), max)
+        .forEach(
+            row ->
+                lengths.put(
+                    ChunkRefCounts.secondId(row.key()),
+                    ByteBuffer.wrap(row.value()).getInt(Long.BYTES)));
+    return lengths;
   }
 }

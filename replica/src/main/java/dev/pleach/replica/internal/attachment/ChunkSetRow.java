@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The flags, reference counts and size of one chunk set. The fields are stored in declaration
- * order, big-endian. A row is mutable, and is modified only by the {@link ChunkRefCounts.Edit} that
- * has read it.
+ * order, big-endian. The second byte of the flags comes last, and is omitted if it is 0. A row is
+ * mutable, and is modified only by the {@link ChunkRefCounts.Edit} that has read it.
  */
 final class ChunkSetRow {
   /**
@@ -34,9 +34,16 @@ final class ChunkSetRow {
 
   /**
    * Flag: the set needs no {@linkplain Confirmations confirmation}, because a remote storage has
-   * the set, a peer has handed the set over, or an earlier release has recorded a delivery.
+   * the set, the set is a download for an evicted document, or an earlier release has recorded a
+   * delivery.
    */
   static final int DELIVERED = 128;
+
+  /**
+   * Flag: the set is a download on which another device may rely. The storage limit evicts such a
+   * set only with a receipt, even if the set is {@link #LOCAL_ONLY}.
+   */
+  static final int CONFIRMED = 256;
 
   private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
@@ -60,23 +67,27 @@ final class ChunkSetRow {
   static ChunkSetRow read(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
     ChunkSetRow row = new ChunkSetRow();
-    row.flags = in.get();
+    row.flags = in.get() & 0xff;
     row.everReferencing = in.getInt();
     row.referencing = in.getInt();
     row.bytes = in.getLong();
     row.lastUse = in.getLong();
     row.idleSinceMillis = in.getLong();
+    row.flags |= in.hasRemaining() ? (in.get() & 0xff) << Byte.SIZE : 0;
     return row;
   }
 
   byte[] value() {
-    return ByteBuffer.allocate(BYTES)
+    byte secondByte = (byte) (flags >> Byte.SIZE);
+    byte[] rest = secondByte == 0 ? new byte[0] : new byte[] {secondByte};
+    return ByteBuffer.allocate(BYTES + rest.length)
         .put((byte) flags)
         .putInt(everReferencing)
         .putInt(referencing)
         .putLong(bytes)
         .putLong(lastUse)
         .putLong(idleSinceMillis)
+        .put(rest)
         .array();
   }
 
@@ -101,8 +112,18 @@ final class ChunkSetRow {
     return referencing == 0 ? bytes : 0;
   }
 
-  /** Returns the stored bytes that other devices also have. */
+  /** Returns the stored bytes, or 0 if this device has added or accepted the set. */
   long fetchedBytes() {
     return hasAnyFlag(LOCAL_ONLY) ? 0 : bytes;
+  }
+
+  /** Returns true if the set has come from a peer or a remote storage. */
+  boolean isDownload() {
+    return bytes > 0 && (!hasAnyFlag(LOCAL_ONLY) || hasAnyFlag(CONFIRMED));
+  }
+
+  /** Returns true if a stored or an evicted document currently references the set. */
+  boolean isInUse() {
+    return referencing > 0 || hasAnyFlag(RETAINED);
   }
 }

@@ -2,18 +2,15 @@ package dev.pleach.replica.internal.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.event.ReplicaEvents;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.RowKeys;
-import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -32,13 +29,12 @@ import java.util.function.BiPredicate;
  * Besides its own attachments, a device delivers those whose references it has copied into a hosted
  * database.
  *
- * <p>An attachment is <i>retained</i> for an evicted document until a peer accepts the attachment
- * or the document returns. The state record {@code retained/<set>/<document>} contains the scope
- * id. Must be used only on the engine thread.
+ * <p>An attachment is {@linkplain Retentions retained} for an evicted document until a peer accepts
+ * the attachment, or until the document returns or is erased. Must be used only on the engine
+ * thread.
  */
 public final class LocalAttachments {
 
-  private static final String RETAINED = StoreSchema.Records.RETAINED_ATTACHMENTS;
   private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 1_024;
 
@@ -48,6 +44,7 @@ public final class LocalAttachments {
   private final Scopes scopes;
   private final ReplicaEvents events;
   private final Confirmations confirmations;
+  private final Retentions retentions;
 
   /**
    * A superset of the local attachments, which is read from the store at the first use. Each has
@@ -65,6 +62,7 @@ public final class LocalAttachments {
     this.scopes = scopes;
     this.events = events;
     confirmations = new Confirmations(refCounts);
+    retentions = new Retentions(local.store(), refCounts);
     mayHaveCopies = refCounts.hasAny(Confirmations.TABLE);
   }
 
@@ -94,7 +92,7 @@ public final class LocalAttachments {
       }
       hasMore = rows.size() == PAGE_SIZE;
     }
-    retainedReferences().forEach(one -> add(one.scope(), one.id()).add(one.document()));
+    retentions.all().forEach(one -> add(one.scope(), one.id()).add(one.document()));
     isLoaded = true;
   }
 
@@ -120,7 +118,7 @@ public final class LocalAttachments {
   private Optional<ChunkSetRow> findTracked(ScopeId scope, Digest id) {
     return refCounts
         .find(id)
-        .filter(set -> set.referencing > 0 || set.hasAnyFlag(ChunkSetRow.RETAINED))
+        .filter(ChunkSetRow::isInUse)
         .filter(
             set ->
                 set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)
@@ -184,45 +182,28 @@ public final class LocalAttachments {
       }
     }
     if (isNew && set.hasAnyFlag(ChunkSetRow.RETAINED)) {
-      String own = prefix(id) + document.hex();
-      edit.add(StateRecord.delete(own));
-      if (retentions(id).stream().allMatch(own::equals)) {
-        set.clearFlags(ChunkSetRow.RETAINED);
-      }
+      retentions.remove(id, one -> one.document().equals(document), edit);
     }
   }
 
-  void retain(DocumentId document, Digest id, ChunkRefCounts.Edit edit) {
-    ChunkSetRow set = edit.rowFor(id);
-    if (set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)) {
-      set.setFlags(ChunkSetRow.RETAINED);
-      add(document, id);
-      local
-          .name(document)
-          .ifPresent(
-              name -> edit.add(StateRecord.put(prefix(id) + document.hex(), name.scope().bytes())));
+  /** Keeps an attachment for a document that is about to be evicted. */
+  void retain(AttachmentInventory.Reference reference, ChunkRefCounts.Edit edit) {
+    ChunkSetRow set = edit.rowFor(reference.id());
+    if (!set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)) {
+      set.setFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.CONFIRMED | ChunkSetRow.DELIVERED);
     }
+    retentions.add(reference, edit);
+    add(reference.scope(), reference.id()).add(reference.document());
   }
 
-  private static String prefix(Digest id) {
-    return RETAINED + id.hex() + "/";
-  }
-
-  private List<String> retentions(Digest id) {
-    List<String> names = new ArrayList<>();
-    local.store().states().forEach(prefix(id), (name, value) -> names.add(name));
-    return names;
+  Retentions retentions() {
+    return retentions;
   }
 
   /** Returns the scopes that may have local attachments. */
   public List<ScopeId> scopes() {
     load();
     return List.copyOf(byScope.keySet());
-  }
-
-  /** Returns the attachments of a scope whose content this device must keep. */
-  public List<LocalAttachment> all(ScopeId scope) {
-    return list(scope, (id, set) -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY));
   }
 
   /**
@@ -292,8 +273,7 @@ public final class LocalAttachments {
         .map(value -> value[0] == 1)
         .orElseGet(
             () ->
-                local.store().states().get(prefix(id) + document.hex()).isPresent()
-                    && !local.tombstones().isErased(scope, document));
+                retentions.contains(id, document) && !local.tombstones().isErased(scope, document));
   }
 
   /** Records that a peer has attachments of a scope. Ignores the attachments of other devices. */
@@ -364,9 +344,13 @@ public final class LocalAttachments {
   public void keep(AttachmentInventory.Reference reference) {
     ChunkRefCounts.Edit edit = refCounts.edit();
     edit.rowFor(reference.id()).setFlags(ChunkSetRow.LOCAL_ONLY);
-    edit.rowFor(reference.id()).clearFlags(ChunkSetRow.DELIVERED);
+    edit.rowFor(reference.id()).clearFlags(ChunkSetRow.DELIVERED | ChunkSetRow.CONFIRMED);
     edit.write();
     add(reference.scope(), reference.id()).add(reference.document());
+  }
+
+  public boolean isDownload(Digest id) {
+    return refCounts.find(id).filter(ChunkSetRow::isDownload).isPresent();
   }
 
   public boolean isRetained(Digest id) {
@@ -384,18 +368,43 @@ public final class LocalAttachments {
         .isPresent();
   }
 
-  /** Keeps a peer's attachment as if this device had added the attachment. */
-  public void accept(ScopeId scope, Digest id) {
-    ChunkRefCounts.Edit edit = refCounts.edit();
-    edit.rowFor(id).setFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.DELIVERED);
-    edit.write();
-    add(scope, id);
+  /** Records durably that a peer may count this device's download as a second copy. */
+  void markConfirmed(Digest id) {
+    if (refCounts
+        .find(id)
+        .filter(set -> !set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.CONFIRMED))
+        .isPresent()) {
+      ChunkRefCounts.Edit edit = refCounts.edit();
+      edit.rowFor(id).setFlags(ChunkSetRow.CONFIRMED);
+      edit.write();
+    }
+  }
+
+  /**
+   * Takes over an attachment that a peer is about to delete. The attachment is unsent until a
+   * further device confirms the attachment.
+   *
+   * @param document a document that references the attachment, if the peer has named one
+   */
+  void accept(PeerId peer, ScopeId scope, Digest id, Optional<DocumentId> document) {
+    if (refCounts.find(id).filter(set -> !set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY)).isPresent()) {
+      ChunkRefCounts.Edit edit = refCounts.edit();
+      edit.rowFor(id).setFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.CONFIRMED);
+      edit.rowFor(id).clearFlags(ChunkSetRow.DELIVERED);
+      edit.write();
+      Optional<DocumentId> referrer = document.filter(one -> isReferencedBy(scope, one, id));
+      referrer.ifPresent(one -> add(one, id));
+      isLoaded &= referrer.isPresent();
+    }
+    withdraw(peer, scope, List.of(id));
   }
 
   /** Records that a remote storage has attachments. */
-  public void markDelivered(List<LocalAttachment> attachments) {
+  public void markDelivered(List<Digest> ids) {
     ChunkRefCounts.Edit edit = refCounts.edit();
-    attachments.forEach(one -> edit.rowFor(one.id()).setFlags(ChunkSetRow.DELIVERED));
+    ids.stream()
+        .filter(id -> refCounts.find(id).filter(set -> set.bytes > 0).isPresent())
+        .forEach(id -> edit.rowFor(id).setFlags(ChunkSetRow.DELIVERED));
     edit.write();
   }
 
@@ -419,30 +428,9 @@ public final class LocalAttachments {
       return;
     }
     ChunkRefCounts.Edit edit = refCounts.edit();
-    edit.rowFor(id)
-        .clearFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.RETAINED | ChunkSetRow.DELIVERED);
-    retentions(id).forEach(name -> edit.add(StateRecord.delete(name)));
+    edit.rowFor(id).clearFlags(ChunkSetRow.LOCAL_ONLY | ChunkSetRow.DELIVERED);
+    retentions.remove(id, any -> true, edit);
     confirmations.deleteAll(id, edit);
     edit.write();
-  }
-
-  /** Returns the references of the evicted documents whose attachments are retained. */
-  List<AttachmentInventory.Reference> retainedReferences() {
-    List<AttachmentInventory.Reference> found = new ArrayList<>();
-    local
-        .store()
-        .states()
-        .forEach(
-            RETAINED,
-            (name, scope) -> {
-              int slash = name.lastIndexOf('/');
-              found.add(
-                  new AttachmentInventory.Reference(
-                      Digest.of(Hex.parse(name.substring(RETAINED.length(), slash))),
-                      ScopeId.of(scope),
-                      DocumentId.of(Hex.parse(name.substring(slash + 1))),
-                      true));
-            });
-    return found;
   }
 }

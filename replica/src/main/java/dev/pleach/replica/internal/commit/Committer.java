@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.PurgeIndex;
@@ -88,13 +89,9 @@ public final class Committer {
     return new WriteBatch(local.store(), local.rows(), local.signatureBlocks(), local.corruption());
   }
 
-  /**
-   * Begins a commit that removes documents from the store.
-   *
-   * @param cause {@link ChangeCause#ERASED} or {@link ChangeCause#DISCARDED}
-   */
-  public DocumentRemoval newRemoval(ChangeCause cause) {
-    return new DocumentRemoval(local, replica, documents, pipeline, derived, publisher, cause);
+  /** Begins a commit that removes documents from the store. */
+  public DocumentRemoval newRemoval(DeletionPermit permit) {
+    return new DocumentRemoval(local, replica, documents, pipeline, derived, publisher, permit);
   }
 
   /**
@@ -104,7 +101,8 @@ public final class Committer {
    */
   public PurgeCommit newPurgeCommit() {
     recoverInDoubtCommits();
-    return new PurgeCommit(local, pipeline, derived, publisher, newRemoval(ChangeCause.ERASED));
+    return new PurgeCommit(
+        local, pipeline, derived, publisher, newRemoval(DeletionPermit.WithoutReceipt.ERASURE));
   }
 
   /**

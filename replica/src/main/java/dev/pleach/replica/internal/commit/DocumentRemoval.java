@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.OwnPurges;
@@ -49,6 +50,7 @@ public final class DocumentRemoval {
   private final DerivedRows derived;
   private final ChangePublisher publisher;
   private final StoredReplica replica;
+  private final DeletionPermit permit;
   private final ChangeCause cause;
 
   private final Map<DocumentId, DocumentName> removed = new LinkedHashMap<>();
@@ -71,7 +73,7 @@ public final class DocumentRemoval {
       CommitPipeline pipeline,
       DerivedRows derived,
       ChangePublisher publisher,
-      ChangeCause cause) {
+      DeletionPermit permit) {
     this.local = local;
     this.store = local.store();
     this.replica = replica;
@@ -79,12 +81,14 @@ public final class DocumentRemoval {
     this.pipeline = pipeline;
     this.derived = derived;
     this.publisher = publisher;
-    this.cause = cause;
+    this.permit = permit;
+    this.cause = permit.isErasure() ? ChangeCause.ERASED : ChangeCause.DISCARDED;
   }
 
   /** Adds a document to the removal, if the document is stored. */
   public void remove(DocumentName name) {
     if (local.rows().entry(name.documentId()).isPresent()) {
+      permit.requireCovers(name.documentId().bytes());
       removed.put(name.documentId(), name);
       publisher.beforeRemoval(name);
       rows.addAll(

@@ -3,50 +3,63 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.RemovalReason;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.event.AcknowledgementListener;
+import dev.pleach.replica.internal.event.AttachmentListener;
+import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.Acceptance;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Leaves a scope only after a peer has accepted its data for this request, or after an upload to a
- * remote storage. Until then the scope is <i>leaving</i>, and syncs as before. Must be used only on
- * the engine thread.
+ * remote storage. Until then the scope is <i>leaving</i>, and syncs as before. A scope that is left
+ * for its deletion also needs a receipt for each attachment (docs/design/0055-receipts.md). Must be
+ * used only on the engine thread.
  *
  * <p>The state record {@code leaving/<scope>} contains the ordinal of a {@link Mode} in one byte,
  * and the caller's label in UTF-8.
  */
-public final class DeferredLeaves implements AcknowledgementListener, SyncStateListener {
+public final class DeferredLeaves
+    implements AcknowledgementListener, AttachmentListener, SyncRequestListener, SyncStateListener {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
   private static final String LEAVING = StoreSchema.Records.LEAVING_SCOPES;
   private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
@@ -54,6 +67,9 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
 
   /** The commit sequence number that stands for a scope that was never sent. */
   private static final long NEVER = -1;
+
+  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(10);
 
   private final EngineExecutor executor;
   private final JobRunner jobs;
@@ -63,10 +79,13 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   private final StoredReplica stored;
   private final SyncStateService state;
   private final Consumer<ScopeId> leave;
-  private final Function<ScopeId, CompletionStage<Void>> discard;
-  private final Consumer<ScopeId> retainAttachments;
+  private final BiFunction<ScopeId, DeletionPermit, CompletionStage<Void>> discard;
+  private final ScopeReceipts receipts;
   private final Map<ScopeId, Request> requests = new TreeMap<>();
   private final JobRunner.Handle uploadCheck;
+
+  /** The running attempts to leave a scope, for which a one-time sync waits. */
+  private final Set<CompletableFuture<Boolean>> attempts = new LinkedHashSet<>();
 
   /** The way in which a scope is left. The ordinals are stored. */
   public enum Mode {
@@ -94,6 +113,12 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
 
     Optional<Acceptance.Request> acceptance = Optional.empty();
 
+    /** Present if the scope is left for its deletion. */
+    Optional<AttachmentHandOver> handOver = Optional.empty();
+
+    Optional<Scheduler.Cancellation> retry = Optional.empty();
+    Duration retryDelay = FIRST_RETRY_DELAY;
+
     Request(Mode mode, String label) {
       this.mode = mode;
       this.deletesDocuments = mode == Mode.DISCARD;
@@ -116,7 +141,6 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
    *
    * @param leave leaves a scope at once
    * @param discard leaves a scope at once, and deletes its documents
-   * @param retainAttachments keeps those attachments of a scope that may exist only on this device
    */
   DeferredLeaves(
       EngineExecutor executor,
@@ -127,9 +151,8 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
       StoredReplica stored,
       SyncStateService state,
       Consumer<ScopeId> leave,
-      Function<ScopeId, CompletionStage<Void>> discard,
-      Consumer<ScopeId> retainAttachments) {
-    this.retainAttachments = retainAttachments;
+      BiFunction<ScopeId, DeletionPermit, CompletionStage<Void>> discard) {
+    this.receipts = new ScopeReceipts(local);
     this.executor = executor;
     this.jobs = jobs;
     this.local = local;
@@ -150,7 +173,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
             LEAVING,
             (name, value) ->
                 requests.put(ScopeId.parse(name.substring(LEAVING.length())), Request.read(value)));
-    requests.forEach(this::askPeers);
+    requests.forEach(this::start);
   }
 
   /** Returns true if a store records that a scope is leaving. May be called from any thread. */
@@ -177,42 +200,154 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
         : request.ended.thenApply(result -> result);
   }
 
-  /** Leaves a scope now or later. Completes with true if the scope was left now. */
+  /** Returns the reason why each scope is leaving, except for scopes that only wait for others. */
+  public Map<ScopeId, RemovalReason> reasons() {
+    Map<ScopeId, RemovalReason> reasons = new TreeMap<>();
+    requests.forEach(
+        (scope, request) -> {
+          if (!request.isSent) {
+            reasons.put(
+                scope,
+                state
+                    .diagnosis()
+                    .removalReason(
+                        scope,
+                        request.handOver.filter(AttachmentHandOver::lacksReceipts).isPresent()));
+          }
+        });
+    return reasons;
+  }
+
+  /**
+   * Leaves a scope now or later. Completes with true if the scope was left now. A scope that is not
+   * joined cannot be accepted, and is deleted only if the scope is empty or has a receipt.
+   */
   public CompletionStage<Boolean> request(ScopeId scope, Mode mode, String label) {
     Request request = new Request(mode, label);
     if (scopes.find(scope).isEmpty()) {
-      if (request.deletesDocuments) {
-        retainAttachments.accept(scope);
-      }
-      return leaveNow(scope, request).thenApply(left -> true);
+      return request.deletesDocuments
+          ? discardIfPermitted(scope)
+          : CompletableFuture.completedFuture(true);
     }
     write(scope, StateRecord.put(LEAVING + scope.hex(), request.toBytes()));
     Request former = requests.put(scope, request);
     if (former != null) {
-      former.acceptance.ifPresent(Acceptance.Request::close);
+      stopAsking(former);
       var unused = request.ended.thenRun(() -> former.ended.complete(null));
     }
-    askPeers(scope, request);
+    start(scope, request);
     stored.events().notifyScopeListeners(listener -> listener.scopeLeaving(scope));
-    // A member log is never deleted, and an empty scope has nothing to lose.
-    if (stored.isMemberLog(scope)) {
-      return leaveIfSent(scope);
+    // A member keeps its member log, and an empty scope has nothing to lose.
+    return stored.isMemberLog(scope) && request.handOver.isEmpty()
+        ? leaveWithoutAcceptance(scope, request)
+        : leaveIfEmpty(scope, request);
+  }
+
+  private void start(ScopeId scope, Request request) {
+    if (request.deletesDocuments || receipts.isRequested(scope)) {
+      request.handOver =
+          Optional.of(
+              new AttachmentHandOver(
+                  scope, jobs, state.receipts(), () -> requests.get(scope) == request));
     }
-    return leaveUnlessChanged(scope, request, NEVER, any -> true);
+    askPeers(scope, request);
+    var unused = request.ended.thenRun(() -> stopAsking(request));
+    if (request.mode == Mode.LEAVE_LAST) {
+      requests.forEach(
+          (other, its) -> {
+            if (its != request
+                && its.label.startsWith(request.label)
+                && !stored.isMemberLog(other)) {
+              state.inactive().add(other, scope);
+            }
+          });
+    }
+  }
+
+  private CompletionStage<Boolean> leaveIfEmpty(ScopeId scope, Request request) {
+    CompletionStage<Boolean> isEmpty =
+        isUnchanged(scope, NEVER, any -> true)
+            .thenCompose(
+                hasNoDocuments ->
+                    hasNoDocuments && request.handOver.isPresent()
+                        ? request.handOver.get().findRemaining().thenApply(List::isEmpty)
+                        : CompletableFuture.completedFuture(hasNoDocuments));
+    return isEmpty.thenCompose(
+        mayLeave ->
+            mayLeave
+                ? leaveUnlessChanged(scope, request, NEVER, any -> true)
+                : CompletableFuture.completedFuture(false));
+  }
+
+  private CompletionStage<Boolean> leaveWithoutAcceptance(ScopeId scope, Request request) {
+    long sent =
+        Math.max(
+            stored.sentUpTo(scope).orElse(NEVER),
+            stored.writtenToLocalFolderUpTo(scope).orElse(NEVER));
+    return leaveUnlessChanged(
+        scope, request, sent, document -> state.policy().mayBeOnlyCopy(scope, document));
+  }
+
+  // ---- the receipts for the deletion of a database
+
+  /** Returns the record with which the next request for a scope also collects a receipt. */
+  public static StateRecord receiptRequest(ScopeId scope) {
+    return ScopeReceipts.request(scope);
+  }
+
+  public static StateRecord receiptRemoval(ScopeId scope) {
+    return ScopeReceipts.removal(scope);
+  }
+
+  /** Returns the permit to delete a scope that is not joined, or empty if a receipt is missing. */
+  private Optional<DeletionPermit> permitFor(ScopeId scope) {
+    if (scopes.find(scope).isPresent()) {
+      return Optional.empty();
+    }
+    if (local.tombstones().isScopeErased(scope)) {
+      return Optional.of(DeletionPermit.WithoutReceipt.BEGUN);
+    }
+    return receipts
+        .permitFor(scope)
+        .or(
+            () ->
+                findStored(Set.of(scope)).isEmpty()
+                    ? Optional.of(DeletionPermit.WithoutReceipt.UNUSED)
+                    : Optional.empty());
+  }
+
+  /** Returns the scopes with documents (true), or with only attachments of evicted documents. */
+  public Map<ScopeId, Boolean> findStored(Set<ScopeId> candidates) {
+    Set<ScopeId> retained = state.receipts().scopesWithRetained();
+    Map<ScopeId, Boolean> found = new TreeMap<>();
+    for (ScopeId scope : candidates) {
+      boolean hasDocuments = receipts.hasDocuments(scope);
+      if (hasDocuments || retained.contains(scope)) {
+        found.put(scope, hasDocuments);
+      }
+    }
+    return found;
+  }
+
+  public boolean mayDiscard(ScopeId scope) {
+    return permitFor(scope).isPresent();
+  }
+
+  private CompletionStage<Boolean> discardIfPermitted(ScopeId scope) {
+    return permitFor(scope)
+        .map(permit -> discard.apply(scope, permit).thenApply(done -> true))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
   /**
-   * Leaves a leaving scope without an acceptance, if its local edits have been sent at some time.
+   * Leaves a leaving scope if its local edits have been sent at some time. This is no receipt, so a
+   * scope that is about to be deleted stays.
    */
   public CompletionStage<Boolean> leaveIfSent(ScopeId scope) {
     Request request = requests.get(scope);
-    return request == null
-        ? CompletableFuture.completedFuture(true)
-        : leaveUnlessChanged(
-            scope,
-            request,
-            stored.sentUpTo(scope).orElse(NEVER),
-            document -> state.policy().mayBeOnlyCopy(scope, document));
+    return request == null || request.handOver.isPresent()
+        ? CompletableFuture.completedFuture(request == null)
+        : leaveWithoutAcceptance(scope, request);
   }
 
   /**
@@ -235,7 +370,11 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
 
   /** Keeps a leaving scope, because the application has joined the scope again. */
   void cancel(ScopeId scope) {
+    if (isLeaving(scope) || scopes.find(scope).isEmpty()) {
+      receipts.cancel(scope);
+    }
     if (isLeaving(scope)) {
+      state.inactive().remove(scope);
       write(scope, StateRecord.delete(LEAVING + scope.hex()));
       Objects.requireNonNull(requests.remove(scope)).ended.complete(null);
     }
@@ -271,10 +410,15 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
   // ---- confirmations
 
   private void askPeers(ScopeId scope, Request request) {
-    Acceptance.Request asking =
-        state.request(scope, acceptance -> onAccepted(scope, request, acceptance));
-    request.acceptance = Optional.of(asking);
-    var unused = request.ended.thenRun(asking::close);
+    stopAsking(request);
+    request.acceptance =
+        Optional.of(state.request(scope, acceptance -> onAccepted(scope, request, acceptance)));
+  }
+
+  private static void stopAsking(Request request) {
+    request.acceptance.ifPresent(Acceptance.Request::close);
+    request.retry.ifPresent(Scheduler.Cancellation::cancel);
+    request.retry = Optional.empty();
   }
 
   private CompletionStage<Boolean> onAccepted(
@@ -288,27 +432,92 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
                     .entry(document)
                     .filter(entry -> entry.lastChange() > acceptance.upTo())
                     .isPresent();
-    CompletionStage<Boolean> left =
-        state
-            .attachments()
-            .handOver(acceptance.peer(), scope)
-            .thenCompose(
-                done ->
-                    leaveUnlessChanged(
-                        scope,
-                        request,
-                        acceptance.coversOnlyCopies() ? acceptance.upTo() : NEVER,
-                        isExcluded));
-    logFailure(scope, left);
-    return left;
+    long upTo = acceptance.coversOnlyCopies() ? acceptance.upTo() : NEVER;
+    return track(
+        scope,
+        request.handOver.isPresent()
+            ? handOverAndLeave(scope, request, upTo, isExcluded)
+            : state
+                .attachments()
+                .deliver(acceptance.peer(), scope)
+                .thenCompose(done -> leaveUnlessChanged(scope, request, upTo, isExcluded)));
+  }
+
+  /** No peer downloads attachments before the documents are accepted. */
+  private CompletionStage<Boolean> handOverAndLeave(
+      ScopeId scope, Request request, long upTo, Predicate<DocumentId> filter) {
+    return isUnchanged(scope, upTo, filter)
+        .thenCompose(
+            isAccepted ->
+                isAccepted
+                    ? request.handOver.orElseThrow().attempt()
+                    : CompletableFuture.completedFuture(false))
+        .thenCompose(
+            hasReceipts -> {
+              if (hasReceipts) {
+                return leaveUnlessChanged(scope, request, upTo, filter);
+              }
+              scheduleRetry(scope, request);
+              return CompletableFuture.completedFuture(false);
+            });
+  }
+
+  /** A peer may get space or an attachment without an event on this device. */
+  private void scheduleRetry(ScopeId scope, Request request) {
+    if (requests.get(scope) == request
+        && request.retry.isEmpty()
+        && request.handOver.orElseThrow().lacksReceipts()
+        && state.hasPeerFor(scope)) {
+      request.retry =
+          Optional.of(executor.runAfter(request.retryDelay, () -> askPeers(scope, request)));
+      request.retryDelay = RetryDelays.next(request.retryDelay, RETRY_DELAY_MAX);
+    }
+  }
+
+  @Override
+  public void chunkRequested(PeerId peer) {
+    requests.forEach(
+        (scope, request) -> {
+          if (request.retry.isPresent()) {
+            request.retry.get().cancel();
+            request.retry = Optional.empty();
+            request.retryDelay = FIRST_RETRY_DELAY;
+            scheduleRetry(scope, request);
+          }
+        });
+  }
+
+  private CompletionStage<Boolean> track(ScopeId scope, CompletionStage<Boolean> attempt) {
+    logFailure(scope, attempt);
+    CompletableFuture<Boolean> ended =
+        attempt.exceptionally(failure -> false).toCompletableFuture();
+    attempts.add(ended);
+    var unused = ended.thenRun(() -> attempts.remove(ended));
+    return attempt;
+  }
+
+  @Override
+  public void syncFinishing(Consumer<CompletionStage<?>> work) {
+    List.copyOf(attempts).forEach(work);
   }
 
   @Override
   public void scopeUploaded(ScopeId scope, long commitSequence) {
+    Request request = requests.get(scope);
     // The log of a tentative scope is marked, and only this device may be able to remove the mark.
     boolean isTentative = stored.completeness().stateOf(scope) == ScopeCompleteness.State.TENTATIVE;
+    if (request == null || request.handOver.isEmpty()) {
+      scopeWrittenToLocalFolder(scope, commitSequence);
+    } else if (!isTentative || !request.deletesDocuments) {
+      var unused = track(scope, handOverAndLeave(scope, request, commitSequence, any -> true));
+    }
+  }
+
+  /** The sync tool delivers the folder later, which is enough while the documents stay here. */
+  @Override
+  public void scopeWrittenToLocalFolder(ScopeId scope, long commitSequence) {
     Optional.ofNullable(requests.get(scope))
-        .filter(request -> !isTentative || !request.deletesDocuments)
+        .filter(request -> request.handOver.isEmpty())
         .ifPresent(
             request ->
                 logFailure(scope, leaveUnlessChanged(scope, request, commitSequence, any -> true)));
@@ -328,7 +537,6 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
             (scope, request) -> {
               if (request.awaitsUploads && !hasPendingUploads(scope, request)) {
                 request.awaitsUploads = false;
-                request.acceptance.ifPresent(Acceptance.Request::close);
                 askPeers(scope, request);
               }
             });
@@ -345,12 +553,27 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
 
   // ---- leaving
 
-  /**
-   * Leaves a scope unless a matching document has changed after a commit. The search follows the
-   * change log, so the search also finds the edits that are made meanwhile.
-   */
+  /** Leaves a scope unless a matching document has changed after a commit. */
   private CompletionStage<Boolean> leaveUnlessChanged(
       ScopeId scope, Request request, long sentUpTo, Predicate<DocumentId> filter) {
+    return runIfUnchanged(scope, sentUpTo, filter, () -> leaveUnlessNeeded(scope, request));
+  }
+
+  private CompletionStage<Boolean> isUnchanged(
+      ScopeId scope, long sentUpTo, Predicate<DocumentId> filter) {
+    return runIfUnchanged(scope, sentUpTo, filter, () -> CompletableFuture.completedFuture(true));
+  }
+
+  /**
+   * Completes with false if a matching document has changed after a commit, and otherwise with the
+   * result of an action. The search follows the change log, so the search also finds the edits that
+   * are made meanwhile.
+   */
+  private CompletionStage<Boolean> runIfUnchanged(
+      ScopeId scope,
+      long sentUpTo,
+      Predicate<DocumentId> filter,
+      Supplier<CompletionStage<Boolean>> action) {
     ChangeLog log = new ChangeLog(local.store().indexes());
     Position[] position = {sentUpTo == NEVER ? Position.START : ChangeLog.positionAfter(sentUpTo)};
     List<CompletionStage<Boolean>> result = new ArrayList<>(1);
@@ -359,7 +582,7 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
           Changes page = log.changes(scope, position[0], PAGE_SIZE);
           position[0] = page.next();
           if (page.documents().isEmpty()) {
-            result.add(leaveUnlessNeeded(scope, request));
+            result.add(action.get());
           } else if (page.documents().stream().anyMatch(filter)) {
             result.add(CompletableFuture.completedFuture(false));
           }
@@ -396,24 +619,28 @@ public final class DeferredLeaves implements AcknowledgementListener, SyncStateL
     if (request.isSent && !wasSent) {
       retrySentRequests();
     }
-    if (request.deletesDocuments && !request.isSent) {
-      // Peers sync documents, but fetch attachments only on demand.
-      retainAttachments.accept(scope);
+    if (request.isSent) {
+      return CompletableFuture.completedFuture(false);
     }
-    return request.isSent
-        ? CompletableFuture.completedFuture(false)
-        : leaveNow(scope, request).thenApply(left -> true);
+    if (request.handOver.isPresent() && !request.deletesDocuments) {
+      receipts.grant(scope);
+    }
+    return leaveNow(scope, request, ScopeReceipts.receiptFor(scope)).thenApply(left -> true);
   }
 
   /** Carries out the request of a leaving scope, although the scope may have unsent changes. */
   public CompletionStage<Void> leaveNow(ScopeId scope) {
     Request request = requests.get(scope);
-    return request == null ? CompletableFuture.completedFuture(null) : leaveNow(scope, request);
+    if (request == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    receipts.giveUp(scope);
+    return leaveNow(scope, request, DeletionPermit.WithoutReceipt.DISCARD);
   }
 
-  private CompletionStage<Void> leaveNow(ScopeId scope, Request request) {
+  private CompletionStage<Void> leaveNow(ScopeId scope, Request request, DeletionPermit permit) {
     if (request.deletesDocuments) {
-      request.deleted = discard.apply(scope);
+      request.deleted = discard.apply(scope, permit);
       return request.deleted;
     }
     leave.accept(scope);

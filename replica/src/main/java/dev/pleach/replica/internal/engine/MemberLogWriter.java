@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Extension;
-import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.Committer;
@@ -12,6 +11,7 @@ import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class MemberLogWriter {
                 && !hasDocuments(log);
     if (isUnconfirmed && !needsRestoredLog(log, invite)) {
       new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
-      DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+      DocumentRemoval removal = committer.newRemoval(DeletionPermit.WithoutReceipt.FOREIGN_LOG);
       removal.remove(log.name());
       // Remote storages then read their logs again.
       removal.updateRemovals(log.name().scope(), Tombstones.Removals::withDiscard);

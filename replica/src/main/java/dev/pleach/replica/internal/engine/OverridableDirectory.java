@@ -17,36 +17,54 @@ import java.util.function.Function;
  * with a deprecated setter. This class exists only to keep those published setters working.
  * Thread-safe.
  */
-public final class OverridableDirectory {
+public final class OverridableDirectory implements ScopeDirectory {
+  private final ScopeDirectory directory;
   private volatile Function<ScopeMembership, Optional<ScopeId>> commonScopes;
   private volatile FilterEvaluator.Provider evaluators;
   private volatile BiFunction<ScopeMembership, Problem, CompletionStage<String>> subjects;
-  private volatile Optional<Function<ChunkSet, CompletionStage<Void>>> downloader;
+  private volatile Function<ChunkSet, CompletionStage<Void>> downloader;
 
   OverridableDirectory(Optional<ScopeDirectory> provided) {
-    ScopeDirectory directory =
-        provided.orElse((referrer, scope) -> CompletableFuture.completedFuture(false));
+    directory = provided.orElse((referrer, scope) -> CompletableFuture.completedFuture(false));
     commonScopes = directory::commonScopeOf;
     evaluators = directory::openEvaluator;
     subjects = directory::describeSubject;
-    downloader = provided.map(present -> present::download);
+    downloader = directory::download;
   }
 
-  Optional<ScopeId> commonScopeOf(ScopeMembership scope) {
+  @Override
+  public CompletionStage<Boolean> mayJoin(ScopeMembership referrer, ScopeId scope) {
+    return directory.mayJoin(referrer, scope);
+  }
+
+  @Override
+  public boolean hasRoomForAttachments() {
+    return directory.hasRoomForAttachments();
+  }
+
+  @Override
+  public CompletionStage<Void> joinIfDropped(ScopeMembership catalogue, ScopeId scope) {
+    return directory.joinIfDropped(catalogue, scope);
+  }
+
+  @Override
+  public Optional<ScopeId> commonScopeOf(ScopeMembership scope) {
     return commonScopes.apply(scope);
   }
 
-  CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
+  @Override
+  public CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
     return evaluators.open(scope);
   }
 
-  CompletionStage<String> describeSubject(ScopeMembership memberLog, Problem problem) {
+  @Override
+  public CompletionStage<String> describeSubject(ScopeMembership memberLog, Problem problem) {
     return subjects.apply(memberLog, problem);
   }
 
-  /** Starts a download, or returns empty if the replica has no downloader. */
-  Optional<CompletionStage<Void>> download(ChunkSet set) {
-    return downloader.map(function -> function.apply(set));
+  @Override
+  public CompletionStage<Void> download(ChunkSet set) {
+    return downloader.apply(set);
   }
 
   public void overrideCommonScopes(Function<ScopeMembership, Optional<ScopeId>> function) {
@@ -63,6 +81,6 @@ public final class OverridableDirectory {
   }
 
   public void overrideDownloader(Function<ChunkSet, CompletionStage<Void>> function) {
-    downloader = Optional.of(function);
+    downloader = function;
   }
 }

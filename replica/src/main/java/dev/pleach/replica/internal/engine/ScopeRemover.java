@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.view.ViewManager;
 import java.util.concurrent.CompletionStage;
 
@@ -32,8 +33,9 @@ public final class ScopeRemover {
   }
 
   /** Leaves a scope, and completes when its documents and views are deleted from the store. */
-  public CompletionStage<Void> discard(ScopeId scope) {
-    erasures.discard(scope);
+  public CompletionStage<Void> discard(ScopeId scope, DeletionPermit permit) {
+    erasures.discard(scope, permit);
+    stored.events().notifyAttachmentListeners(listener -> listener.scopeDiscarded(scope));
     return views.dropAll(scope).thenCompose(dropped -> erasures.whenIdle());
   }
 

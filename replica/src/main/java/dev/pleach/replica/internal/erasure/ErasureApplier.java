@@ -9,7 +9,6 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
-import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
@@ -23,6 +22,7 @@ import dev.pleach.replica.internal.event.ScopeListener;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -257,10 +257,11 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
    * Leaves a scope and removes its documents from the store. The documents may be received again
    * later.
    */
-  public void discard(ScopeId scope) {
+  public void discard(ScopeId scope, DeletionPermit permit) {
+    permit.requireCovers(scope.bytes());
     committer.runWithRollback(
         () -> {
-          DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+          DocumentRemoval removal = committer.newRemoval(permit);
           removal.updateRemovals(scope, Tombstones.Removals::withDiscard);
           removal.put(ScopeDiscarder.record(scope));
           removal.commit(true);

@@ -2,10 +2,10 @@ package dev.pleach.replica.internal.erasure;
 
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,7 +44,7 @@ public final class ErasureBatch {
     this.tombstones = tombstones;
     this.generations = generations;
     this.lostEdits = lostEdits;
-    this.removal = committer.newRemoval(ChangeCause.ERASED);
+    this.removal = committer.newRemoval(DeletionPermit.WithoutReceipt.ERASURE);
     lostEdits.beginBatch();
   }
 

@@ -7,9 +7,9 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.FeedTable;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -125,7 +125,7 @@ final class ScopeDiscarder {
     }
     List<DocumentId> page =
         local.rows().pageOfScope(scope, Objects.requireNonNull(pending.get(scope)), PAGE);
-    DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+    DocumentRemoval removal = committer.newRemoval(DeletionPermit.WithoutReceipt.BEGUN);
     for (DocumentId document : page) {
       local
           .rows()

@@ -21,6 +21,9 @@ public interface AcknowledgementListener extends ReplicaListener {
   /** Called when a remote storage has all that this replica had of a scope after a commit. */
   default void scopeUploaded(ScopeId scope, long commitSequence) {}
 
+  /** Like {@link #scopeUploaded}, for a folder on this device that no other device has read yet. */
+  default void scopeWrittenToLocalFolder(ScopeId scope, long commitSequence) {}
+
   /** Called when a peer's confirmations in a scope no longer count. */
   default void agreementWithdrawn(PeerId peer, ScopeId scope) {}
 }

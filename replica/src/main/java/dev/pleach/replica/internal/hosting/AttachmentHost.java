@@ -23,6 +23,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -232,7 +233,7 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
     if (request.type() == MessageType.RELEASE) {
       quota.setReleasableBytes(0);
       try {
-        request.items().forEach(id -> chunks.delete(log, id));
+        request.items().forEach(id -> chunks.delete(log, id, DeletionPermit.WithoutReceipt.UNUSED));
       } finally {
         quota.setAttachmentBytes(chunks.chargedBytes(log));
       }
@@ -265,6 +266,6 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
   private boolean deleteNextIfDiscarded(ScopeId log) {
     return scopes.find(log).isEmpty()
         && local.rows().pageOfScope(log, new byte[0], 1).isEmpty()
-        && chunks.deleteAny(log);
+        && chunks.deleteAny(log, DeletionPermit.WithoutReceipt.BEGUN);
   }
 }

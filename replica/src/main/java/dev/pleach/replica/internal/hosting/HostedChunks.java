@@ -14,6 +14,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
@@ -119,7 +120,7 @@ public final class HostedChunks {
             .isPresent();
   }
 
-  boolean isReplaced(ScopeId log) {
+  public boolean isReplaced(ScopeId log) {
     return logs.apply(log)
         .filter(found -> new Hosts(found.state()).isReplaced(found.self()))
         .isPresent();
@@ -186,7 +187,13 @@ public final class HostedChunks {
     return IdRanges.withPrefix(found, prefix);
   }
 
-  List<Digest> completeIds(ScopeId log) {
+  /** Returns the total length of the chunks of an attachment, or 0 unless all are stored. */
+  public long completeBytes(ScopeId log, Digest id) {
+    Entry entry = entry(log, id);
+    return entry.isComplete() ? entry.bytes : 0;
+  }
+
+  public List<Digest> completeIds(ScopeId log) {
     return list(log, "").entrySet().stream()
         .filter(Map.Entry::getValue)
         .map(one -> Digest.parse(one.getKey()))
@@ -296,7 +303,8 @@ public final class HostedChunks {
   }
 
   /** Deletes an attachment. A crash may leave an incomplete attachment. */
-  void delete(ScopeId log, Digest id) {
+  void delete(ScopeId log, Digest id, DeletionPermit permit) {
+    permit.requireCovers(id.bytes());
     for (Entry rest = entry(log, id); rest.chunks > 0; rest = entry(log, id)) {
       Map<Digest, Integer> page = new LinkedHashMap<>();
       store
@@ -326,9 +334,9 @@ public final class HostedChunks {
   }
 
   /** Deletes one attachment of a database, and returns false if the database had none. */
-  boolean deleteAny(ScopeId log) {
+  boolean deleteAny(ScopeId log, DeletionPermit permit) {
     Optional<byte[]> key = firstKey(SETS, log.bytes(), START);
-    key.ifPresent(found -> delete(log, Digest.of(idAt(found, 1))));
+    key.ifPresent(found -> delete(log, Digest.of(idAt(found, 1)), permit));
     return key.isPresent();
   }
 

@@ -108,6 +108,11 @@ public final class QuotaEnforcer
         .map(AttachmentQuota.class::cast);
   }
 
+  /** Returns true if this replica hosts the database of a scope for a user. */
+  public boolean isHosted(ScopeId scope) {
+    return quotaOf(scope).filter(AttachmentQuota.class::isInstance).isPresent();
+  }
+
   private Optional<Quota> quotaOf(ScopeId scope) {
     return quotas.flatMap(all -> scopes.find(scope).flatMap(all));
   }

@@ -1,11 +1,11 @@
 package dev.pleach.replica.internal.partial;
 
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.commit.LocalAuthor;
@@ -14,6 +14,7 @@ import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.EvictedWrites;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.Tombstones;
@@ -22,6 +23,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -41,7 +44,7 @@ public final class DocumentDiscarder {
     /** Returns false for a document whose latest state is deleted. */
     boolean exists(DocumentId document);
 
-    /** Keeps those attachments of documents that may exist only on this device. */
+    /** Keeps those attachments of documents that need a receipt before their deletion. */
     void retainAttachments(List<DocumentId> documents);
   }
 
@@ -124,13 +127,20 @@ public final class DocumentDiscarder {
     }
   }
 
+  /** Deletes documents. Each document must have a copy that a peer has accepted. */
   void discard(ScopeId scope, List<DocumentId> documents, Map<DocumentId, List<PeerCopy>> copies) {
     if (documents.isEmpty()) {
       return;
     }
     stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
     host.retainAttachments(documents);
-    DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+    Set<Digest> accepted =
+        documents.stream()
+            .filter(
+                one -> copies.getOrDefault(one, List.of()).stream().anyMatch(PeerCopy::isAccepted))
+            .map(one -> Digest.of(one.bytes()))
+            .collect(Collectors.toSet());
+    DocumentRemoval removal = committer.newRemoval(new DeletionPermit.Receipt(accepted));
     try {
       for (DocumentId document : documents) {
         entryOf(document, copies.getOrDefault(document, List.of()))

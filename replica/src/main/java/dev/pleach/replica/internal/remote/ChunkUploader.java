@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -35,13 +36,19 @@ final class ChunkUploader {
   private final ChunkTable table;
   private final ContentStore contents;
   private final BlockingEngineCalls engineCalls;
+  private final UnsentAttachments attachments;
   private final String record;
 
   /** The number of failed lookups for each missing chunk. */
   private final Map<Digest, Integer> missCounts = new ConcurrentHashMap<>();
 
   ChunkUploader(
-      Store store, ContentStore contents, String address, BlockingEngineCalls engineCalls) {
+      Store store,
+      ContentStore contents,
+      String address,
+      BlockingEngineCalls engineCalls,
+      UnsentAttachments attachments) {
+    this.attachments = attachments;
     this.store = store;
     this.table = new ChunkTable(store);
     this.contents = contents;
@@ -73,6 +80,40 @@ final class ChunkUploader {
    */
   void reupload(Set<Digest> names) {
     names.forEach(name -> table.find(name).ifPresent(contents::put));
+  }
+
+  /** Visits the hash and the length of each stored chunk of an attachment. */
+  void forEachChunk(Digest id, ObjIntConsumer<Digest> visitor) {
+    Optional<Digest> after = Optional.empty();
+    for (boolean hasMore = true; hasMore; ) {
+      Optional<Digest> from = after;
+      Map<Digest, Integer> page =
+          engineCalls.call(() -> attachments.chunksOf(id, from, CHUNKS_PER_PAGE));
+      page.forEach(visitor::accept);
+      after = page.keySet().stream().reduce((first, second) -> second);
+      hasMore = page.size() == CHUNKS_PER_PAGE;
+    }
+  }
+
+  void uploadIfMissing(Digest name, int length) {
+    if (!contents.has(name, length)) {
+      table.find(name).ifPresent(contents::put);
+    }
+  }
+
+  /**
+   * Reads the chunks of an attachment back, and writes the lost or corrupt chunks again. Returns
+   * true if the storage then has all chunks.
+   */
+  boolean verify(Digest id) {
+    boolean[] hasAll = {true};
+    forEachChunk(
+        id,
+        (name, length) ->
+            hasAll[0] &=
+                contents.get(name).isPresent()
+                    || table.find(name).map(contents::put).flatMap(contents::get).isPresent());
+    return hasAll[0];
   }
 
   /** Resets the upload progress. */

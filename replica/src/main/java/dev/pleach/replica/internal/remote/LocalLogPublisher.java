@@ -35,6 +35,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,6 +98,9 @@ final class LocalLogPublisher {
 
   /** The record numbers up to which the current record reports the other logs as read. */
   private Map<String, Long> reportedSeen = Map.of();
+
+  /** The request of the current record. */
+  private ReadRequest request = ReadRequest.NONE;
 
   private boolean isChecked;
 
@@ -301,6 +305,7 @@ final class LocalLogPublisher {
             name, number, number, record, version, Optional.empty(), Position.START, List.of()));
     page = LogPage.EMPTY;
     reportedSeen = Map.of();
+    request = ReadRequest.NONE;
     isPageLoaded = true;
     isChecked = true;
     isSuspect = false;
@@ -344,6 +349,7 @@ final class LocalLogPublisher {
       LogRecord record = LogRecord.read(cipher.decrypt(own().record()), folder);
       page = record.page();
       reportedSeen = record.seen();
+      request = record.request();
       isPageLoaded = true;
     }
     return isFound();
@@ -427,11 +433,50 @@ final class LocalLogPublisher {
             () ->
                 UploadScanner.since(
                     scope, syncState, engineCalls.store(), engineCalls.rows(), own().position()));
-    if (blocks == 0 && (isRewriting || shouldReport || reportsLostRecord(seen))) {
+    if (blocks == 0
+        && (isRewriting || shouldReport || reportsLostRecord(seen) || isConfirmationDue(seen))) {
       acknowledge(seen);
     }
     isRewriting = false;
     return blocks;
+  }
+
+  /**
+   * Returns true if another writer waits for this device's report, or this device for another's.
+   */
+  private boolean isConfirmationDue(Map<String, ReadProgress> seen) {
+    return request.number() < awaitedNumber(own().added())
+        || reportable(seen)
+            .anyMatch(
+                log ->
+                    !log.log().equals(logName())
+                        && Math.min(log.number(), log.request().number())
+                            > reportedSeen.getOrDefault(log.log(), 0L));
+  }
+
+  private long awaitedNumber(long added) {
+    return storage.contents().isOnThisDevice() ? added : 0;
+  }
+
+  private static Stream<ReadProgress> reportable(Map<String, ReadProgress> seen) {
+    return seen.values().stream().filter(ReadProgress::isReportable).limit(SEEN_MAX);
+  }
+
+  /** Returns the newest list of chunks that the current record asks the readers to confirm. */
+  Optional<Digest> chunkList() {
+    return request.chunkList();
+  }
+
+  /**
+   * Publishes a record with another list of chunks. A new list needs a new report from a reader.
+   */
+  void setChunkList(Optional<Digest> list, Map<String, ReadProgress> seen) {
+    publish(new AppendResult(page, List.of()), seen, Map.of(), Optional.empty(), list);
+  }
+
+  /** Returns true if this device has added nothing to its log. */
+  boolean isEmpty() {
+    return own().added() == 0;
   }
 
   /**
@@ -466,7 +511,7 @@ final class LocalLogPublisher {
 
   /** Publishes how far the other logs have been read, even though there are no new blocks. */
   void acknowledge(Map<String, ReadProgress> seen) {
-    publish(new AppendResult(page, List.of()), seen, Map.of(), Optional.empty());
+    setChunkList(chunkList(), seen);
   }
 
   /**
@@ -522,7 +567,8 @@ final class LocalLogPublisher {
       Map<String, ReadProgress> seen,
       Map<DocumentId, RangeSet> stored,
       Optional<Position> position) {
-    publish(writer.append(page, message, clock.millis() / 1_000), seen, stored, position);
+    publish(
+        writer.append(page, message, clock.millis() / 1_000), seen, stored, position, chunkList());
   }
 
   /**
@@ -533,15 +579,15 @@ final class LocalLogPublisher {
       AppendResult written,
       Map<String, ReadProgress> seen,
       Map<DocumentId, RangeSet> stored,
-      Optional<Position> position) {
+      Optional<Position> position,
+      Optional<Digest> chunkList) {
     OwnLog last = own();
     Map<String, Long> numbers = new TreeMap<>();
-    seen.values().stream()
-        .filter(ReadProgress::isComplete)
-        .limit(SEEN_MAX)
-        .forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
+    reportable(seen).forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
     numbers.remove(last.name());
-    boolean hasChanged = !written.page().equals(page);
+    boolean hasChanged =
+        !written.page().equals(page) || (chunkList.isPresent() && !chunkList.equals(chunkList()));
+    long added = hasChanged ? last.number() + 1 : last.added();
     List<ReplacedObject> replaced = expireReplaced(last.replaced(), written.replaced());
     LogRecord record =
         new LogRecord(
@@ -551,13 +597,14 @@ final class LocalLogPublisher {
             last.number() + 1,
             numbers,
             reportedMissing,
-            replaced.stream().map(ReplacedObject::content).collect(Collectors.toSet()));
+            replaced.stream().map(ReplacedObject::content).collect(Collectors.toSet()),
+            new ReadRequest(awaitedNumber(added), chunkList));
     byte[] bytes = cipher.encrypt(record.toBytes(key, folder));
     OwnLog next =
         new OwnLog(
             last.name(),
             record.number(),
-            hasChanged ? record.number() : last.added(),
+            added,
             bytes,
             Optional.empty(),
             last.record().length == 0
@@ -565,6 +612,20 @@ final class LocalLogPublisher {
                 : Optional.of(Digest.sha256(last.record())),
             position.orElse(last.position()),
             replaced);
+    persistWithRanges(next, stored);
+    own = Optional.of(next);
+    page = written.page();
+    reportedSeen = numbers;
+    request = record.request();
+    Optional<String> version = put(last.version());
+    recordVersion(version);
+    if (version.isEmpty()) {
+      throw new StorageException(
+          storage.address() + ": another writer has modified the log of this device");
+    }
+  }
+
+  private void persistWithRanges(OwnLog next, Map<DocumentId, RangeSet> stored) {
     try {
       engineCalls.run(
           () -> {
@@ -579,15 +640,6 @@ final class LocalLogPublisher {
       isPageLoaded = false;
       isChecked = false;
       throw e;
-    }
-    own = Optional.of(next);
-    page = written.page();
-    reportedSeen = numbers;
-    Optional<String> version = put(last.version());
-    recordVersion(version);
-    if (version.isEmpty()) {
-      throw new StorageException(
-          storage.address() + ": another writer has modified the log of this device");
     }
   }
 

@@ -131,8 +131,12 @@ final class LogReadState {
     return reachesBase && remaining().isEmpty();
   }
 
-  /** Returns the progress to persist. An incompletely read record is read again later. */
-  ReadProgress toProgress() {
+  /**
+   * Returns the progress to persist. An incompletely read record is read again later.
+   *
+   * @param confirmed the number up to which the writer has read this device's log
+   */
+  ReadProgress toProgress(long confirmed) {
     Set<Long> endsOnPage = new HashSet<>();
     record.page().entries().forEach(entry -> endsOnPage.add(entry.end().prefix64()));
     Set<Long> completeEnds = new TreeSet<>(ends);
@@ -160,6 +164,8 @@ final class LogReadState {
         record.number(),
         digest,
         List.copyOf(completeEnds),
-        afterGap);
+        afterGap,
+        record.request(),
+        confirmed);
   }
 }

@@ -11,6 +11,7 @@ import dev.pleach.dag.codec.ProtoWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
  * @param missing the objects that the writer needed but could not find
  * @param replaced the objects that the log no longer references but that still exist, so that a
  *     device that deletes the log can delete them too
+ * @param request what the writer wants other devices to confirm
  */
 record LogRecord(
     LogPage page,
@@ -36,7 +38,8 @@ record LogRecord(
     long number,
     Map<String, Long> seen,
     Set<Digest> missing,
-    Set<Digest> replaced) {
+    Set<Digest> replaced,
+    ReadRequest request) {
   private static final int WRITER = ProtoWriter.bytesTag(7001);
   private static final int LOG = ProtoWriter.bytesTag(7002);
   private static final int NUMBER = ProtoWriter.numberTag(7003);
@@ -44,6 +47,8 @@ record LogRecord(
   private static final int SIGNATURE = ProtoWriter.bytesTag(7005);
   private static final int LACKING = ProtoWriter.bytesTag(7006);
   private static final int REPLACED = ProtoWriter.bytesTag(7007);
+  private static final int AWAITED = ProtoWriter.numberTag(7008);
+  private static final int CHUNK_LIST = ProtoWriter.bytesTag(7009);
   private static final int SEEN_LOG = ProtoWriter.bytesTag(1);
   private static final int SEEN_NUMBER = ProtoWriter.numberTag(2);
   private static final int LOG_BYTES = 16;
@@ -79,6 +84,10 @@ record LogRecord(
                         .toBytes()));
     new TreeSet<>(missing).forEach(content -> out.bytes(LACKING, content.bytes()));
     new TreeSet<>(replaced).forEach(content -> out.bytes(REPLACED, content.bytes()));
+    if (request.number() > 0) {
+      out.number(AWAITED, request.number());
+    }
+    request.chunkList().ifPresent(list -> out.bytes(CHUNK_LIST, list.bytes()));
     return out.bytes(SIGNATURE, key.sign(signedBytes(out.toBytes(), folder)).bytes()).toBytes();
   }
 
@@ -101,6 +110,8 @@ record LogRecord(
     byte[] signature = {};
     long number = 0;
     Map<String, Long> seen = new TreeMap<>();
+    long awaited = 0;
+    Optional<Digest> chunkList = Optional.empty();
     Set<Digest> missing = new TreeSet<>();
     Set<Digest> replaced = new TreeSet<>();
     ProtoReader in = new ProtoReader(bytes);
@@ -119,6 +130,10 @@ record LogRecord(
         missing.add(LogEntry.digest(in.bytes()));
       } else if (in.tag() == REPLACED) {
         replaced.add(LogEntry.digest(in.bytes()));
+      } else if (in.tag() == AWAITED) {
+        awaited = in.number();
+      } else if (in.tag() == CHUNK_LIST) {
+        chunkList = Optional.of(LogEntry.digest(in.bytes()));
       }
     }
     if (key.length != Signature.BYTES / 2
@@ -132,7 +147,14 @@ record LogRecord(
       throw new MalformedException("a log whose signature does not match its writer");
     }
     return new LogRecord(
-        LogPage.read(unsigned), writer, Hex.format(log), number, seen, missing, replaced);
+        LogPage.read(unsigned),
+        writer,
+        Hex.format(log),
+        number,
+        seen,
+        missing,
+        replaced,
+        new ReadRequest(awaited, chunkList));
   }
 
   private static void readSeen(byte[] bytes, Map<String, Long> seen) {

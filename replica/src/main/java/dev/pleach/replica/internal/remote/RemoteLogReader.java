@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -217,6 +218,18 @@ final class RemoteLogReader {
     return newest.getOrDefault(log, 0L);
   }
 
+  /** Returns the newest number of this device's log that another device has reported as read. */
+  long confirmedNumber() {
+    return logs().values().stream().mapToLong(ReadProgress::confirmed).max().orElse(0);
+  }
+
+  /** Records that the chunks which a record lists are in the storage. */
+  void onChunksArrived(String name) {
+    ReadProgress progress = Objects.requireNonNull(logs().get(name)).withoutChunkList();
+    engineCalls.run(() -> syncState.write(List.of(syncState.put(name, progress))));
+    logs().put(name, progress);
+  }
+
   /** Returns the objects that are still missing although they have had time to arrive. */
   Set<Digest> missingObjects() {
     return missing;
@@ -395,7 +408,9 @@ final class RemoteLogReader {
                 record.number(),
                 digest,
                 before == null ? List.of() : before.ends(),
-                before == null ? List.of() : before.ingestedAfterGap()));
+                before == null ? List.of() : before.ingestedAfterGap(),
+                ReadRequest.NONE,
+                0));
   }
 
   /** Adds pages back to the entries that were read earlier, or to the start of the log. */
@@ -584,7 +599,10 @@ final class RemoteLogReader {
           List<IndexRow> rows = new ArrayList<>();
           unpersisted.forEach((document, stored) -> rows.add(syncState.put(document, stored)));
           for (LogReadState log : readings) {
-            ReadProgress read = log.toProgress();
+            String ownLog = ownRecord.substring(ownRecord.lastIndexOf('/') + 1);
+            ReadProgress read =
+                log.toProgress(
+                    log.writer().equals(self) ? 0 : log.record().seen().getOrDefault(ownLog, 0L));
             if (!read.equals(logs().put(log.name(), read))) {
               rows.add(syncState.put(log.name(), read));
             }

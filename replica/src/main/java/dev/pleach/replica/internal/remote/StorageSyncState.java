@@ -118,6 +118,9 @@ final class StorageSyncState {
    *     ingested
    * @param ingestedAfterGap the first 8 bytes of the ids of the entries that were ingested after a
    *     gap
+   * @param request the request of the record, without the chunk list once its chunks have arrived
+   * @param confirmed the number up to which another device reports in this record that it has read
+   *     this device's log
    */
   record ReadProgress(
       String version,
@@ -125,7 +128,9 @@ final class StorageSyncState {
       long number,
       Digest digest,
       List<Long> ends,
-      List<Long> ingestedAfterGap) {
+      List<Long> ingestedAfterGap,
+      ReadRequest request,
+      long confirmed) {
     ReadProgress {
       ends = List.copyOf(ends);
       ingestedAfterGap = List.copyOf(ingestedAfterGap);
@@ -133,11 +138,29 @@ final class StorageSyncState {
 
     /** The progress of a log that has not been read yet. */
     static final ReadProgress UNREAD =
-        new ReadProgress("", "", 0, Digest.sha256(new byte[0]), List.of(), List.of());
+        new ReadProgress(
+            "", "", 0, Digest.sha256(new byte[0]), List.of(), List.of(), ReadRequest.NONE, 0);
 
     /** Returns true if all entries of the record were ingested. */
     boolean isComplete() {
       return !version.isEmpty();
+    }
+
+    /** Returns true if this device may report the record as read. */
+    boolean isReportable() {
+      return isComplete() && request.chunkList().isEmpty();
+    }
+
+    ReadProgress withoutChunkList() {
+      return new ReadProgress(
+          version,
+          log,
+          number,
+          digest,
+          ends,
+          ingestedAfterGap,
+          new ReadRequest(request.number(), Optional.empty()),
+          confirmed);
     }
   }
 
@@ -282,7 +305,10 @@ final class StorageSyncState {
                 Value.of(log.number()),
                 Value.of(log.digest().bytes()),
                 Value.of(longs(log.ends())),
-                Value.of(longs(log.ingestedAfterGap()))));
+                Value.of(longs(log.ingestedAfterGap())),
+                Value.of(log.request().number()),
+                Value.of(log.request().chunkList().map(Digest::bytes).orElse(new byte[0])),
+                Value.of(log.confirmed())));
     return IndexRow.put(TABLE, key(name), DagCbor.encode(value));
   }
 
@@ -297,13 +323,19 @@ final class StorageSyncState {
 
   private static ReadProgress readLog(byte[] row) {
     List<Value> fields = fields(row);
+    boolean hasRequest = fields.size() > 8; // Earlier releases have stored six fields.
+    byte[] chunkList = hasRequest ? bytes(fields.get(7)) : new byte[0];
     return new ReadProgress(
         text(fields.get(0)),
         text(fields.get(1)),
         number(fields.get(2)),
         Digest.of(bytes(fields.get(3))),
         longs(bytes(fields.get(4))),
-        longs(bytes(fields.get(5))));
+        longs(bytes(fields.get(5))),
+        new ReadRequest(
+            hasRequest ? number(fields.get(6)) : 0,
+            chunkList.length == 0 ? Optional.empty() : Optional.of(Digest.of(chunkList))),
+        hasRequest ? number(fields.get(8)) : 0);
   }
 
   private static byte[] longs(List<Long> numbers) {

@@ -58,7 +58,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,9 +104,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   private final BlockReceiver receiver;
   private final StoredReplica stored;
 
-  /** Returns, on the engine thread, the action that follows an upload of all chunks. */
-  private final Supplier<Runnable> beforeChunkUpload;
-
+  private final UnsentAttachments attachments;
   private final Map<ScopeId, IncompleteLogs> marks = new HashMap<>();
 
   /** Called on the engine thread when another device has read this device's log of a scope. */
@@ -117,8 +114,13 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   private final Scheduler thread;
   private final ContentFetcher fetcher;
   private final ChunkUploader chunks;
+  private final StorageReceipts receipts;
 
-  private record ScopeSync(LocalLogPublisher log, RemoteLogReader reader, ErasureSweep sweep) {
+  private record ScopeSync(
+      LocalLogPublisher log,
+      RemoteLogReader reader,
+      ErasureSweep sweep,
+      ReadConfirmations confirmations) {
     void startNewLog() {
       reader.discardProgress();
       log.startNewLog();
@@ -197,7 +199,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       PurgeApplier purges,
       BlockReceiver receiver,
       StoredReplica stored,
-      Supplier<Runnable> beforeChunkUpload,
+      UnsentAttachments attachments,
       Consumer<ScopeId> onLogRead) {
     this.storage = storage;
     this.isPublic = isPublic;
@@ -210,13 +212,17 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     this.purges = purges;
     this.receiver = receiver;
     this.stored = stored;
-    this.beforeChunkUpload = beforeChunkUpload;
+    this.attachments = attachments;
     this.onLogRead = onLogRead;
     this.engineThread = new BlockingEngineCalls(engineThread, local.store(), local.rows());
     this.thread = Workers.newWorker(ports.scheduler());
     this.fetcher = new ContentFetcher(storage.contents(), ports.scheduler());
     this.chunks =
-        new ChunkUploader(ports.store(), storage.contents(), storage.address(), this.engineThread);
+        new ChunkUploader(
+            ports.store(), storage.contents(), storage.address(), this.engineThread, attachments);
+    this.receipts =
+        new StorageReceipts(
+            storage, chunks, this.engineThread, engineThread, thread, () -> isFinishing);
     this.status =
         new StorageStatus(
             storage.address(), Optional.empty(), false, 0, 0, 0, List.of(), Optional.empty());
@@ -225,6 +231,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   /** Starts the worker. Must be called on the engine thread. */
   public void start() {
     events.addObserver(this);
+    events.addObserver(receipts);
     try {
       backlog = countBacklog();
     } catch (RuntimeException e) {
@@ -339,6 +346,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     watch.ifPresent(StorageWorker::close);
     uploadTimer.ifPresent(Scheduler.Cancellation::cancel);
     fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
+    events.removeObserver(receipts);
     try {
       engineThread.run(() -> events.removeObserver(this));
     } catch (ReplicaClosedException e) {
@@ -440,9 +448,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       if (isFull) {
         repairLogs(); // A repair resets the progress of the chunk upload, which must follow.
       }
-      Runnable onUploaded = engineThread.call(beforeChunkUpload::get);
-      hadActivity |= chunks.upload() > 0;
-      engineThread.run(onUploaded);
+      uploadChunks();
       if (isFull) {
         cleanUpRemovedScopes();
         backlog = 0;
@@ -461,6 +467,23 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       reportFailure(storage.address() + ": " + e, e);
     }
     scheduleNextPoll(isFull);
+  }
+
+  private void uploadChunks() {
+    Map<ScopeId, List<Digest>> unsent = engineThread.call(attachments::list);
+    hadActivity |= chunks.upload() > 0;
+    List<Digest> all = unsent.values().stream().flatMap(List::stream).toList();
+    if (storage.contents().isOnThisDevice()) {
+      for (ScopeMembership joined : engineThread.call(this::memberships)) {
+        Optional.ofNullable(scopeSyncs.get(joined.scopeId()))
+            .ifPresent(
+                one ->
+                    one.confirmations().request(unsent.getOrDefault(joined.scopeId(), List.of())));
+      }
+      engineThread.run(() -> attachments.onWrittenToLocalFolder(all));
+    } else {
+      engineThread.run(() -> attachments.onDelivered(all));
+    }
   }
 
   private void reportFailure(String message, RuntimeException cause) {
@@ -580,6 +603,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
           && scopeSync.reader().hasReadAll()) {
         engineThread.run(() -> onDownloaded(scope, discards));
       }
+      scopeSync.confirmations().checkOtherLogs();
       out = uploadAll(scope, scopeSync, incomplete, names.keySet(), leavesBefore);
       scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
@@ -626,6 +650,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     if (isFirstSource || (!isComplete && !scopeSync.log().isFound())) {
       incomplete.mark(scopeSync.log().recordName());
     }
+    scopeSync.confirmations().collect();
     Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
     missing.addAll(chunks.missingChunks());
     long sequence = engineThread.call(() -> CommitSequence.read(local.store().indexes()).current());
@@ -639,6 +664,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     if (scopeSync.log().isSuspect()) {
       return out; // The repair of the log records the upload.
     }
+    boolean isSecondCopy =
+        !storage.contents().isOnThisDevice() || scopeSync.confirmations().isRead();
 
     ports
         .scheduler()
@@ -648,7 +675,11 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
               // A scope that has just begun to leave must first be verified.
               if (isComplete == completeness.isComplete(scope)
                   && leavesBefore == leaveRequests.get()) {
-                stored.recordUpload(scope, sequence);
+                if (isSecondCopy) {
+                  stored.recordUpload(scope, sequence);
+                } else {
+                  stored.recordLocalUpload(scope, sequence);
+                }
               } else {
                 thread.run(() -> scheduleFullSync(JOIN_DELAY));
               }
@@ -759,11 +790,14 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     IngestedRecords ingested =
         new IngestedRecords(folder, () -> local.tombstones().removals(scope).discards());
+    RemoteLogReader reader =
+        new RemoteLogReader(
+            folder, self, receiver, fetcher, ingested, blocks -> addBlockCounts(blocks, 0));
     return new ScopeSync(
         log,
-        new RemoteLogReader(
-            folder, self, receiver, fetcher, ingested, blocks -> addBlockCounts(blocks, 0)),
-        new ErasureSweep(folder, local, fetcher));
+        reader,
+        new ErasureSweep(folder, local, fetcher),
+        new ReadConfirmations(folder, log, reader, chunks, attachments));
   }
 
   private void addBlockCounts(long in, long out) {

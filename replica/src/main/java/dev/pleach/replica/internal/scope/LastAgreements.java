@@ -169,7 +169,21 @@ public final class LastAgreements {
   }
 
   Optional<Long> lastUpload(ScopeId scope) {
-    return Optional.ofNullable(times.get(STORAGE + scope.hex())).map(Entry::synced);
+    return Optional.ofNullable(times.get(STORAGE + scope.hex()))
+        .map(Entry::synced)
+        .filter(one -> one != NEVER);
+  }
+
+  /** Records the time of a sync with a folder that confirms nothing yet. */
+  void recordUnconfirmedUpload(ScopeId scope, long millis) {
+    recordUpload(scope, NEVER, millis);
+  }
+
+  /** Returns true if a peer has synced a scope, or a remote storage has confirmed the scope. */
+  boolean hasReachedOtherCopy(ScopeId scope) {
+    return byScope.getOrDefault(scope.hex(), Map.of()).entrySet().stream()
+        .filter(one -> !one.getKey().startsWith(STORAGE) || one.getValue().synced != NEVER)
+        .anyMatch(one -> one.getValue().time().isPresent());
   }
 
   Optional<Instant> lastSyncTime(ScopeId scope) {

@@ -77,6 +77,9 @@ public final class StoredReplica implements ReplicaView {
    */
   private final Map<PeerId, Set<ScopeId>> released = new HashMap<>();
 
+  /** The last commit of each scope that is in a folder which no other device has read since. */
+  private final Map<ScopeId, Long> inLocalFolder = new HashMap<>();
+
   private final ScopeCompleteness completeness;
 
   /**
@@ -298,6 +301,29 @@ public final class StoredReplica implements ReplicaView {
     }
   }
 
+  /** Like {@link #recordUpload}, for a folder on this device that no other device has read yet. */
+  public void recordLocalUpload(ScopeId scope, long sequence) {
+    if (joined.containsKey(scope)) {
+      inLocalFolder.merge(scope, sequence, Math::max);
+      agreements.recordUnconfirmedUpload(scope, clock.millis());
+      events.notifyAcknowledgementListeners(any -> any.scopeWrittenToLocalFolder(scope, sequence));
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    }
+  }
+
+  /**
+   * Returns the last commit of a scope that {@link #recordLocalUpload} has recorded since the
+   * start.
+   */
+  public Optional<Long> writtenToLocalFolderUpTo(ScopeId scope) {
+    return Optional.ofNullable(inLocalFolder.get(scope));
+  }
+
+  /** Returns true if a peer has synced a scope, or a remote storage has confirmed the scope. */
+  public boolean hasReachedOtherCopy(ScopeId scope) {
+    return agreements.hasReachedOtherCopy(scope);
+  }
+
   /** Returns the last commit of which a peer or a remote storage had all data of a scope. */
   public Optional<Long> sentUpTo(ScopeId scope) {
     return Stream.concat(lastAgreement(scope).stream(), agreements.lastUpload(scope).stream())
@@ -422,6 +448,7 @@ public final class StoredReplica implements ReplicaView {
 
   public void leave(ScopeId id) {
     joined.remove(id);
+    inLocalFolder.remove(id);
     sketches.evict(id);
   }
 

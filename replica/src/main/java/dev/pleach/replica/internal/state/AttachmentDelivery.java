@@ -15,6 +15,7 @@ import dev.pleach.replica.internal.event.CommitEvent;
 import dev.pleach.replica.internal.event.CommitListener;
 import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.SharedScopeState;
@@ -24,7 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +41,11 @@ import org.slf4j.LoggerFactory;
  * the engine thread.
  */
 public final class AttachmentDelivery
-    implements AcknowledgementListener, AttachmentListener, CommitListener, PeerListener {
+    implements AcknowledgementListener,
+        AttachmentListener,
+        CommitListener,
+        PeerListener,
+        SyncProgressListener {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentDelivery.class);
 
   /** Combines the questions after a burst of events. */
@@ -67,15 +72,16 @@ public final class AttachmentDelivery
   private final Questions questions;
   private final DeletionPolicy policy;
   private final AttachmentUploader uploader;
+  private final AttachmentHosts hosts;
   private final Supplier<Optional<AttachmentGc>> collector;
 
   /** The peers with a scheduled or running round, each with true if another round must follow. */
   private final Map<PeerId, Boolean> rounds = new HashMap<>();
 
   /**
-   * The attachments that a peer is being asked to keep. This device does not accept them meanwhile.
+   * For each connected peer, the public catalogues for which the peer was asked if it is a host.
    */
-  private final List<Digest> offered = new ArrayList<>();
+  private final Map<PeerId, Set<ScopeId>> askedForHost = new HashMap<>();
 
   AttachmentDelivery(
       Scheduler scheduler,
@@ -85,7 +91,9 @@ public final class AttachmentDelivery
       Questions questions,
       DeletionPolicy policy,
       AttachmentUploader uploader,
+      AttachmentHosts hosts,
       Supplier<Optional<AttachmentGc>> collector) {
+    this.hosts = hosts;
     this.scheduler = scheduler;
     this.jobs = jobs;
     this.events = events;
@@ -135,46 +143,6 @@ public final class AttachmentDelivery
     return hasAny() ? local().unsent(scope) : List.of();
   }
 
-  /**
-   * Returns the action that records the currently unsent attachments as delivered, after an upload
-   * of all chunks.
-   */
-  public Runnable prepareUpload() {
-    List<LocalAttachment> unsent =
-        hasAny()
-            ? local().scopes().stream()
-                .flatMap(scope -> unsent(scope).stream())
-                .filter(local()::isStored)
-                .toList()
-            : List.of();
-    return () -> {
-      if (!unsent.isEmpty()) {
-        local().markDelivered(unsent);
-        events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
-      }
-    };
-  }
-
-  /**
-   * Returns true if this device has a peer's attachment, and has promised to keep the attachment if
-   * requested.
-   */
-  boolean confirm(ScopeId scope, LocalAttachment attachment, boolean mustKeep) {
-    if (collector.get().isEmpty()
-        || !local().isStored(attachment)
-        || (mustKeep && offered.contains(attachment.id()))) {
-      return false;
-    }
-    if (mustKeep) {
-      local().accept(scope, attachment.id());
-    }
-    return true;
-  }
-
-  boolean isUnreferenced(LocalAttachment attachment) {
-    return collector.get().isPresent() && local().isUnreferenced(attachment.id());
-  }
-
   @Override
   public void agreementWithdrawn(PeerId peer, ScopeId scope) {
     if (hasAny()) {
@@ -188,6 +156,33 @@ public final class AttachmentDelivery
   @Override
   public void attachmentCopied(ScopeId scope) {
     links.peersSharing(scope).forEach(this::scheduleRound);
+  }
+
+  @Override
+  public void attachmentAccepted(PeerId from, ScopeId scope) {
+    for (PeerId peer : links.peersSharing(scope)) {
+      if (!peer.equals(from)) {
+        scheduleRound(peer);
+      }
+    }
+    uploader.scheduleRounds();
+  }
+
+  /** The answer tells a device with a storage limit whether its downloads are a cache. */
+  @Override
+  public void peerInSync(PeerId peer, ScopeId scope) {
+    if (hosts.needsPublicHost(scope)
+        && askedForHost.computeIfAbsent(peer, any -> new HashSet<>()).add(scope)) {
+      scheduler.run(
+          () -> {
+            var unused = questions.ask(peer, scope, Set.of());
+          });
+    }
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    askedForHost.remove(peer);
   }
 
   @Override
@@ -241,9 +236,15 @@ public final class AttachmentDelivery
             if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()
                 && !uploader.isRelay(peer, scope)) {
               all =
-                  all.thenCompose(previous -> ask(peer, scope, sample(peer, scope), false, 0))
+                  all.thenCompose(previous -> ask(peer, scope, sample(peer, scope), 0))
                       .thenCompose(
-                          previous -> ask(peer, scope, local().unsentOrRetained(scope), false, 0));
+                          previous -> ask(peer, scope, local().unsentOrRetained(scope), 0));
+            } else if (uploader.isRelay(peer, scope) && !uploader.uploadsTo(peer, scope)) {
+              // A reader cannot upload, but the host may have an attachment that a peer has handed
+              // over.
+              List<LocalAttachment> accepted =
+                  unsent(scope).stream().filter(one -> local().isDownload(one.id())).toList();
+              all = all.thenCompose(previous -> ask(peer, scope, accepted, 0));
             }
           }
           return all;
@@ -280,26 +281,6 @@ public final class AttachmentDelivery
             });
   }
 
-  /**
-   * Treats the downloaded attachments of some scopes like the attachments that this device has
-   * added.
-   */
-  public CompletableFuture<Void> keepAll(Set<ScopeId> scopes) {
-    return storedReferences(scopes)
-        .thenCompose(
-            all -> {
-              Iterator<AttachmentInventory.Reference> rest = all.iterator();
-              return jobs.run(
-                  JobRunner.Policy.CONTINUOUS,
-                  () -> {
-                    if (rest.hasNext()) {
-                      local().keep(rest.next());
-                    }
-                    return rest.hasNext();
-                  });
-            });
-  }
-
   private CompletableFuture<List<AttachmentInventory.Reference>> storedReferences(
       Set<ScopeId> scopes) {
     AttachmentInventory inventory = collector.get().orElseThrow().inventory();
@@ -316,9 +297,10 @@ public final class AttachmentDelivery
   }
 
   /**
-   * Asks a peer to keep all local attachments of a scope that is about to be deleted. Never fails.
+   * Completes when a peer has had the chance to get the unsent attachments of a scope that this
+   * device is about to leave. Never fails.
    */
-  public CompletableFuture<Void> handOver(PeerId peer, ScopeId scope) {
+  public CompletableFuture<Void> deliver(PeerId peer, ScopeId scope) {
     return guarded(
         () -> {
           if (!hasAny()) {
@@ -326,64 +308,59 @@ public final class AttachmentDelivery
           }
           return uploader.isRelay(peer, scope)
               ? uploader.uploadOnce(peer, scope).thenAccept(outcome -> {})
-              : ask(peer, scope, local().all(scope), true, 0);
+              : ask(peer, scope, local().unsent(scope), 0);
         });
   }
 
   private CompletableFuture<Void> ask(
-      PeerId peer,
-      ScopeId scope,
-      List<LocalAttachment> attachments,
-      boolean isLeaving,
-      int absent) {
+      PeerId peer, ScopeId scope, List<LocalAttachment> attachments, int absent) {
     if (attachments.isEmpty() || absent >= ABSENT_MAX) {
       return done();
     }
     int count = Math.min(QUESTIONS_AT_ONCE, attachments.size());
     CompletableFuture<Integer> total = CompletableFuture.completedFuture(absent);
     for (LocalAttachment attachment : attachments.subList(0, count)) {
-      boolean mustKeep =
-          (isLeaving || local().isRetained(attachment.id()))
-              && policy.countsForOnlyCopy(peer, scope);
-      total =
-          total.thenCombine(
-              ask(peer, scope, attachment, mustKeep), (sum, has) -> has ? sum : sum + 1);
+      total = total.thenCombine(ask(peer, scope, attachment), (sum, has) -> has ? sum : sum + 1);
     }
     return total.thenCompose(
-        sum -> ask(peer, scope, attachments.subList(count, attachments.size()), isLeaving, sum));
+        sum -> ask(peer, scope, attachments.subList(count, attachments.size()), sum));
   }
 
-  private CompletableFuture<Boolean> ask(
-      PeerId peer, ScopeId scope, LocalAttachment attachment, boolean mustKeep) {
-    if (mustKeep) {
-      offered.add(attachment.id());
+  /** Asks a peer to keep an attachment of an evicted document, or else whether the peer has it. */
+  private CompletableFuture<Boolean> ask(PeerId peer, ScopeId scope, LocalAttachment attachment) {
+    Digest id = attachment.id();
+    boolean isSentDownload = local().isDownload(id) && !local().isUnsent(scope, id);
+    boolean mustKeep =
+        local().isRetained(id)
+            && (isSentDownload
+                ? policy.counts(peer, scope)
+                : policy.countsForOnlyCopy(peer, scope));
+    Set<Flag> flags = mustKeep ? Set.of(Flag.WAIT, Flag.KEEP) : Set.of(Flag.WAIT);
+    return collector
+        .get()
+        .orElseThrow()
+        .copies()
+        .offerDuring(
+            mustKeep ? List.of(id) : List.of(),
+            () ->
+                questions
+                    .ask(peer, scope, flags, Optional.of(attachment))
+                    .thenApply(answer -> onAnswer(answer, scope, id, mustKeep)));
+  }
+
+  private boolean onAnswer(Answer answer, ScopeId scope, Digest id, boolean mustKeep) {
+    boolean isUnneeded = answer.has(Flag.UNREFERENCED) && local().isRetained(id);
+    if (!answer.has(Flag.HAS_ATTACHMENT) && !isUnneeded) {
+      onAbsent(answer, scope, id);
+      return false;
     }
-    return questions
-        .ask(
-            peer,
-            scope,
-            mustKeep ? Set.of(Flag.WAIT, Flag.KEEP) : Set.of(Flag.WAIT),
-            Optional.of(attachment))
-        .thenApply(
-            answer -> {
-              if (mustKeep) {
-                offered.remove(attachment.id());
-              }
-              boolean isConfirmed =
-                  answer.has(Flag.HAS_ATTACHMENT)
-                      || (answer.has(Flag.UNREFERENCED) && local().isRetained(attachment.id()));
-              if (!isConfirmed) {
-                onAbsent(answer, scope, attachment.id());
-                return false;
-              }
-              if (mustKeep && answer.has(Flag.KEEP) && answer.has(Flag.HAS_ATTACHMENT)) {
-                local().release(peer, scope, attachment.id());
-              } else {
-                local().confirm(peer, scope, List.of(attachment.id()));
-              }
-              events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
-              return true;
-            });
+    if (mustKeep && (isUnneeded ? local().isDownload(id) : answer.has(Flag.KEEP))) {
+      local().release(answer.peer(), scope, id);
+    } else {
+      local().confirm(answer.peer(), scope, List.of(id));
+    }
+    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    return true;
   }
 
   /** A peer that has lost one attachment must confirm all attachments again. */

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Hosts;
@@ -20,13 +21,16 @@ import dev.pleach.replica.internal.event.SyncProgressListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.hosting.AttachmentReleaser;
 import dev.pleach.replica.internal.hosting.HostClient;
+import dev.pleach.replica.internal.hosting.HostComparison;
 import dev.pleach.replica.internal.hosting.HostedChunks;
+import dev.pleach.replica.internal.hosting.HostingMessage;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -90,6 +94,7 @@ public final class AttachmentUploader
   private final JobRunner.Handle referenceCheck;
   private final Map<Key, Target> targets = new LinkedHashMap<>();
   private long checkedVersion;
+  private boolean isRoundDue;
 
   AttachmentUploader(
       Scheduler scheduler,
@@ -165,6 +170,27 @@ public final class AttachmentUploader
             this,
             collector.get().orElseThrow().inventory())
         .run(host, commonScope, all);
+  }
+
+  /** Runs a round, and then completes with those attachments that the host lists as complete. */
+  CompletableFuture<List<Digest>> uploadAndList(PeerId host, ScopeId scope, List<Digest> ids) {
+    ScopeId log = scopes.logOf(scope).orElseThrow().name().scope();
+    HostComparison comparison = new HostClient(requests, host, log).newComparison(Optional.empty());
+    ids.forEach(id -> comparison.add(id, true));
+    return uploadOnce(host, scope)
+        .thenCompose(outcome -> questions.ask(host, log, Set.of()))
+        .thenCompose(
+            answer ->
+                answer.has(Flag.HOSTS_ATTACHMENTS)
+                    ? comparison.run()
+                    : CompletableFuture.completedFuture(HostingMessage.MessageType.DENIED))
+        .thenApply(
+            result ->
+                ids.stream()
+                    .filter(
+                        id ->
+                            result == HostingMessage.MessageType.DONE && !comparison.isMissing(id))
+                    .toList());
   }
 
   /** Like {@link #upload}, but also copies the attachments that only another connected host has. */
@@ -384,7 +410,8 @@ public final class AttachmentUploader
     if (inventory.updateSome()) {
       return true;
     }
-    if (checkedVersion != inventory.version()) {
+    if (checkedVersion != inventory.version() || isRoundDue) {
+      isRoundDue = false;
       checkedVersion = inventory.version();
       for (Target target : List.copyOf(targets.values())) {
         target.retryDelay = DELAY;
@@ -392,6 +419,14 @@ public final class AttachmentUploader
       }
     }
     return false;
+  }
+
+  /** Starts new rounds soon, because an attachment has become unsent without a commit. */
+  void scheduleRounds() {
+    if (!targets.isEmpty()) {
+      isRoundDue = true;
+      referenceCheck.startAfter(DELAY);
+    }
   }
 
   @Override

@@ -10,8 +10,11 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -47,9 +50,18 @@ public final class DeletionPolicy {
   private final LocalStore local;
   private final Scopes scopes;
   private final LocalAuthor author;
+  private final PeerLinks links;
+  private final Replicators replicators;
   private final Map<MemberState, List<Object>> admins = new WeakHashMap<>();
 
-  DeletionPolicy(LocalStore local, Scopes scopes, LocalAuthor author) {
+  DeletionPolicy(
+      LocalStore local,
+      Scopes scopes,
+      LocalAuthor author,
+      PeerLinks links,
+      Replicators replicators) {
+    this.links = links;
+    this.replicators = replicators;
     this.local = local;
     this.scopes = scopes;
     this.author = author;
@@ -75,9 +87,16 @@ public final class DeletionPolicy {
   }
 
   /** Returns true if a peer may accept data that has come from other devices. */
-  boolean counts(PeerId peer) {
+  boolean counts(PeerId peer, ScopeId scope) {
     Set<PeerId> named = storagePeers();
-    return named.isEmpty() || named.contains(peer);
+    return named.isEmpty() ? !withholds(peer, scope) : named.contains(peer);
+  }
+
+  /** Returns true if a peer only receives a scope, although this device has not asked for that. */
+  private boolean withholds(PeerId peer, ScopeId scope) {
+    return links.shares(peer, scope)
+        && !links.mayReceiveFrom(peer, scope)
+        && replicators.selectionFor(peer).direction() != Direction.PUSH;
   }
 
   /**
@@ -87,8 +106,8 @@ public final class DeletionPolicy {
    */
   boolean countsForOnlyCopy(PeerId peer, ScopeId scope) {
     Optional<LocalMemberLog> log = scopes.logOf(scope);
-    if (log.isEmpty() || !storagePeers().isEmpty()) {
-      return counts(peer);
+    if (log.isEmpty() || !storagePeers().isEmpty() || withholds(peer, scope)) {
+      return counts(peer, scope);
     }
     return log.get()
         .state()
@@ -125,7 +144,7 @@ public final class DeletionPolicy {
    * relies on this device.
    */
   boolean accept(PeerId peer, ScopeId scope) {
-    if (isLeaving(scope) || PartialScopeRecord.exists(local.store(), scope)) {
+    if (!keepsWhole(scope)) {
       return false;
     }
     if (acceptsAsOrdinaryMember(peer, scope)) {
@@ -139,6 +158,10 @@ public final class DeletionPolicy {
     }
     recordHandOver(scope);
     return true;
+  }
+
+  boolean keepsWhole(ScopeId scope) {
+    return !isLeaving(scope) && !PartialScopeRecord.exists(local.store(), scope);
   }
 
   boolean isLeaving(ScopeId scope) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
  */
 final class DeletionRequest implements Acceptance.Request {
   /** The longest time for which a call waits for connected peers before it defers the deletion. */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+  static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
   private final ScopeId scope;
   private final DeletionPolicy policy;
@@ -37,8 +38,9 @@ final class DeletionRequest implements Acceptance.Request {
     this.scope = scope;
     this.policy = policy;
     this.listener = listener;
-    awaited = links.peersSharing(scope).stream().filter(policy::counts).collect(Collectors.toSet());
-    inquiry = inquiries.start(scope, Set.of(Flag.KEEP), policy::counts, this::onAnswer);
+    Predicate<PeerId> counts = peer -> policy.counts(peer, scope);
+    awaited = links.peersSharing(scope).stream().filter(counts).collect(Collectors.toSet());
+    inquiry = inquiries.start(scope, Set.of(Flag.KEEP), counts, this::onAnswer);
     inquiry.askAll();
     if (awaited.isEmpty()) {
       answered.complete(null);
@@ -50,7 +52,7 @@ final class DeletionRequest implements Acceptance.Request {
 
   private void onAnswer(Answer answer) {
     PeerId peer = answer.peer();
-    if (!answer.has(Flag.KEEP) || !policy.counts(peer)) {
+    if (!answer.has(Flag.KEEP) || !policy.counts(peer, scope)) {
       onFinished(peer);
     } else if (answer.isInSync()) {
       boolean coversAll = answer.hasAllLocalData() && policy.countsForOnlyCopy(peer, scope);

@@ -89,7 +89,8 @@ final class DocumentEntries {
       return NONE;
     }
     if (in[0] == ENTRIES) {
-      return answerEntries(local, scope.id(), Arrays.copyOfRange(in, 1, in.length), isMatching);
+      return answerEntries(
+          local, scope.id(), Arrays.copyOfRange(in, 1, in.length), isMatching, Integer.MAX_VALUE);
     }
     List<DocumentId> group = new ArrayList<>();
     for (int at = 1 + ID_BYTES; at + Long.BYTES <= in.length; at += Long.BYTES) {
@@ -101,8 +102,17 @@ final class DocumentEntries {
         : NONE;
   }
 
+  /** Answers a former member, who must not learn whether a document has changed. */
+  static Value.ByteString answerWithoutCounts(
+      LocalStore local, ScopeId scope, Value.ByteString question) {
+    byte[] in = question.bytes();
+    return in.length > ID_BYTES && in[0] == ENTRIES
+        ? answerEntries(local, scope, Arrays.copyOfRange(in, 1, in.length), any -> false, 0)
+        : NONE;
+  }
+
   private static Value.ByteString answerEntries(
-      LocalStore local, ScopeId scope, byte[] in, Predicate<DocumentId> isMatching) {
+      LocalStore local, ScopeId scope, byte[] in, Predicate<DocumentId> isMatching, int blocksMax) {
     ByteBuffer out = ByteBuffer.allocate(in.length / (2 * ID_BYTES) * ANSWER_BYTES);
     for (int at = 0; out.hasRemaining(); at += 2 * ID_BYTES) {
       DocumentId document = DocumentId.of(Arrays.copyOfRange(in, at, at + ID_BYTES));
@@ -120,7 +130,7 @@ final class DocumentEntries {
           (blocks > 0 && local.blocks().contains(document, block) ? HAS_BLOCK : 0)
               | (local.tombstones().isErased(scope, document) ? ERASED : 0)
               | (blocks > 0 && isMatching.test(document) ? MATCHING : 0);
-      out.put((byte) flags).putInt((int) Math.min(Integer.MAX_VALUE, blocks));
+      out.put((byte) flags).putInt((int) Math.min(blocksMax, blocks));
     }
     return wrap(out);
   }

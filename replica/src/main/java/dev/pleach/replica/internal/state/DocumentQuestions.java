@@ -166,7 +166,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
     }
 
     private CompletableFuture<Map<DocumentId, PeerCopy>> ask(PeerId peer) {
-      Set<Flag> flags = isForEviction && policy.counts(peer) ? Set.of(Flag.KEEP) : Set.of();
+      Set<Flag> flags = isForEviction && policy.counts(peer, scope) ? Set.of(Flag.KEEP) : Set.of();
       try {
         return links.answersAboutDocuments(peer)
             ? askInGroups(peer, flags)
@@ -309,7 +309,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
 
     private boolean accepts(Answer answer, DocumentId document) {
       return answer.has(Flag.KEEP)
-          && policy.counts(answer.peer())
+          && policy.counts(answer.peer(), scope)
           && (policy.countsForOnlyCopy(answer.peer(), scope)
               || !policy.mayBeOnlyCopy(scope, document));
     }

@@ -1,7 +1,9 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Accounts;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -283,14 +286,34 @@ final class MemberLogStatus
     return scopes
         .logOf(scope)
         .filter(log -> log.role().isEmpty() && !log.join().hasUnusedInvite())
-        .filter(this::isOutAfterOwnEntries)
+        .filter(log -> isOutAfterOwnEntries(log, log.self(), author::isLocal))
         .isPresent();
   }
 
+  /** Returns true if this device is a member, and a peer has ended its own membership. */
+  boolean hasSignedOut(PeerId peer, ScopeId scope) {
+    return scopes
+        .logOf(scope)
+        .filter(log -> log.role().isPresent() && isRemoved(peer, scope))
+        .filter(
+            log ->
+                isOutAfterOwnEntries(
+                    log,
+                    peer.key(),
+                    one -> log.state().device(one).equals(Optional.of(peer.key()))))
+        .isPresent();
+  }
+
+  /** Returns the scope over which this device can ask peers to keep the data of a scope. */
+  ScopeId scopeForRequests(ScopeId scope) {
+    return hasSignedOut(scope) ? scopes.logOf(scope).orElseThrow().name().scope() : scope;
+  }
+
   /** A device that an admin has removed was still a member after its last own entry. */
-  private boolean isOutAfterOwnEntries(LocalMemberLog log) {
-    MemberState state = log.log().afterLastEntryOf(author::isLocal);
-    return state.member(log.self()).isPresent() && state.role(log.self()).isEmpty();
+  private static boolean isOutAfterOwnEntries(
+      LocalMemberLog log, PublicKey device, Predicate<AuthorId> authors) {
+    MemberState state = log.log().afterLastEntryOf(authors);
+    return state.member(device).isPresent() && state.role(device).isEmpty();
   }
 
   @Override

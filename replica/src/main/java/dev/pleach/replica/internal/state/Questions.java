@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,6 +154,25 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
     }
     return enqueue(
         peer, new Question(scope, flags, Optional.empty(), entries, new CompletableFuture<>()));
+  }
+
+  /**
+   * Asks a peer to keep an attachment or some documents. A device that has signed out asks about a
+   * scope that the peer no longer shares.
+   */
+  CompletableFuture<Answer> askToKeep(
+      PeerId peer,
+      ScopeId scope,
+      Set<Flag> further,
+      Optional<LocalAttachment> attachment,
+      Value.ByteString documents) {
+    if (!links.sendsReports(peer)) {
+      return CompletableFuture.completedFuture(Answer.none(peer));
+    }
+    Set<Flag> flags = EnumSet.of(Flag.KEEP);
+    flags.addAll(further);
+    return enqueue(
+        peer, new Question(scope, flags, attachment, documents, new CompletableFuture<>()));
   }
 
   private CompletableFuture<Answer> enqueue(PeerId peer, Question question) {

@@ -30,7 +30,9 @@ final class Responder implements NoticeListener, PeerListener {
   private final ScopeReporter reporter;
   private final PendingWork work;
   private final DeletionPolicy policy;
-  private final AttachmentDelivery attachments;
+  private final AttachmentResponder attachments;
+  private final MemberLogStatus logs;
+  private final InactiveScopes inactive;
 
   /** For each connection, the numbers of the questions that wait for pending work. */
   private final Map<PeerId, Set<Long>> deferred = new HashMap<>();
@@ -44,7 +46,11 @@ final class Responder implements NoticeListener, PeerListener {
       ScopeReporter reporter,
       PendingWork work,
       DeletionPolicy policy,
-      AttachmentDelivery attachments) {
+      AttachmentResponder attachments,
+      MemberLogStatus logs,
+      InactiveScopes inactive) {
+    this.logs = logs;
+    this.inactive = inactive;
     this.local = local;
     this.stored = stored;
     this.partial = partial;
@@ -66,6 +72,12 @@ final class Responder implements NoticeListener, PeerListener {
   }
 
   private void onQuestion(PeerId peer, ScopeReport question) {
+    if (question.has(Flag.JOIN) && links.shares(peer, question.scope())) {
+      question
+          .attachment()
+          .ifPresent(
+              named -> inactive.onJoinRequested(question.scope(), ScopeId.of(named.id().bytes())));
+    }
     boolean needsKey = question.has(Flag.NEEDS_KEY) && links.shares(peer, question.scope());
     if (!question.has(Flag.WAIT) && !needsKey) {
       answer(peer, question);
@@ -74,9 +86,14 @@ final class Responder implements NoticeListener, PeerListener {
     Set<Long> numbers = deferred.computeIfAbsent(peer, any -> new HashSet<>());
     if (numbers.size() < Questions.SENT_MAX && numbers.add(question.number())) {
       CompletableFuture<Void> idle =
-          question.attachment().isPresent() && links.shares(peer, question.scope())
+          isAboutAttachment(question) && links.shares(peer, question.scope())
               ? work.afterDownloads(Optional.of(question.scope()))
               : work.afterJoins();
+      if (question.has(Flag.FETCH)
+          && (links.shares(peer, question.scope()) || isFromSignedOut(peer, question))) {
+        idle =
+            idle.thenCompose(done -> attachments.download(question)).exceptionally(failure -> null);
+      }
       if (needsKey) {
         idle = idle.thenCompose(done -> writeKeys(question.scope()));
       }
@@ -91,6 +108,17 @@ final class Responder implements NoticeListener, PeerListener {
     }
   }
 
+  private static boolean isAboutAttachment(ScopeReport question) {
+    return question.attachment().isPresent() && !question.has(Flag.JOIN);
+  }
+
+  /** A device that has signed out may still ask whether the members keep its data. */
+  private boolean isFromSignedOut(PeerId peer, ScopeReport question) {
+    return question.has(Flag.KEEP)
+        && !stored.isMemberLog(question.scope())
+        && logs.hasSignedOut(peer, question.scope());
+  }
+
   private CompletableFuture<Void> writeKeys(ScopeId log) {
     stored
         .events()
@@ -102,7 +130,14 @@ final class Responder implements NoticeListener, PeerListener {
     ScopeId scope = question.scope();
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     Value.ByteString documents = DocumentEntries.NONE;
-    if (links.shares(peer, scope)) {
+    if (isFromSignedOut(peer, question)) {
+      if (isAboutAttachment(question)) {
+        flags.addAll(attachments.answer(peer, question));
+      } else if (policy.accept(peer, scope)) {
+        flags.add(Flag.KEEP);
+        documents = DocumentEntries.answerWithoutCounts(local, scope, question.documents());
+      }
+    } else if (links.shares(peer, scope)) {
       documents =
           stored
               .scope(scope)
@@ -116,15 +151,11 @@ final class Responder implements NoticeListener, PeerListener {
               .orElse(DocumentEntries.NONE);
       // The question comes first, because the peer may be about to delete the only complete copy.
       Answer unused = reporter.receive(peer, question);
-      boolean keeps = question.has(Flag.KEEP) && policy.accept(peer, scope);
-      if (keeps) {
+      if (isAboutAttachment(question)) {
+        flags.addAll(attachments.answer(peer, question));
+      } else if (question.has(Flag.KEEP) && policy.accept(peer, scope)) {
         flags.add(Flag.KEEP);
         reporter.onReleased(peer, scope);
-      }
-      if (question.attachment().filter(one -> attachments.confirm(scope, one, keeps)).isPresent()) {
-        flags.add(Flag.HAS_ATTACHMENT);
-      } else if (question.attachment().filter(attachments::isUnreferenced).isPresent()) {
-        flags.add(Flag.UNREFERENCED);
       }
     } else if (question.has(Flag.REDIRECT) && stored.scope(scope).isEmpty()) {
       documents = Redirects.read(local.store(), scope);

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.sync.Sum128;
@@ -15,8 +16,9 @@ import java.util.Set;
  * (docs/spec/wire.md#reports).
  *
  * @param number identifies a question, and is repeated in its answer
- * @param attachment the attachment that a question is about
- * @param documents the {@link DocumentEntries}, if the report has the flag {@link Flag#DOCUMENTS}
+ * @param attachment the attachment that a question is about, or the scope of {@link Flag#JOIN}
+ * @param documents the {@link DocumentEntries}, if the report has the flag {@link Flag#DOCUMENTS}.
+ *     After an attachment, the id of a document that references the attachment may follow.
  */
 record ScopeReport(
     long number,
@@ -55,7 +57,10 @@ record ScopeReport(
     DECLINES,
     /** Entries about single documents take the place of the attachment. */
     DOCUMENTS,
-    /** The scope is a member log, and the sender stores the attachments of its database. */
+    /**
+     * The scope is a member log or a public scope, and the sender hosts the attachments of its
+     * database.
+     */
     HOSTS_ATTACHMENTS,
     /**
      * The scope is a member log, and the sender of the question lacks a content key or waits to
@@ -67,7 +72,14 @@ record ScopeReport(
      */
     REDIRECT,
     /** The sender has seen the attachment in a document, and no document references it any more. */
-    UNREFERENCED
+    UNREFERENCED,
+    /** The receiver downloads the attachment before it answers, if the receiver has the space. */
+    FETCH,
+    /**
+     * The scope is a catalogue, and the id of another scope takes the place of the attachment. The
+     * receiver joins that scope if the scope belongs to a dropped collection.
+     */
+    JOIN
   }
 
   ScopeReport(
@@ -84,7 +96,15 @@ record ScopeReport(
     all.addAll(flags);
     return entries.length() == 0
         ? this
-        : new ScopeReport(number, scope, all, digest, Optional.empty(), entries);
+        : new ScopeReport(
+            number, scope, attachment.isPresent() ? flags : all, digest, attachment, entries);
+  }
+
+  /** Returns the document that references the attachment, if the sender has named one. */
+  Optional<DocumentId> referrer() {
+    return attachment
+        .filter(any -> documents.length() == ID_BYTES)
+        .map(any -> DocumentId.of(documents.bytes()));
   }
 
   boolean has(Flag flag) {
@@ -94,7 +114,7 @@ record ScopeReport(
   byte[] encode() {
     ByteBuffer out =
         ByteBuffer.allocate(
-            BYTES_MIN + (attachment.isPresent() ? ATTACHMENT_BYTES : documents.length()));
+            BYTES_MIN + (attachment.isPresent() ? ATTACHMENT_BYTES : 0) + documents.length());
     int bits = flags.stream().mapToInt(flag -> 1 << flag.ordinal()).sum();
     out.putLong(number).put(scope.bytes()).putShort((short) bits).put(digest.bytes());
     attachment.ifPresent(one -> out.put(one.id().bytes()).putLong(one.bytes()));
@@ -127,7 +147,11 @@ record ScopeReport(
         in.remaining() < ATTACHMENT_BYTES
             ? Optional.empty()
             : Optional.of(new LocalAttachment(Digest.of(read(in, ID_BYTES)), in.getLong()));
-    return Optional.of(new ScopeReport(number, scope, flags, digest, attachment));
+    Value.ByteString referrer =
+        attachment.isPresent() && in.remaining() >= ID_BYTES
+            ? (Value.ByteString) Value.of(read(in, ID_BYTES))
+            : DocumentEntries.NONE;
+    return Optional.of(new ScopeReport(number, scope, flags, digest, attachment, referrer));
   }
 
   private static byte[] read(ByteBuffer in, int length) {

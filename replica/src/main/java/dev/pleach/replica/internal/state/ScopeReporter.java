@@ -38,6 +38,7 @@ final class ScopeReporter
   private final PeerLinks links;
   private final PeerNotices notices;
   private final QuotaEnforcer quotas;
+  private final AttachmentHosts hosts;
 
   /** For each connected peer, why the peer will not keep the changes in a scope. */
   private final Map<PeerId, Map<ScopeId, SyncReason>> refusals = new HashMap<>();
@@ -50,7 +51,9 @@ final class ScopeReporter
       StoredReplica stored,
       PeerLinks links,
       PeerNotices notices,
-      QuotaEnforcer quotas) {
+      QuotaEnforcer quotas,
+      AttachmentHosts hosts) {
+    this.hosts = hosts;
     this.local = local;
     this.stored = stored;
     this.links = links;
@@ -86,7 +89,7 @@ final class ScopeReporter
               && stored.completeness().isComplete(scope)) {
             flags.add(Flag.COMPLETE);
           }
-          if (quotas.attachmentQuota(scope).isPresent()) {
+          if (hosts.isAnnounced(scope)) {
             flags.add(Flag.HOSTS_ATTACHMENTS);
           }
           if (quotas.hasRefused(scope)) {
@@ -113,12 +116,12 @@ final class ScopeReporter
       stored.events().notifyPeerListeners(listener -> listener.peerDeclined(peer, scope));
     }
     if (state == null || !theirs.has(Flag.SHARES)) {
-      return new Answer(
-          peer,
-          theirs.has(Flag.DECLINES) ? Set.of(Flag.DECLINES) : Set.of(),
-          OptionalLong.empty(),
-          false);
+      Set<Flag> flags =
+          EnumSet.of(Flag.DECLINES, Flag.KEEP, Flag.HAS_ATTACHMENT, Flag.UNREFERENCED);
+      flags.retainAll(theirs.flags());
+      return new Answer(peer, flags, OptionalLong.empty(), false);
     }
+    hosts.onReport(peer, scope, theirs.has(Flag.HOSTS_ATTACHMENTS));
     if (theirs.has(Flag.OVER_QUOTA)) {
       recordRefusal(peer, scope, SyncReason.QUOTA);
     }

@@ -7,6 +7,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerSyncState;
+import dev.pleach.replica.RemovalReason;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncReason;
@@ -49,6 +50,8 @@ public final class SyncDiagnosis {
   private final MemberLogStatus logs;
   private final CompletenessChecker completeness;
   private final PendingWork work;
+  private final InactiveScopes inactive;
+  private final StorageDelivery storages;
   private final Function<ScopeMembership, Optional<ScopeId>> commonScopes;
 
   SyncDiagnosis(
@@ -65,7 +68,11 @@ public final class SyncDiagnosis {
       MemberLogStatus logs,
       CompletenessChecker completeness,
       PendingWork work,
+      InactiveScopes inactive,
+      StorageDelivery storages,
       Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
+    this.inactive = inactive;
+    this.storages = storages;
     this.completeness = completeness;
     this.logs = logs;
     this.work = work;
@@ -116,12 +123,12 @@ public final class SyncDiagnosis {
                       .or(() -> localReason(joined));
               Optional<Instant> lastSync =
                   joined.stream()
-                      .filter(scope -> !stored.isMemberLog(scope))
+                      .filter(scope -> !stored.isMemberLog(scope) && isActive(scope))
                       .flatMap(scope -> stored.lastSyncTime(scope).stream())
                       .min(Comparator.naturalOrder());
               Set<ScopeId> incomplete =
                   joined.stream()
-                      .filter(scope -> !hasEverything(scope))
+                      .filter(scope -> isActive(scope) && !hasEverything(scope))
                       .collect(Collectors.toSet());
               return new SyncStates.Summary(
                   documents,
@@ -129,8 +136,59 @@ public final class SyncDiagnosis {
                   incomplete,
                   lastSync,
                   reason,
-                  peersWithFormerRules(joined));
+                  peersWithFormerRules(joined),
+                  isInLocalFolder(all, documents));
             });
+  }
+
+  /** An inactive scope has to deliver its data, but need not be complete or current. */
+  private boolean isActive(ScopeId scope) {
+    return !inactive.contains(scope);
+  }
+
+  /** Returns true if a folder on this device has all unsent documents and attachments. */
+  private boolean isInLocalFolder(Set<ScopeId> all, Map<ScopeId, Long> unsentDocuments) {
+    return unsentDocuments.entrySet().stream()
+            .allMatch(one -> one.getValue() == unsent.countInLocalFolder(one.getKey()))
+        && all.stream()
+            .flatMap(scope -> attachments.unsent(scope).stream())
+            .allMatch(storages::isInLocalFolder);
+  }
+
+  /**
+   * Returns the reason why a scope is still leaving.
+   *
+   * @param lacksReceipts true if the last attempt has lacked only receipts for attachments
+   */
+  public RemovalReason removalReason(ScopeId scope, boolean lacksReceipts) {
+    List<PeerId> peers = links.peersSharing(logs.scopeForRequests(scope));
+    boolean isRemoved =
+        scopes
+            .logOf(scope)
+            .flatMap(log -> log.join().exclusion())
+            .equals(Optional.of(SyncReason.REMOVED));
+    if (isRemoved && !logs.hasSignedOut(scope)) {
+      return RemovalReason.REMOVED;
+    }
+    if (attachments.hasPendingUploads(scope, false)) {
+      return RemovalReason.UPLOAD_NEEDED;
+    }
+    if (peers.stream().noneMatch(peer -> policy.countsForOnlyCopy(peer, scope))) {
+      if (stored.writtenToLocalFolderUpTo(scope).isPresent()) {
+        return RemovalReason.FOLDER_NOT_READ;
+      }
+      if (!peers.isEmpty()) {
+        return RemovalReason.STORAGE_PEER_NEEDED;
+      }
+    }
+    if (peers.isEmpty()) {
+      return links
+              .peersSharing(inactive.catalogueOf(scope).orElseGet(() -> commonScopeOf(scope)))
+              .isEmpty()
+          ? RemovalReason.NO_PEER
+          : RemovalReason.NOT_ACCEPTED;
+    }
+    return lacksReceipts ? RemovalReason.ATTACHMENTS_NOT_ACCEPTED : RemovalReason.NOT_ACCEPTED;
   }
 
   private List<PeerId> peersWithFormerRules(List<ScopeId> joined) {
@@ -230,7 +288,7 @@ public final class SyncDiagnosis {
           && receivers.stream().noneMatch(peer -> policy.countsForOnlyCopy(peer, scope))) {
         return Optional.of(SyncReason.STORAGE_PEER_NEEDED);
       }
-      return Optional.of(SyncReason.NO_SOURCE).filter(any -> lacksSource(scope));
+      return Optional.of(SyncReason.NO_SOURCE).filter(any -> isActive(scope) && lacksSource(scope));
     }
     return receivers.stream()
         .flatMap(peer -> reporter.refusal(peer, scope).stream())
@@ -323,6 +381,7 @@ public final class SyncDiagnosis {
                 if (!stored.completeness().isComplete(scope)
                     && !partial.isPartial(scope)
                     && !policy.isLeaving(scope)
+                    && isActive(scope)
                     && isSelected(selections, scope, Direction.PUSH)) {
                   gaps.put(scope, "no source with the whole collection has been reached");
                 }
@@ -340,8 +399,11 @@ public final class SyncDiagnosis {
               partial
                   .incompleteScopes()
                   .forEach(
-                      (scope, coverage) ->
-                          gaps.put(scope, "the coverage of the subscriptions is " + coverage));
+                      (scope, coverage) -> {
+                        if (isActive(scope)) {
+                          gaps.put(scope, "the coverage of the subscriptions is " + coverage);
+                        }
+                      });
               // After a sign-out, this device receives nothing, but must still send its changes.
               gaps.keySet().removeIf(logs::hasSignedOut);
               unsynced.stream()
@@ -364,7 +426,12 @@ public final class SyncDiagnosis {
   }
 
   ScopeId commonScopeOf(ScopeId scope) {
-    return scopes.find(scope).flatMap(commonScopes).orElse(scope);
+    // The directory no longer knows a database that is leaving.
+    return scopes
+        .find(scope)
+        .flatMap(commonScopes)
+        .or(() -> scopes.logOf(scope).map(log -> log.name().scope()))
+        .orElse(scope);
   }
 
   /** A database that only this device has ever had is no gap either. */

@@ -5,6 +5,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MissingData;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.ScopeDirectory;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
@@ -65,6 +66,11 @@ public final class SyncStateService {
   private final CompletenessChecker completeness;
   private final SyncDiagnosis diagnosis;
   private final DepartureDetector departures;
+  private final LocalStore local;
+  private final AttachmentHosts attachmentHosts;
+  private final AttachmentReceipts receipts;
+  private final StorageDelivery storages;
+  private final InactiveScopes inactive;
 
   /**
    * Creates the components, and registers their listeners.
@@ -86,8 +92,9 @@ public final class SyncStateService {
       HostedChunks hosted,
       Supplier<Optional<AttachmentGc>> collector,
       Supplier<Set<ScopeId>> waitingScopes,
-      Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
+      ScopeDirectory directory) {
     this.executor = executor;
+    this.local = local;
     this.jobs = jobs;
     this.stored = stored;
     links = network.links();
@@ -96,8 +103,11 @@ public final class SyncStateService {
     PeerNotices notices = network.notices();
     this.replicators = replicators;
     work = new PendingWork(executor);
-    policy = new DeletionPolicy(local, scopes, author);
-    var reporter = new ScopeReporter(local, stored, links, notices, quotas);
+    policy = new DeletionPolicy(local, scopes, author, links, replicators);
+    attachmentHosts =
+        new AttachmentHosts(
+            local.store(), scopes, quotas, hosted, collector, directory::commonScopeOf);
+    var reporter = new ScopeReporter(local, stored, links, notices, quotas, attachmentHosts);
     var earlierPeers = new EarlierPeers(executor, links, notices, updater, local.rows(), reporter);
     questions = new Questions(executor, links, notices, reporter, earlierPeers);
     inquiries = new Inquiries(executor, links, questions);
@@ -110,12 +120,35 @@ public final class SyncStateService {
 
     attachments =
         new AttachmentDelivery(
-            executor, jobs, stored.events(), links, questions, policy, uploader, collector);
+            executor,
+            jobs,
+            stored.events(),
+            links,
+            questions,
+            policy,
+            uploader,
+            attachmentHosts,
+            collector);
+    storages = new StorageDelivery(stored.events(), attachments, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
     logs = new MemberLogStatus(jobs, local, scopes, author);
     unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
     completeness = new CompletenessChecker(executor, stored, scopes, links, questions, inquiries);
-    diagnosis = newDiagnosis(scopes, reporter, commonScopes);
+    receipts =
+        new AttachmentReceipts(
+            stored, links, questions, policy, logs, attachmentHosts, uploader, collector);
+    inactive =
+        new InactiveScopes(
+            executor,
+            scopes,
+            links,
+            questions,
+            policy,
+            unsent,
+            attachments,
+            work,
+            directory::joinIfDropped);
+    diagnosis = newDiagnosis(scopes, reporter, directory::commonScopeOf);
     departures =
         new DepartureDetector(
             local.store(),
@@ -126,14 +159,30 @@ public final class SyncStateService {
             questions,
             work,
             diagnosis::commonScopeOf);
-    var responder =
-        new Responder(local, stored, partial, links, notices, reporter, work, policy, attachments);
+    var responder = newResponder(notices, reporter, collector, directory);
     ReplicaEvents events = stored.events();
     events.addListener(ListenerOrder.HOSTING_REQUESTS, requests);
     events.addListener(ListenerOrder.SCOPE_REPORTER, reporter);
     events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
     events.addListener(ListenerOrder.RESPONDER, responder);
     addListeners(events, new HostReplicators(local.store(), scopes, replicators, departures));
+  }
+
+  private Responder newResponder(
+      PeerNotices notices,
+      ScopeReporter reporter,
+      Supplier<Optional<AttachmentGc>> collector,
+      ScopeDirectory directory) {
+    var answers =
+        new AttachmentResponder(
+            local,
+            stored.events(),
+            policy,
+            attachmentHosts,
+            collector,
+            directory::hasRoomForAttachments);
+    return new Responder(
+        local, stored, partial, links, notices, reporter, work, policy, answers, logs, inactive);
   }
 
   private SyncDiagnosis newDiagnosis(
@@ -154,12 +203,16 @@ public final class SyncStateService {
         logs,
         completeness,
         work,
+        inactive,
+        storages,
         commonScopes);
   }
 
   private void addListeners(ReplicaEvents events, HostReplicators hosts) {
     events.addObserver(hosts);
     events.addObserver(departures);
+    events.addObserver(attachmentHosts);
+    events.addObserver(inactive);
     events.addObserver(
         new ConfirmationChecker(executor, stored, links, questions, inquiries, departures));
     events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, attachments.uploader());
@@ -194,6 +247,27 @@ public final class SyncStateService {
 
   public AttachmentDelivery attachments() {
     return attachments;
+  }
+
+  public AttachmentHosts attachmentHosts() {
+    return attachmentHosts;
+  }
+
+  public AttachmentReceipts receipts() {
+    return receipts;
+  }
+
+  public StorageDelivery storages() {
+    return storages;
+  }
+
+  public InactiveScopes inactive() {
+    return inactive;
+  }
+
+  /** Returns true if a connected peer could accept the data of a scope. */
+  public boolean hasPeerFor(ScopeId scope) {
+    return !links.peersSharing(logs.scopeForRequests(scope)).isEmpty();
   }
 
   public InSyncWaits waits() {
@@ -232,7 +306,20 @@ public final class SyncStateService {
    */
   public Acceptance.Request request(
       ScopeId scope, Function<Acceptance, CompletionStage<?>> listener) {
-    return new DeletionRequest(scope, executor, links, inquiries, policy, listener);
+    ScopeId shared = logs.scopeForRequests(scope);
+    return shared.equals(scope)
+        ? new DeletionRequest(scope, executor, links, inquiries, policy, listener)
+        : new SignedOutRequest(
+            scope,
+            shared,
+            peer -> stored.isVisibleTo(scope, peer.key()),
+            executor,
+            local,
+            links,
+            questions,
+            inquiries,
+            policy,
+            listener);
   }
 
   /** Dials the absent peers, and completes the result when the sync ends. */

@@ -141,7 +141,7 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
     boolean isRestored =
         stored.completeness().hasRecord(scope)
             && stored.completeness().isComplete(scope)
-            && stored.lastSyncTime(scope).isEmpty();
+            && !stored.hasReachedOtherCopy(scope);
     tracked.loaded =
         jobs.runNow(
             JobRunner.Policy.CONTINUOUS,
@@ -215,6 +215,14 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
               tracked.edits.values().removeIf(sequence -> sequence <= sent);
             });
     return tracked.edits.keySet();
+  }
+
+  /** Returns how many of the unsent documents are in a folder that no other device has read. */
+  long countInLocalFolder(ScopeId scope) {
+    long written = stored.writtenToLocalFolderUpTo(scope).orElse(-1L);
+    return Optional.ofNullable(scopes.get(scope))
+        .map(tracked -> tracked.edits.values().stream().filter(edit -> edit <= written).count())
+        .orElse(0L);
   }
 
   @Override

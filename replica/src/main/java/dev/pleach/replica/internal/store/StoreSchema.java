@@ -232,6 +232,14 @@ public final class StoreSchema {
     /** Scopes that this device leaves as soon as their changes are sent. */
     public static final String LEAVING_SCOPES = "leaving/";
 
+    /**
+     * The requested and the granted receipts for the scopes of a database that is being deleted.
+     */
+    public static final String SCOPE_RECEIPTS = "receipt/";
+
+    /** A peer that hosts the attachments of each public database. */
+    public static final String PUBLIC_HOSTS = "public-host/";
+
     /** Scopes of which this device stores only some documents. */
     public static final String PARTIAL_SCOPES = "partial/";
 

@@ -4,10 +4,15 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.Paths;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Parses the folder addresses that users type. */
 final class FolderAddress {
   private static final String SCHEME = "folder:";
+  private static final Pattern OPTION = Pattern.compile("(?i)\\s*\\?saved=([^/\\\\]*)$");
 
   private FolderAddress() {}
 
@@ -17,7 +22,8 @@ final class FolderAddress {
    * @throws IllegalArgumentException if the address does not specify a folder
    */
   static Path parse(String address) {
-    String path = address.startsWith(SCHEME) ? address.substring(SCHEME.length()).strip() : "";
+    String plain = OPTION.matcher(address).replaceFirst("");
+    String path = plain.startsWith(SCHEME) ? plain.substring(SCHEME.length()).strip() : "";
     if (path.isEmpty()) {
       throw invalidAddress(address, "names no folder");
     }
@@ -37,6 +43,26 @@ final class FolderAddress {
     } catch (InvalidPathException e) {
       throw invalidAddress(address, "names no folder: " + e.getMessage());
     }
+  }
+
+  /**
+   * Returns true if the address says that work is saved only when another device has read the
+   * folder, false if writing is enough, and empty if the address has no such option.
+   *
+   * @throws IllegalArgumentException if the option has an unknown value
+   */
+  static Optional<Boolean> needsReader(String address) {
+    Matcher option = OPTION.matcher(address);
+    if (!option.find()) {
+      return Optional.empty();
+    }
+    return switch (option.group(1).strip().toLowerCase(Locale.ROOT)) {
+      case "read" -> Optional.of(true);
+      case "written" -> Optional.of(false);
+      default ->
+          throw invalidAddress(
+              address, "has an unknown option: write ?saved=read or ?saved=written");
+    };
   }
 
   private static IllegalArgumentException invalidAddress(String address, String reason) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Stores contents as files that are named by their digest. The content with the digest {@code
@@ -15,10 +16,17 @@ import java.util.Optional;
  */
 final class FolderContentStore implements ContentStore {
   private final Folder folder;
+  private final BooleanSupplier isOnThisDevice;
   private volatile boolean isClosed;
 
-  FolderContentStore(Folder folder) {
+  FolderContentStore(Folder folder, BooleanSupplier isOnThisDevice) {
     this.folder = folder;
+    this.isOnThisDevice = isOnThisDevice;
+  }
+
+  @Override
+  public boolean isOnThisDevice() {
+    return isOnThisDevice.getAsBoolean();
   }
 
   private Path file(Digest name) {

@@ -5,12 +5,18 @@ import dev.pleach.port.RemoteStorageProvider;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Opens a folder as remote storage. The folder can be on a removable drive or on a server, or a
  * tool such as Dropbox, Nextcloud or Syncthing can synchronize it between devices. An address looks
  * like {@code folder:/home/ann/notes}, {@code folder:~/notes} or {@code folder:C:\Users\ann\notes},
  * or is relative to the working directory.
+ *
+ * <p>A folder on the volume of the data folder or of the home directory is {@linkplain
+ * dev.pleach.port.ContentStore#isOnThisDevice on this device}. The suffix {@code ?saved=read} of an
+ * address declares a folder to be on this device, and {@code ?saved=written} declares the opposite.
  *
  * <p>The first call to the storage creates a missing folder if its parent exists. While the folder
  * cannot be created, and whenever it has disappeared, calls throw {@link
@@ -31,8 +37,22 @@ public final class FolderStorageProvider implements RemoteStorageProvider {
 
   @Override
   public RemoteStorage open(String address) {
-    Folder folder = new Folder(FolderAddress.parse(address), MOUNT_ROOTS);
+    return open(address, Paths.get(""));
+  }
+
+  @Override
+  public RemoteStorage open(String address, Path dataFolder) {
+    Optional<Boolean> needsReader = FolderAddress.needsReader(address);
+    Path root = FolderAddress.parse(address);
+    Folder folder = new Folder(root, MOUNT_ROOTS);
+    BooleanSupplier isOnThisDevice =
+        needsReader.isPresent()
+            ? needsReader::get
+            : new OwnVolumeCheck(
+                root, List.of(dataFolder, Paths.get(System.getProperty("user.home", ""))));
     return new RemoteStorage(
-        "folder:" + folder, new FolderContentStore(folder), new FolderRecordStore(folder));
+        "folder:" + folder,
+        new FolderContentStore(folder, isOnThisDevice),
+        new FolderRecordStore(folder));
   }
 }

@@ -1,0 +1,109 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.DeletionPermit;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Stores the receipts for the scopes of a database that is being deleted. The documents of all
+ * scopes stay until the last scope has its receipt. A receipt stays valid meanwhile, because this
+ * device has left the scope, and so no peer can come to rely on this device.
+ *
+ * <p>The state record {@code receipt/<scope>} is empty while the receipt is requested. The record
+ * then contains the last commit that the receipt covers (8 bytes), or the byte 1 if the application
+ * has given the data up. Must be used only on the engine thread.
+ */
+final class ScopeReceipts {
+  private static final String RECORD = StoreSchema.Records.SCOPE_RECEIPTS;
+  private static final byte[] REQUESTED = {};
+  private static final byte[] GIVEN_UP = {1};
+
+  private final LocalStore local;
+
+  ScopeReceipts(LocalStore local) {
+    this.local = local;
+  }
+
+  static StateRecord request(ScopeId scope) {
+    return StateRecord.put(RECORD + scope.hex(), REQUESTED);
+  }
+
+  static StateRecord removal(ScopeId scope) {
+    return StateRecord.delete(RECORD + scope.hex());
+  }
+
+  private Optional<byte[]> read(ScopeId scope) {
+    return local.store().states().get(RECORD + scope.hex());
+  }
+
+  boolean isRequested(ScopeId scope) {
+    return read(scope).isPresent();
+  }
+
+  /** Records that other holders have accepted all that a scope contains now. */
+  void grant(ScopeId scope) {
+    long commit = CommitSequence.read(local.store().indexes()).current();
+    write(
+        StateRecord.put(
+            RECORD + scope.hex(), ByteBuffer.allocate(Long.BYTES).putLong(commit).array()));
+  }
+
+  /** Records that the application has given up the data of a scope with a requested receipt. */
+  void giveUp(ScopeId scope) {
+    if (isRequested(scope)) {
+      write(StateRecord.put(RECORD + scope.hex(), GIVEN_UP));
+    }
+  }
+
+  void cancel(ScopeId scope) {
+    if (isRequested(scope)) {
+      write(removal(scope));
+    }
+  }
+
+  /** Returns the permit to delete a scope that was left, unless the scope has changed since. */
+  Optional<DeletionPermit> permitFor(ScopeId scope) {
+    byte[] value = read(scope).orElse(REQUESTED);
+    if (Arrays.equals(value, GIVEN_UP)) {
+      return Optional.of(DeletionPermit.WithoutReceipt.DISCARD);
+    }
+    return value.length == Long.BYTES && !hasChanged(scope, ByteBuffer.wrap(value).getLong())
+        ? Optional.of(receiptFor(scope))
+        : Optional.empty();
+  }
+
+  static DeletionPermit receiptFor(ScopeId scope) {
+    return new DeletionPermit.Receipt(Set.of(Digest.of(scope.bytes())));
+  }
+
+  private boolean hasChanged(ScopeId scope, long afterCommit) {
+    return !new ChangeLog(local.store().indexes())
+        .changes(scope, ChangeLog.positionAfter(afterCommit), 1)
+        .documents()
+        .isEmpty();
+  }
+
+  /** Ignores the erasure list, which a deletion retains, and documents that are being deleted. */
+  boolean hasDocuments(ScopeId scope) {
+    DocumentId erasures = ScopeMembership.erasureListName(scope).documentId();
+    return !local.rows().pageOfScope(scope, new byte[0], 2).stream().allMatch(erasures::equals)
+        && local.store().states().get(StoreSchema.Records.PENDING_DISCARDS + scope.hex()).isEmpty();
+  }
+
+  private void write(StateRecord record) {
+    local.store().commit(Batch.ofStates(List.of(record)));
+  }
+}

@@ -1,0 +1,146 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.BlockKey;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.RowKeys;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Asks the members to keep the data of one scope after this device has signed out. The members no
+ * longer sync the scope with this device, so the request names the heads of each document. Must be
+ * used only on the engine thread.
+ */
+final class SignedOutRequest implements Acceptance.Request {
+  private static final int DOCUMENTS_PER_PAGE = 256;
+
+  private final ScopeId scope;
+  private final LocalStore local;
+  private final Questions questions;
+  private final DeletionPolicy policy;
+  private final Function<Acceptance, CompletionStage<?>> listener;
+  private final Inquiries.Inquiry inquiry;
+  private final Set<PeerId> awaited;
+  private final Set<PeerId> running = new HashSet<>();
+  private final CompletableFuture<Void> answered = new CompletableFuture<>();
+  private boolean isClosed;
+
+  /**
+   * Starts the request.
+   *
+   * @param log the member log, which the members still sync with this device
+   * @param isMember tests whether a peer syncs the scope with other members
+   */
+  SignedOutRequest(
+      ScopeId scope,
+      ScopeId log,
+      Predicate<PeerId> isMember,
+      Scheduler scheduler,
+      LocalStore local,
+      PeerLinks links,
+      Questions questions,
+      Inquiries inquiries,
+      DeletionPolicy policy,
+      Function<Acceptance, CompletionStage<?>> listener) {
+    this.scope = scope;
+    this.local = local;
+    this.questions = questions;
+    this.policy = policy;
+    this.listener = listener;
+    Predicate<PeerId> counts =
+        isMember.and(peer -> links.answersAboutDocuments(peer) && policy.counts(peer, scope));
+    awaited = links.peersSharing(log).stream().filter(counts).collect(Collectors.toSet());
+    inquiry = inquiries.start(log, Set.of(), counts, this::onLogAnswer);
+    inquiry.askAll();
+    if (awaited.isEmpty()) {
+      answered.complete(null);
+    } else {
+      var unused =
+          answered.thenRun(
+              scheduler.runAfter(DeletionRequest.WAIT_MAX, () -> answered.complete(null))::cancel);
+    }
+  }
+
+  private void onLogAnswer(Answer answer) {
+    PeerId peer = answer.peer();
+    if (answer.isInSync() && running.add(peer)) {
+      long upTo = CommitSequence.read(local.store().indexes()).current();
+      var unused =
+          CompletableFuture.completedFuture(new byte[0])
+              .thenCompose(from -> askFrom(peer, from))
+              .thenCompose(
+                  hasAll ->
+                      hasAll && !isClosed
+                          ? listener
+                              .apply(
+                                  new Acceptance(peer, upTo, policy.countsForOnlyCopy(peer, scope)))
+                              .thenRun(() -> {})
+                          : CompletableFuture.completedFuture(null))
+              .whenComplete((done, failure) -> onFinished(peer));
+    }
+  }
+
+  /** Completes with true if the peer keeps the documents from a key on. */
+  private CompletableFuture<Boolean> askFrom(PeerId peer, byte[] from) {
+    List<DocumentId> page = local.rows().pageOfScope(scope, from, DOCUMENTS_PER_PAGE);
+    List<BlockKey> heads = DocumentEntries.heads(local, page);
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(!isClosed);
+    for (int at = 0; at < heads.size() && !isClosed; at += DocumentEntries.COUNT_MAX) {
+      List<BlockKey> asked =
+          heads.subList(at, Math.min(heads.size(), at + DocumentEntries.COUNT_MAX));
+      all =
+          all.thenCombine(
+              questions.askToKeep(
+                  peer, scope, Set.of(), Optional.empty(), DocumentEntries.encodeQuestion(asked)),
+              (before, answer) -> before && keepsAll(answer, asked.size()));
+    }
+    Optional<byte[]> next = RowKeys.afterPage(page, DOCUMENTS_PER_PAGE);
+    return all.thenCompose(
+        hasAll ->
+            hasAll && next.isPresent()
+                ? askFrom(peer, next.get())
+                : CompletableFuture.completedFuture(hasAll));
+  }
+
+  private static boolean keepsAll(Answer answer, int count) {
+    List<DocumentEntries.Status> statuses = DocumentEntries.decodeAnswer(answer.documents());
+    return answer.has(Flag.KEEP)
+        && statuses.size() == count
+        && statuses.stream().allMatch(status -> status.hasBlock() || status.isErased());
+  }
+
+  private void onFinished(PeerId peer) {
+    running.remove(peer);
+    awaited.remove(peer);
+    if (awaited.isEmpty()) {
+      answered.complete(null);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> answered() {
+    return answered;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    inquiry.close();
+    answered.complete(null);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.event.ReplicaEvents;
+import dev.pleach.replica.internal.event.SyncStateListener;
+import dev.pleach.replica.internal.remote.UnsentAttachments;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Tells the remote storages which attachments are unsent, and records their progress. Must be used
+ * only on the engine thread.
+ */
+public final class StorageDelivery implements UnsentAttachments {
+  private final ReplicaEvents events;
+  private final AttachmentDelivery attachments;
+  private final Supplier<Optional<AttachmentGc>> collector;
+
+  /** The unsent attachments that the last upload to a folder on this device has covered. */
+  private Set<Digest> inLocalFolder = Set.of();
+
+  StorageDelivery(
+      ReplicaEvents events,
+      AttachmentDelivery attachments,
+      Supplier<Optional<AttachmentGc>> collector) {
+    this.events = events;
+    this.attachments = attachments;
+    this.collector = collector;
+  }
+
+  private AttachmentGc collector() {
+    return collector.get().orElseThrow();
+  }
+
+  @Override
+  public Map<ScopeId, List<Digest>> list() {
+    Map<ScopeId, List<Digest>> found = new TreeMap<>();
+    for (ScopeId scope : attachments.scopesWithUnsent()) {
+      found.put(
+          scope,
+          attachments.unsent(scope).stream()
+              .filter(collector().localAttachments()::isStored)
+              .map(LocalAttachment::id)
+              .toList());
+    }
+    return found;
+  }
+
+  @Override
+  public Map<Digest, Integer> chunksOf(Digest id, Optional<Digest> after, int max) {
+    return collector().inventory().chunkLengthsOf(id, after, max);
+  }
+
+  @Override
+  public void onDelivered(List<Digest> ids) {
+    if (!ids.isEmpty() && collector.get().isPresent()) {
+      collector().localAttachments().markDelivered(ids);
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    }
+  }
+
+  @Override
+  public void onWrittenToLocalFolder(List<Digest> ids) {
+    Set<Digest> before = inLocalFolder;
+    inLocalFolder = Set.copyOf(ids);
+    if (!inLocalFolder.equals(before)) {
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    }
+  }
+
+  boolean isInLocalFolder(LocalAttachment attachment) {
+    return inLocalFolder.contains(attachment.id());
+  }
+}
