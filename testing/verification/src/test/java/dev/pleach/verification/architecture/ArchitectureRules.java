@@ -334,6 +334,16 @@ final class ArchitectureRules {
         .as("7. no callback is set after construction");
   }
 
+  /** Rule 7, part 5: only the {@link DeletionGates} delete documents and attachments. */
+  ArchRule deletionsNeedAPermit() {
+    return noClasses()
+        .that()
+        .resideInAnyPackage(in("replica"), in("docdb"), in("node"), in("browser"))
+        .should()
+        .accessTargetWhere(DeletionGates.isForbidden())
+        .as("7. only the deletion gates delete documents and attachments");
+  }
+
   /** Rule 8: untrusted input never determines which class is instantiated. */
   ArchRule noPolymorphicDeserialisation() {
     return noClasses()

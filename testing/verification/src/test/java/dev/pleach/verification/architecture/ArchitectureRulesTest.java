@@ -56,6 +56,7 @@ class ArchitectureRulesTest {
         broken("openstate", ArchitectureRules::noMutablePublicOrStaticFields, "HasStaticCounter"),
         broken("staticmutable", ArchitectureRules::noStaticMutableTypes, "HasStaticMap"),
         broken("latecallback", ArchitectureRules::noLateCallbacks, "HasCallbackSetter.listener"),
+        broken("deletion", ArchitectureRules::deletionsNeedAPermit, "DeletesAfterAStatus"),
         broken("deserialise", ArchitectureRules::noPolymorphicDeserialisation, "ReadsObjects"),
         broken("testlibrary", ArchitectureRules::noTestLibraryInTheProduct, "UsesMockito"),
         broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inMethod"),

@@ -56,6 +56,7 @@ class ArchitectureTest {
         rules.noMutablePublicOrStaticFields(),
         rules.noStaticMutableTypes(),
         rules.noLateCallbacks(),
+        rules.deletionsNeedAPermit(),
         rules.noPolymorphicDeserialisation(),
         rules.noTestLibraryInTheProduct(),
         rules.monitorsDoNotWait());
@@ -65,6 +66,17 @@ class ArchitectureTest {
   @MethodSource("rules")
   void productionClasses_satisfyRule(ArchRule rule) {
     rule.check(product);
+  }
+
+  /** A renamed member would otherwise escape the rule. */
+  @Test
+  void deletionGates_nameExistingMembers() {
+    assertThat(
+            product.stream()
+                .flatMap(type -> type.getMembers().stream())
+                .map(member -> member.getOwner().getSimpleName() + "." + member.getName())
+                .filter(DeletionGates.USERS::containsKey))
+        .containsAll(DeletionGates.USERS.keySet());
   }
 
   @Test
