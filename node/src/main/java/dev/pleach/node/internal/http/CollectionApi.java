@@ -127,14 +127,14 @@ final class CollectionApi {
     ObjectNode json = toJson(name, database.collectionState(name));
     ScopeId scope = database.scope(name).scopeId();
     json.put("documents", AdminApi.await(node.replica().documentCount(scope)));
-    return json.setAll(Json.node("copies", copies(scope, isPartial(database, name))));
+    return json.setAll(Json.node("copies", copies(scope, countsStorages(database, name))));
   }
 
   /**
    * Returns the peers and remote storages that have a complete copy now. Earlier states are
    * ignored, because a peer may have dropped the collection since.
    */
-  private List<String> copies(ScopeId scope, boolean isPartial) {
+  private List<String> copies(ScopeId scope, boolean countsStorages) {
     List<String> copies = new ArrayList<>();
     AdminApi.await(node.replica().status()).peers().stream()
         .filter(peer -> peer.isInSync() && peer.shared().contains(scope))
@@ -144,7 +144,7 @@ final class CollectionApi {
                     .contains(scope))
         .forEach(peer -> copies.add(peer.peer().toString()));
     node.storages().stream()
-        .filter(storage -> !isPartial && hasAll(storage))
+        .filter(storage -> countsStorages && hasAll(storage))
         .forEach(storage -> copies.add(storage.address()));
     return copies;
   }
@@ -171,10 +171,15 @@ final class CollectionApi {
             "documents",
             AdminApi.await(node.replica().documentCount(scope)),
             "copies",
-            copies(scope, isPartial(database, name)));
+            copies(scope, countsStorages(database, name)));
     if (!database.evictCollection(name, DatabaseApi.unsentChanges(in))) {
       dropped.put("pending", true);
     }
     out.send(dropped);
+  }
+
+  /** A storage has no partial collection, and an unread folder on this device is no copy. */
+  private static boolean countsStorages(Database database, String name) {
+    return !isPartial(database, name) && !database.syncState().isInFolder();
   }
 }

@@ -152,7 +152,12 @@ final class DatabaseApi {
     if (!isDeleted) {
       json.put(
           "remedy",
-          "no peer has accepted the data yet: sync with a peer, or repeat the command with --database ADDRESS and --discard-unsent");
+          pleach.pendingRemovals().stream()
+                  .filter(removal -> removal.database().equals(database))
+                  .map(removal -> removal.reason().remedy() + " ")
+                  .findFirst()
+                  .orElse("")
+              + "To delete at once, repeat the command with --database ADDRESS and --discard-unsent.");
     }
     out.send(json);
   }
@@ -188,6 +193,8 @@ final class DatabaseApi {
     for (PendingRemoval removal : pleach.pendingRemovals()) {
       ObjectNode json = removals.addObject().put("address", removal.database().address());
       removal.collection().ifPresent(name -> json.put("collection", name));
+      json.put("reason", removal.reason().name().toLowerCase(Locale.ROOT));
+      json.put("remedy", removal.reason().remedy());
     }
     status.put(
         "awaitingTransactions",

@@ -105,6 +105,8 @@ final class SyncStateApi {
     return Json.node(
         "saved",
         state.isSaved(),
+        "inFolder",
+        state.isInFolder(),
         "complete",
         state.isComplete(),
         "unsentDocuments",

@@ -189,10 +189,12 @@ public final class StatusFormatter {
                   ? "  the dropped collection '" + sanitize(removal.path("collection")) + "'"
                   : "  the left database " + sanitize(removal.path("address")))
               + " waits until a peer accepts its data");
+      if (removal.hasNonNull("remedy")) {
+        remedy(sanitize(removal.path("remedy")));
+      }
     }
     if (!removals.isEmpty()) {
-      remedy(
-          "sync with a peer or a storage, or repeat the command with --discard-unsent and the address");
+      remedy("to give the data up, repeat the command with --discard-unsent and the address");
     }
   }
 

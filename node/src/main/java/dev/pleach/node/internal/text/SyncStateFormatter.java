@@ -17,7 +17,7 @@ public final class SyncStateFormatter {
     lines.add(
         String.join(
             ", ",
-            state.path("saved").asBoolean() ? "All saved" : "Unsent changes",
+            describeSaved(state),
             state.path("complete").asBoolean() ? "complete" : "incomplete",
             state.hasNonNull("lastSync")
                 ? "last sync " + StatusFormatter.time(state.path("lastSync"), now, zone)
@@ -37,6 +37,15 @@ public final class SyncStateFormatter {
       lines.add("  → " + StatusFormatter.sanitize(state.path("remedy")));
     }
     return lines;
+  }
+
+  private static String describeSaved(JsonNode state) {
+    if (state.path("saved").asBoolean()) {
+      return "All saved";
+    }
+    return state.path("inFolder").asBoolean()
+        ? "In the folder, but not read by another device yet"
+        : "Unsent changes";
   }
 
   private static void addCount(List<String> lines, JsonNode count, String noun) {
