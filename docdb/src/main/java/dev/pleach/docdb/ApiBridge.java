@@ -275,6 +275,11 @@ public final class ApiBridge {
 
   // ---------------------------------------------------------------- nodes
 
+  /** Returns the names of the local and the inactive collections. */
+  public static List<String> storedCollections(Database database) {
+    return database.storedCollections();
+  }
+
   /** Returns the scopes of the inactive collections, and of the pending evictions. */
   public static Set<ScopeId> otherStoredScopes(Database database) {
     return database.otherStoredScopes();

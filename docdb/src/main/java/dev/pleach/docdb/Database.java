@@ -284,6 +284,10 @@ public final class Database implements JsonConvertible {
             });
   }
 
+  List<String> storedCollections() {
+    return collectionsIfReadable().map(all -> all.states().storedNames()).orElse(List.of());
+  }
+
   /** Returns the scopes that sync although their collections are not local. */
   Set<ScopeId> otherStoredScopes() {
     executor.await(database()::whenStoredCollectionsKnown);

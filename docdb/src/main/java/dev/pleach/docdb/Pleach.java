@@ -1098,7 +1098,7 @@ public final class Pleach implements AutoCloseable {
     RestoreResult result =
         new BackupManager(replica, executor)
             .restore(in, progress, databases::contains, this::joinRestored);
-    result.databases().forEach(Database::joinStoredCollections);
+
     host.ifPresent(one -> runOnEngineThread(one::load));
     return result;
   }
@@ -1110,7 +1110,9 @@ public final class Pleach implements AutoCloseable {
   private Database joinRestored(DatabaseId database, Optional<InviteSecret> secret) {
     executor.await(() -> replica.syncStates().expectData(JoinedDatabase.commonScopeOf(database)));
     secret.ifPresent(one -> acceptInvite(database, one, ""));
-    return joinDatabase(database);
+    Database joined = joinDatabase(database);
+    joined.joinStoredCollections();
+    return joined;
   }
 
   /**

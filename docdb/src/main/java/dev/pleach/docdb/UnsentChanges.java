@@ -8,9 +8,9 @@ package dev.pleach.docdb;
 public enum UnsentChanges {
   /**
    * The affected collections stay in the store and continue to sync, until a peer accepts the data
-   * for this call, or until a remote storage has the data. An earlier sync does not count. The call
-   * waits up to five seconds for connected peers. {@link Pleach#pendingRemovals} lists these
-   * collections.
+   * for this call, or until a remote storage has the data. A deletion also waits until another
+   * holder has accepted each attachment. An earlier sync does not count. The call waits up to five
+   * seconds for connected peers. {@link Pleach#pendingRemovals} lists these collections.
    */
   KEEP,
 

@@ -26,10 +26,12 @@ class ListenerRegistrationTest {
       Set.of(
           "AttachmentGc",
           "ChunkSets",
+          "EvictionScheduler",
           "OneTimeSync",
           "RevokedWriteReporter",
           "ScopeCommitNotifier",
           "SnapshotReader",
+          "StorageReceipts",
           "StorageWorker",
           "SyncStates");
 

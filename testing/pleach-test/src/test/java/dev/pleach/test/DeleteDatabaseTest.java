@@ -95,21 +95,20 @@ class DeleteDatabaseTest {
 
   @ParameterizedTest
   @EnumSource
-  void deleteDatabase_attachmentExistsOnlyHere_keepsTheAttachmentUnlessDiscarding(
+  void deleteDatabase_attachmentExistsOnlyHere_handsTheAttachmentOverUnlessDiscarding(
       UnsentChanges unsent) throws IOException {
     try (Team team = new Team(false)) {
       Pleach pleach = team.ann.pleach();
       Attachment photo =
           pleach.attachments().put(new ByteArrayInputStream(new byte[100_000]), "image/png");
       team.collection(team.ann, "till").insertOne(Document.of("photo", photo));
-      team.join("bob");
-      team.network.heal();
-      team.network.settle();
+      TestDevice bob = team.join("bob");
+      team.connect();
 
       assertThat(pleach.deleteDatabase(team.id, unsent)).isTrue();
-      pleach.compact();
 
-      assertThat(pleach.usage().attachments() > 0).isEqualTo(unsent == UnsentChanges.KEEP);
+      assertThat(pleach.usage().attachments()).isZero();
+      assertThat(bob.pleach().attachments().isLocal(photo)).isEqualTo(unsent == UnsentChanges.KEEP);
     }
   }
 

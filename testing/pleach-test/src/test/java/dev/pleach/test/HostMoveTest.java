@@ -194,16 +194,19 @@ class HostMoveTest extends HostFixture {
   }
 
   @Test
-  void leaveAndDelete_afterAMoveBeyondTheQuota_areRefused() throws IOException {
-    photoOfLostPhone();
+  void leaveAndDelete_afterAMoveBeyondTheQuota_keepThePhoto() throws IOException {
+    Attachment photo = photoOfLostPhone();
     DatabaseId id = created.database().id();
     hostAt(host.pleach().database(id), newHost("small", 50_000));
 
     assertThatThrownBy(() -> host.pleach().leaveDatabase(id))
         .isInstanceOf(NotHostedException.class);
     host.pleach().leaveDatabase(id, UnsentChanges.DISCARD);
-    assertThatThrownBy(() -> host.pleach().deleteDatabase(id, UnsentChanges.KEEP))
-        .hasMessageContaining("only copy");
+    assertThat(host.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isFalse();
+    network.pass(TIMEOUT);
+
+    assertThat(host.pleach().pendingRemovals()).hasSize(1);
+    assertReads(owner, photo);
   }
 
   @ParameterizedTest
@@ -229,15 +232,18 @@ class HostMoveTest extends HostFixture {
   }
 
   @Test
-  void leave_olderOfTwoHosts_keepsItsAttachments() throws IOException {
-    photoOfLostPhone();
+  void leaveAndDelete_olderOfTwoHosts_losesNoAttachment() throws IOException {
+    Attachment photo = photoOfLostPhone();
     hostAt(database(owner), next);
     DatabaseId id = database(owner).id();
 
     assertThat(host.pleach().leaveDatabase(id, UnsentChanges.KEEP)).isTrue();
+    host.pleach().deleteDatabase(id, UnsentChanges.KEEP);
+    network.pass(TIMEOUT);
 
-    assertThatThrownBy(() -> host.pleach().deleteDatabase(id, UnsentChanges.KEEP))
-        .hasMessageContaining("only copy");
+    assertThat(host.pleach().pendingRemovals()).isEmpty();
+    host.stop();
+    assertReads(owner, photo);
   }
 
   @ParameterizedTest

@@ -234,10 +234,13 @@ class SyncStateTest {
   @Test
   void syncState_evictedCollectionWithTheOnlyPhoto_isNotSaved() throws IOException {
     try (Team team = new Team(false)) {
-      team.join("bob");
+      team.network
+          .device("bob", options -> options.roomForAttachments(() -> false))
+          .pleach()
+          .join(team.invite("bob", Role.WRITE));
       team.addPhoto(team.ann);
       team.connect();
-      assertThat(team.database(team.ann).evictCollection("till", UnsentChanges.KEEP)).isTrue();
+      assertThat(team.database(team.ann).evictCollection("till", UnsentChanges.KEEP)).isFalse();
       team.ann.restart();
       assertThat(team.database(team.ann).syncState().unsentAttachments()).isOne();
     }

@@ -156,10 +156,10 @@ class UnsentChangesTest {
 
   @ParameterizedTest
   @EnumSource
-  void evict_attachmentExistsOnlyHere_keepsItUnlessDiscarding(UnsentChanges unsent)
+  void evict_attachmentExistsOnlyHere_handsItOverUnlessDiscarding(UnsentChanges unsent)
       throws IOException {
     try (Team shop = new Team(false)) {
-      shop.join("peer");
+      TestDevice peer = shop.join("peer");
       Attachment photo =
           shop.ann
               .pleach()
@@ -173,7 +173,8 @@ class UnsentChangesTest {
       shop.ann.restart();
       shop.ann.pleach().compact();
 
-      assertThat(shop.ann.pleach().usage().attachments() > 0)
+      assertThat(shop.ann.pleach().usage().attachments()).isZero();
+      assertThat(peer.pleach().attachments().isLocal(photo))
           .isEqualTo(unsent == UnsentChanges.KEEP);
     }
   }

@@ -396,7 +396,9 @@ public final class CollectionSelector {
 
   private void deactivate(String name) {
     overLimit.remove(name);
-    if (states.isLocalCollection(name)) {
+    if (joined.isReplaced(name)) {
+      leaveCollection(name); // An erasure has removed the entry.
+    } else if (states.isLocalCollection(name)) {
       CompletionStage<Void> done = joined.deactivate(name);
       JoinedCollections.logFailure("drop", done);
       resources.retryOnStoreFailure(

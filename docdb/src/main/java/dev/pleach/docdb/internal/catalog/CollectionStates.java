@@ -70,12 +70,19 @@ public final class CollectionStates {
     return joined.names().stream().sorted().toList();
   }
 
+  /** Returns the names of the local collections and of the {@link InactiveCollections}, sorted. */
+  public List<String> storedNames() {
+    return Stream.concat(joined.names().stream(), inactiveNames()).distinct().sorted().toList();
+  }
+
   /** Returns the scopes of the {@link InactiveCollections}. */
   public List<ScopeId> inactiveScopes() {
-    return selection.inactiveNames().stream()
-        .filter(secrets.known()::has)
-        .map(name -> secrets.membership(name).scopeId())
-        .toList();
+    return inactiveNames().map(name -> secrets.membership(name).scopeId()).toList();
+  }
+
+  /** A limited reader loses the secret of a collection that is no longer shared. */
+  private Stream<String> inactiveNames() {
+    return selection.inactiveNames().stream().filter(secrets.known()::has);
   }
 
   /** Returns the name of the local collection that has a scope. */

@@ -345,13 +345,16 @@ final class JoinedCollections {
   CompletionStage<Void> deactivate(String name) {
     Supplier<CompletionStage<LocalCollection>> detached = detach(name);
     markInactive(secrets.membership(name).scopeId());
+    // A running search skips this name, so the record must precede the result of that search.
+    CompletionStage<Void> recorded = selection.recordInactive(name, true);
     return runSerialized(
         name,
         () ->
             detached
                 .get()
                 .thenCompose(LocalCollection::deleteDerivedData)
-                .thenCompose(deleted -> finishLeave(name))
+                .thenCompose(deleted -> recorded)
+                .thenCompose(done -> finishLeave(name))
                 .thenCompose(closed -> joinInactiveNow(name)));
   }
 
@@ -472,6 +475,11 @@ final class JoinedCollections {
         open == null
             ? CompletableFuture.completedFuture(unopened.get())
             : open.exceptionally(failure -> unopened.get());
+  }
+
+  /** Returns true if the name of a local collection denotes another scope than at its join. */
+  boolean isReplaced(String name) {
+    return erasureCountAtJoin(name) != secrets.timesErased().applyAsInt(name);
   }
 
   private int erasureCountAtJoin(String name) {

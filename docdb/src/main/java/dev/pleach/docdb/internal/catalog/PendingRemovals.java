@@ -117,10 +117,24 @@ public final class PendingRemovals {
                     all, scope -> replica.leaves().awaitAnswers(scope).thenAccept(hasLeft -> {})));
   }
 
-  /** Carries out all requests of a database now. */
+  /**
+   * Leaves all leaving scopes of a database now. The documents of a pending eviction stay, because
+   * the application has given up only their delivery.
+   */
   public CompletionStage<Void> discardUnsent(DatabaseId database) {
-    return scopesOf(database)
-        .thenCompose(all -> SequentialRunner.run(all, replica.leaves()::leaveNow));
+    return replica
+        .leaves()
+        .labels()
+        .thenCompose(
+            all ->
+                SequentialRunner.run(
+                    all.entrySet().stream()
+                        .filter(one -> parse(one.getValue()).database().equals(database))
+                        .toList(),
+                    one ->
+                        parse(one.getValue()).collection().isPresent()
+                            ? replica.leave(one.getKey())
+                            : replica.leaves().leaveNow(one.getKey())));
   }
 
   /** Completes when the current requests of a database have been carried out or cancelled. */

@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
@@ -151,7 +150,16 @@ public final class BackupManager {
   }
 
   private List<ScopeId> findIncomplete(Database database, List<String> warnings) {
-    List<String> missing = ApiBridge.incompleteCollections(database);
+    Map<Boolean, Set<ScopeId>> others =
+        ApiBridge.otherStoredScopes(database).stream()
+            .collect(
+                Collectors.partitioningBy(replica.syncStates()::isComplete, Collectors.toSet()));
+    Set<ScopeId> complete = others.getOrDefault(true, Set.of());
+    List<String> missing =
+        ApiBridge.incompleteCollections(database).stream()
+            .filter(
+                name -> complete.isEmpty() || !complete.contains(database.scope(name).scopeId()))
+            .toList();
     BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
     List<ScopeId> unnamed =
         unnamedScopes(database).stream()
@@ -168,9 +176,10 @@ public final class BackupManager {
               + database.address()
               + ", which no device has uploaded completely");
     }
-    return Stream.concat(
-            unnamed.stream(), missing.stream().map(name -> database.scope(name).scopeId()))
-        .toList();
+    List<ScopeId> incomplete = new ArrayList<>(unnamed);
+    incomplete.addAll(others.getOrDefault(false, Set.of()));
+    missing.forEach(name -> incomplete.add(database.scope(name).scopeId()));
+    return incomplete;
   }
 
   /** Returns the scopes of the metadata, and on a relay all joined scopes. */
@@ -296,6 +305,7 @@ public final class BackupManager {
   /** An archive is a complete source of the collections that were complete on its device. */
   private void restoreCompleteness(Database database, StoreImport.Report report) {
     List<ScopeId> scopes = new ArrayList<>(unnamedScopes(database));
+    scopes.addAll(ApiBridge.otherStoredScopes(database));
     ApiBridge.listedCollections(database)
         .forEach(name -> scopes.add(database.scope(name).scopeId()));
     scopes.forEach(

@@ -4,6 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
@@ -58,7 +59,7 @@ final class BackupWarnings {
     Map<ScopeId, List<DocumentName>> byScope =
         candidates.stream().collect(Collectors.groupingBy(DocumentName::scope));
     List<String> warnings = new ArrayList<>();
-    for (String collection : database.localCollections()) {
+    for (String collection : ApiBridge.storedCollections(database)) {
       List<String> ids =
           byScope.getOrDefault(database.scope(collection).scopeId(), List.of()).stream()
               .flatMap(name -> idIfIncomplete(name).stream())

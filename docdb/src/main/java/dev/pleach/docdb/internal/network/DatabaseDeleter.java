@@ -111,6 +111,15 @@ public final class DatabaseDeleter {
   }
 
   /**
+   * Ends the hosting of a database at once, and deletes the database when peers have accepted it.
+   */
+  CompletionStage<Boolean> leaveAndDeleteWhenAccepted(DatabaseId id, DatabaseHost host) {
+    return leaver
+        .leave(id, UnsentChanges.DISCARD, Optional.of(host))
+        .thenCompose(hasLeft -> delete(id, UnsentChanges.KEEP, Optional.empty()));
+  }
+
+  /**
    * Cancels a deferred deletion, or waits for a running deletion. Call this method before a join.
    */
   public CompletionStage<Void> cancel(DatabaseId id) {

@@ -304,24 +304,35 @@ public final class DatabaseHost {
     if (!entry.user.name.equals(name.get())) {
       return refusal("the database is hosted for another user; use the token of that user");
     }
-    CompletionStage<Boolean> mayDelete =
-        new DatabaseHosts(replica, id)
-            .recordRedirect(request.successor().stream().toList())
-            .thenCompose(
-                recorded ->
-                    request.digest().equals(Value.NULL)
-                        ? CompletableFuture.completedFuture(true)
-                        : digestOf(id).thenApply(request.digest()::equals));
-    return mayDelete
-        .thenCompose(
-            isAllowed ->
-                isAllowed
-                    ? deleter.delete(id, UnsentChanges.DISCARD, Optional.of(this))
-                    : CompletableFuture.completedFuture(false))
+    return new DatabaseHosts(replica, id)
+        .recordRedirect(request.successor().stream().toList())
+        .thenCompose(recorded -> deleteIfCopied(id, request.digest()))
         .thenApply(UnhostRequest::encodeResponse);
   }
 
-  private CompletionStage<Value> digestOf(DatabaseId id) {
+  /** Completes with false if the requester's digest shows that the requester lacks documents. */
+  private CompletionStage<Boolean> deleteIfCopied(DatabaseId id, Value digest) {
+    CompletionStage<Boolean> hasAll =
+        digest.equals(Value.NULL)
+            ? CompletableFuture.completedFuture(true)
+            : digestOf(id, true).thenApply(digest::equals);
+    return hasAll.thenCompose(
+        isCopied ->
+            isCopied
+                ? deleter.delete(id, UnsentChanges.DISCARD, Optional.of(this))
+                // Earlier releases omit the dropped collections of a public database, which then
+                // need a receipt.
+                : digestOf(id, id.isPrivate())
+                    .thenCompose(
+                        former ->
+                            former.equals(digest)
+                                ? deleter
+                                    .leaveAndDeleteWhenAccepted(id, this)
+                                    .thenApply(isDeleted -> true)
+                                : CompletableFuture.completedFuture(false)));
+  }
+
+  private CompletionStage<Value> digestOf(DatabaseId id, boolean includesInactive) {
     DatabaseRegistry.Lease lease = databases.acquire(id);
     Set<ScopeId> scopes = new HashSet<>();
     return lease
@@ -329,9 +340,18 @@ public final class DatabaseHost {
         .thenCompose(
             joined -> {
               scopes.add(joined.commonScope());
-              return new StoredScopeFinder(replica).find(joined);
+              return new StoredScopeFinder(replica)
+                  .find(joined)
+                  .thenAccept(
+                      found -> {
+                        found.forEach(scope -> scopes.add(scope.scopeId()));
+                        joined
+                            .collectionsIfReadable()
+                            .filter(any -> !includesInactive)
+                            .ifPresent(
+                                all -> all.states().inactiveScopes().forEach(scopes::remove));
+                      });
             })
-        .thenAccept(found -> found.forEach(scope -> scopes.add(scope.scopeId())))
         .thenCompose(found -> executor.call(() -> UnhostRequest.digestOf(replica, scopes)))
         .whenComplete((result, failure) -> lease.release().run());
   }

@@ -335,7 +335,8 @@ class AttachmentGcTest {
           .hasMessageContaining("not enough disk space");
 
       restart(options -> options.roomBytesMax(1));
-      pleach.compact();
+      pleach.replica().addReplicator(bob.pleach().replica().listenAddresses().get(0));
+      assertThat(pleach.sync(TIMEOUT).isComplete()).isTrue();
       assertThat(fromBob).noneMatch(this::isLocal);
       assertThat(isLocal(own)).isTrue();
       assertThat(pleach.usage().isOverLimit()).isTrue();

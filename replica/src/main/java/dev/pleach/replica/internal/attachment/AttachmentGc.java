@@ -204,6 +204,10 @@ public final class AttachmentGc
   /** A scope that was left may still have documents. */
   @Override
   public void scopeJoined(ScopeId scope) {
+    if (refCounts.hasAny(ChunkReferrers.UNREADABLE_TABLE)
+        && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
+      var unused = submit(inventory.updateAllJob());
+    }
     if (referrers.reportsMissing() && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
       search(from -> referrers.findMissing(scope, from));
     }

@@ -67,6 +67,19 @@ public final class AttachmentInventory {
     return chunkSets.isAdopting() || referrers.isBehind();
   }
 
+  /**
+   * Returns a job that brings all references up to date. A private document could not be read while
+   * its scope was not joined, as during a restore.
+   */
+  BackgroundJob updateAllJob() {
+    return BackgroundJob.inOrder(
+        List.of(
+            this::updateSome,
+            BackgroundJob.scanning(
+                from -> referrers.recheckPage(ChunkReferrers.UNREADABLE_TABLE, from)),
+            this::updateSome));
+  }
+
   /** Returns a number that changes whenever a reference changes. */
   public long version() {
     return referrers.version();

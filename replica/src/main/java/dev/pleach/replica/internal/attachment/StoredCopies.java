@@ -34,7 +34,7 @@ public final class StoredCopies {
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
   private final LocalAttachments attachments;
-  private final BackgroundJob updateReferences;
+  private final AttachmentInventory inventory;
   private final Predicate<ScopeId> hasHost;
   private final boolean hasLimit;
 
@@ -52,7 +52,7 @@ public final class StoredCopies {
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.attachments = inventory.attachments();
-    this.updateReferences = inventory::updateSome;
+    this.inventory = inventory;
     this.hasHost = hasHost;
     this.hasLimit = hasLimit;
   }
@@ -61,9 +61,6 @@ public final class StoredCopies {
 
   /** Returns a job that visits the copies of the stored and the evicted documents of a scope. */
   public BackgroundJob visitJob(ScopeId scope, Consumer<StoredCopy> visitor) {
-    if (!updateReferences.step() && refCounts.totals().bytes() == 0) {
-      return () -> false;
-    }
     BackgroundJob documents =
         BackgroundJob.scanning(
             from -> {
@@ -72,7 +69,10 @@ public final class StoredCopies {
               return RowKeys.afterPage(page, ROWS_PER_STEP);
             });
     return BackgroundJob.inOrder(
-        List.of(updateReferences, documents, retainedJob(scope::equals, visitor)));
+        List.of(
+            inventory.updateAllJob(),
+            () -> refCounts.totals().bytes() > 0 && documents.step(),
+            retainedJob(scope::equals, visitor)));
   }
 
   /** Returns a job that visits the copies of all scopes. The references must be up to date. */
@@ -153,7 +153,7 @@ public final class StoredCopies {
 
   /** Keeps the copies of documents that are about to be evicted. */
   public void retain(List<DocumentId> documents) {
-    while (updateReferences.step()) {
+    while (inventory.updateSome()) {
       // The references of the documents are needed before the documents are deleted.
     }
     if (refCounts.totals().bytes() > 0) {

@@ -175,9 +175,7 @@ public final class AttachmentReceipts {
                       peer ->
                           ask(
                               peer,
-                              remainingFor(peer).stream()
-                                  .filter(copy -> copy.document().isPresent())
-                                  .toList(),
+                              remainingFor(peer).stream().filter(this::mayBeFetched).toList(),
                               Set.of(Flag.WAIT, Flag.FETCH),
                               0)));
     }
@@ -191,6 +189,12 @@ public final class AttachmentReceipts {
     private List<StoredCopy> remainingFor(PeerId peer) {
       boolean takesOnlyCopies = policy.countsForOnlyCopy(peer, scope);
       return remaining().filter(copy -> takesOnlyCopies || !copy.mayBeOnlyCopy()).toList();
+    }
+
+    /** An attachment that is on its way to a host does not fill the disk of a peer. */
+    private boolean mayBeFetched(StoredCopy copy) {
+      return copy.document().isPresent()
+          && !(uploader.mayUploadToHost(scope) && isUnsent(copy.id()));
     }
 
     private boolean isUnsent(Digest id) {

@@ -223,6 +223,12 @@ public final class AttachmentUploader
         .orElse(Set.of());
   }
 
+  /** Returns true if the private database of a scope has a host, and this device may write. */
+  boolean mayUploadToHost(ScopeId scope) {
+    return !hostsOf(scope).isEmpty()
+        && scopes.logOf(scope).flatMap(LocalMemberLog::role).filter(Role::mayWrite).isPresent();
+  }
+
   /**
    * Returns true if a peer is a host, and this device lacks the role to upload its unsent
    * attachments.

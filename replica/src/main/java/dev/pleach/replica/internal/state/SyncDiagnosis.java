@@ -170,7 +170,8 @@ public final class SyncDiagnosis {
     if (isRemoved && !logs.hasSignedOut(scope)) {
       return RemovalReason.REMOVED;
     }
-    if (attachments.hasPendingUploads(scope, false)) {
+    if (attachments.hasPendingUploads(scope, false)
+        && attachments.uploader().mayUploadToHost(scope)) {
       return RemovalReason.UPLOAD_NEEDED;
     }
     if (peers.stream().noneMatch(peer -> policy.countsForOnlyCopy(peer, scope))) {

@@ -91,7 +91,8 @@ class LogWriterProperties {
               number,
               Map.of(),
               Set.of(),
-              Set.of());
+              Set.of(),
+              ReadRequest.NONE);
       LogReadState log =
           new LogReadState("name", false, "version", record, Digest.sha256(new byte[0]), progress);
       LogPage current = page;
@@ -118,7 +119,7 @@ class LogWriterProperties {
           log.markIngested(entry);
         }
       }
-      progress = List.of(log.toProgress());
+      progress = List.of(log.toProgress(0));
     }
   }
 

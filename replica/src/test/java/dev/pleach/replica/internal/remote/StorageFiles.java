@@ -51,7 +51,8 @@ public final class StorageFiles {
             last.number() + 1,
             Map.of(),
             Set.of(),
-            contents);
+            contents,
+            ReadRequest.NONE);
     return cipher.encrypt(next.toBytes(key, folder));
   }
 

@@ -287,7 +287,8 @@ class FolderStorageTest {
     Path drives = Files.createDirectories(tempDir.resolve("media/ann")).getParent();
     for (String path : List.of("ann/STICK", "ann")) {
       Path stick = drives.resolve(path);
-      FolderContentStore store = new FolderContentStore(new Folder(stick, List.of(drives)));
+      FolderContentStore store =
+          new FolderContentStore(new Folder(stick, List.of(drives)), () -> false);
       assertThatThrownBy(() -> store.put(CONTENT))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("no drive is plugged in at '" + stick + "'")

@@ -1,0 +1,67 @@
+package dev.pleach.adapter.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.port.RemoteStorage;
+import dev.pleach.port.RemoteStorageProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the guess whether a folder is on this device, and the option that overrides the guess. */
+class FolderVolumeTest {
+  @TempDir Path tempDir;
+
+  private RemoteStorage open(Path folder, String option) {
+    RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + folder + option, tempDir);
+    storage.contents().put(new byte[1]);
+    return storage;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', true",
+    "?saved=read, true",
+    "?saved=written, false",
+    "' ?Saved=WRITTEN ', false"
+  })
+  void open_folderBesideTheData_isOnThisDeviceUnlessOverridden(String option, boolean expected) {
+    Path folder = tempDir.resolve("notes");
+    try (RemoteStorage storage = open(folder, option)) {
+      assertThat(storage.contents().isOnThisDevice()).isEqualTo(expected);
+      assertThat(storage.address()).isEqualTo("folder:" + folder);
+    }
+  }
+
+  @Test
+  void open_unknownOption_namesTheValidOptions() {
+    assertThatThrownBy(() -> open(tempDir, "?saved=yes"))
+        .hasMessageContainingAll("?saved=yes", "?saved=read", "?saved=written");
+  }
+
+  @Test
+  void check_otherVolume_isFalse() {
+    Path otherVolume = Path.of("/dev");
+    assumeTrue(Files.isDirectory(otherVolume), "needs a Unix system");
+
+    assertThat(new OwnVolumeCheck(otherVolume, List.of(tempDir)).getAsBoolean()).isFalse();
+  }
+
+  @Test
+  void check_folderAppearsLater_decidesOnlyThen() throws IOException {
+    Path drive = tempDir.resolve("drive");
+    OwnVolumeCheck check = new OwnVolumeCheck(drive, List.of());
+    assertThat(check.getAsBoolean()).isTrue();
+
+    Files.createDirectory(drive);
+
+    assertThat(check.getAsBoolean()).isFalse();
+  }
+}
