@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Decodes all blocks in a sync folder, including those in objects that no log refers to. */
-final class FolderReader {
+public final class FolderReader {
   private static final int PAIR = ProtoWriter.bytesTag(1);
   private static final int DATA = ProtoWriter.bytesTag(3);
   private static final int BODY = ProtoWriter.bytesTag(6003);
 
   private FolderReader() {}
 
-  static List<Block> blocksOf(List<byte[]> files, ScopeMembership scope) {
+  /** Returns the blocks of one scope, with any duplicates. */
+  public static List<Block> blocksOf(List<byte[]> files, ScopeMembership scope) {
     SealingKey key = SealingKey.of(scope.secret().storageKey());
     int nonceEnd = 1 + SealingKey.NONCE_BYTES;
     List<Block> blocks = new ArrayList<>();

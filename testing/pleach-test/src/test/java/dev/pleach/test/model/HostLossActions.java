@@ -175,7 +175,7 @@ final class HostLossActions {
 
   private static List<Attachment> photosOnHost(Run run) {
     return run.model.attachments.keySet().stream()
-        .filter(photo -> SyncStateChecks.hosts(run.host(), photo))
+        .filter(photo -> AttachmentCopies.isHosted(run.host(), photo))
         .toList();
   }
 }

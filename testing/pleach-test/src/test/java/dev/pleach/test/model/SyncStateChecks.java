@@ -1,15 +1,7 @@
 package dev.pleach.test.model;
 
-import dev.pleach.dag.Digest;
-import dev.pleach.dag.Value;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.SyncState;
-import dev.pleach.test.NetworkInspector;
-import dev.pleach.test.TestDevice;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +76,7 @@ final class SyncStateChecks {
                       || (run.hasHost()
                           && run.isPrivate()
                           && device.name().startsWith("host")
-                          && hosts(device, photo)))
+                          && AttachmentCopies.isHosted(device, photo)))
           .forEach(
               device ->
                   run.model
@@ -108,39 +100,5 @@ final class SyncStateChecks {
                 .allMatch(name -> run.owner().subscribed.contains(name)),
         Invariant.COMPLETE,
         () -> peer + " still reports " + state);
-  }
-
-  /**
-   * Returns true if the disk of a device has all chunks of an attachment of a hosted private
-   * database.
-   */
-  static boolean hosts(TestDevice device, Attachment photo) {
-    byte[] id = idOf(photo);
-    long[] bytes = {0};
-    NetworkInspector.disk(device)
-        .copy()
-        .open()
-        .indexes()
-        .scan(
-            "hosted-chunk",
-            new byte[0],
-            new byte[0],
-            (key, chunk) -> {
-              bytes[0] +=
-                  Arrays.equals(key, key.length - id.length, key.length, id, 0, id.length)
-                      ? chunk.length
-                      : 0;
-              return true;
-            });
-    return bytes[0] > photo.length();
-  }
-
-  private static byte[] idOf(Attachment photo) {
-    Value fields = ((Value.MapValue) ApiBridge.toValue(photo)).entries().get("$attachment");
-    byte[] key = ((Value.ByteString) ((Value.MapValue) fields).entries().get("key")).bytes();
-    byte[] prefix = "attachment".getBytes(StandardCharsets.US_ASCII);
-    return Digest.sha256(
-            ByteBuffer.allocate(prefix.length + key.length).put(prefix).put(key).array())
-        .bytes();
   }
 }
