@@ -93,7 +93,11 @@ enum Action {
   PAUSE(3, DeviceActions::pause, Feature.LONG_PAUSES),
   INVITE_FOR_LATER(1, JoinActions::inviteForLater, Feature.DELAYED_JOINS),
   USE_INVITE(2, JoinActions::useInvite, Feature.DELAYED_JOINS),
-  JOIN_THROUGH_FOLDER(2, JoinActions::joinThroughFolder, Feature.FOLDER_JOINS);
+  JOIN_THROUGH_FOLDER(2, JoinActions::joinThroughFolder, Feature.FOLDER_JOINS),
+  ATTACH_BESIDE_LIMITS(4, SharingActions::attach, Feature.ATTACHMENTS, Feature.STORAGE_LIMITS),
+  OPEN_ATTACHMENTS(4, StorageActions::openAttachments, Feature.STORAGE_LIMITS),
+  FREE_SPACE(4, StorageActions::freeSpace, Feature.STORAGE_LIMITS),
+  CHANGE_SELECTION(4, StorageActions::changeSelection, Feature.SELECTIONS);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

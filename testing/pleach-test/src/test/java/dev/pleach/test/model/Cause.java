@@ -43,11 +43,6 @@ enum Cause {
    */
   RECREATED_COLLECTION,
   /**
-   * The deletion of a database has deleted a dropped collection without an acceptance, because
-   * another device once had its writes.
-   */
-  DROPPED_COLLECTION,
-  /**
    * A restored device has written a part of a transaction at the position of a commit that the
    * restore has discarded. A peer with that commit does not wait for the part.
    */

@@ -37,7 +37,7 @@ final class ConservationChecks {
     run.peers.forEach(this::findSplitTransactions);
     run.peers.forEach(peer -> run.attempt(() -> findRevokedPartsBeforeOwnWrites(peer)));
     run.peers.forEach(peer -> run.attempt(() -> checkIfChanged(peer)));
-    run.attempt(() -> SyncStateChecks.recordHolders(run));
+    run.attempt(run.attachments::check);
     run.peers.forEach(peer -> run.attempt(() -> SyncStateChecks.check(run, peer)));
   }
 

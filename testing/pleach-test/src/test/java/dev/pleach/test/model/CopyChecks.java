@@ -34,9 +34,6 @@ final class CopyChecks {
   /** The lost edits whose last copy an erasure has deleted. */
   private final Set<Edit> erased = new HashSet<>();
 
-  /** The edits that were in a dropped collection when their device deleted the database. */
-  private final Set<Edit> deletedWhileDropped = new HashSet<>();
-
   CopyChecks(Run run) {
     this.run = run;
   }
@@ -46,16 +43,6 @@ final class CopyChecks {
     discarded
         .computeIfAbsent(peer, any -> new HashSet<>())
         .addAll(Ledger.select(run.ledger.editsOn(peer.device), filter));
-  }
-
-  /** Records that the user is about to delete the database on a device. */
-  void beforeDatabaseDeletion(Peer peer) {
-    Set<String> dropped = new HashSet<>(run.model.dropped);
-    dropped.removeIf(name -> peer.database().collectionNames().contains(name));
-    deletedWhileDropped.addAll(
-        Ledger.select(
-            run.ledger.editsOn(peer.device),
-            edit -> dropped.contains(edit.location().collection())));
   }
 
   /** Returns true if an edit was neither erased on any device nor lost in an earlier step. */
@@ -104,8 +91,7 @@ final class CopyChecks {
       } else {
         run.fail(
             Invariant.SAFE_TO_DELETE,
-            Cause.DROPPED_COLLECTION.when(
-                deletedWhileDropped.contains(edit) && run.recorder.devicesOf(edit.cid).size() > 1),
+            Optional.empty(),
             "the last copy of " + edit + " was deleted");
       }
     }

@@ -104,7 +104,14 @@ enum Feature {
   /** Lets new devices of a private database use their invites at a later step. */
   DELAYED_JOINS,
   /** Lets new devices join a private database only through the folder. */
-  FOLDER_JOINS;
+  FOLDER_JOINS,
+  /** Gives all devices but the first a storage limit. Devices open attachments and free space. */
+  STORAGE_LIMITS,
+  /** Changes the patterns of a device, also around a leave or a restore, and then evicts. */
+  SELECTIONS;
+
+  /** The features with which a device may store the last copy of data that it does not want. */
+  static final Set<Feature> STORAGE = EnumSet.of(STORAGE_LIMITS, SELECTIONS);
 
   /** The features with which the tester checks whether invites admit their devices. */
   static final Set<Feature> JOINS = EnumSet.range(LONG_PAUSES, FOLDER_JOINS);
@@ -132,7 +139,9 @@ enum Feature {
           HOST_LOSS,
           LONG_PAUSES,
           DELAYED_JOINS,
-          FOLDER_JOINS);
+          FOLDER_JOINS,
+          STORAGE_LIMITS,
+          SELECTIONS);
 
   boolean isCompatibleWith(Feature other) {
     return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))

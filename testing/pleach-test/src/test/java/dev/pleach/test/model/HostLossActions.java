@@ -91,7 +91,6 @@ final class HostLossActions {
             .filter(
                 edit ->
                     run.copies.mustExistOn(owner.device, edit)
-                        && !run.model.dropped.contains(edit.location().collection())
                         && !run.copies.hasReachedFolder(edit))
             .anyMatch(
                 edit ->
@@ -122,7 +121,7 @@ final class HostLossActions {
     try {
       run.owner().database().hostAt(address, Run.OWNER);
       run.network.pass(Duration.ofSeconds(random.between(0, 3)));
-      SyncStateChecks.recordHolders(run);
+      run.attachments.check();
       run.owner().database().stopHostingAt(former.address().text(), Run.OWNER, UnsentChanges.KEEP);
     } catch (NotHostedException e) {
       run.logResult("is refused"); // A refusal loses nothing, and both hosts go on.
@@ -170,6 +169,7 @@ final class HostLossActions {
             .allMatch(
                 photo ->
                     writers.stream()
+                        .filter(peer -> !StorageActions.hasLimit(run, peer.name()))
                         .anyMatch(peer -> peer.device.pleach().attachments().isLocal(photo)));
   }
 

@@ -50,7 +50,10 @@ enum Invariant {
   DELIVERED,
   /** An undo or a revert takes effect if it can, and its result says whether it has. */
   REVERTED,
-  /** An eviction or a deletion with {@code KEEP} never deletes the last copy of a write. */
+  /**
+   * Without {@code DISCARD}, no call and no storage limit deletes the last copy of a write or of a
+   * referenced attachment.
+   */
   SAFE_TO_DELETE,
   /** A value never wins against the write that has replaced the value. */
   CAUSALITY,

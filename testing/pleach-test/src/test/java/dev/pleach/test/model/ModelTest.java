@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_JOINS + 3_000;
+  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_STORAGE + 3_000;
   private static final int FIRST_SEEDS = 8;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
@@ -40,6 +40,7 @@ class ModelTest {
             Scenario.FIRST_SEED_WITH_ACCOUNTS,
             Scenario.FIRST_SEED_WITH_HOST_LOSS,
             Scenario.FIRST_SEED_WITH_JOINS,
+            Scenario.FIRST_SEED_WITH_STORAGE,
             CANDIDATE_SEEDS)) {
       List<Set<Set<Feature>>> candidates = uncovered.subList(0, end);
       while (!candidates.stream().allMatch(Set::isEmpty)) {
@@ -142,6 +143,7 @@ class ModelTest {
     "9102818, TEXTS+ERASE_COLLECTION+SUBSCRIPTIONS+INDEXES+ONLINE",
     "9103296, UNDO+PARTIAL_DEVICE+SCHEMAS+INDEXES+OWN_DEVICES+WAITS",
     "9103481, TRANSACTIONS+UNDO+ERASE+FOLDER+OWN_DEVICES+DEVICE_REMOVALS+LEAVING+RECOVERY",
+    "9101685, DROP_EVERYWHERE+LARGE_CALLS+DELETE_DATABASE+REPLACEMENTS",
     "20955, SCHEMAS+CRASHES+FRAME_LOSS+ADMINS+REPLICATORS",
     "20947, DROP_COLLECTION+MEMBERS+WAITS",
     "20645, SCHEMAS+IN_DOUBT_COMMITS",

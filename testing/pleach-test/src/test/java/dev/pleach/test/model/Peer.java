@@ -87,6 +87,15 @@ final class Peer {
     return closed.contains(collection) || subscribed.contains(collection);
   }
 
+  /** Ends the state of the application that does not survive leaving the database. */
+  void beforeLeave() {
+    closed.addAll(DocumentLocation.COLLECTIONS);
+    hasJoinedLate = true;
+    undo = Optional.empty();
+    clearUndoSteps();
+    liveQueries.clear();
+  }
+
   void addUndoStep(List<Edit> edits) {
     if (undo.isPresent()) {
       undoSteps.push(edits);

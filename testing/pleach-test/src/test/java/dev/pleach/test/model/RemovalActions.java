@@ -62,6 +62,7 @@ final class RemovalActions {
   /** Records that the user gives up the matching edits and the attachments of a device. */
   static void recordDiscard(Run run, Peer peer, Predicate<Edit> filter) {
     run.copies.discard(peer, filter);
+    run.attachments.discard(peer);
     run.model.restored.add(peer.name());
     run.model.attachmentExpiry.onDiscarded(peer.name());
   }
@@ -115,18 +116,13 @@ final class RemovalActions {
             + (meetsOwner ? ", meets the owner" : "")
             + " and joins again");
     DatabaseId id = peer.database().id();
-    peer.closed.addAll(DocumentLocation.COLLECTIONS);
-    peer.hasJoinedLate = true;
-    peer.undo = Optional.empty();
-    peer.clearUndoSteps();
+    peer.beforeLeave();
     run.model.discards.merge(peer.name(), 1, Integer::sum);
     if (unsent == UnsentChanges.DISCARD) {
       recordDiscard(run, peer, any -> true);
     }
-    peer.liveQueries.clear();
     run.attempt(
         () -> {
-          run.copies.beforeDatabaseDeletion(peer);
           run.logResult(peer.device.pleach().deleteDatabase(id, unsent) ? "deleted" : "deferred");
           run.copies.check();
           if (meetsOwner) {

@@ -59,6 +59,7 @@ final class Run {
   final Visibility visibility = new Visibility(this);
   final Claims claims = new Claims(this);
   final CopyChecks copies = new CopyChecks(this);
+  final AttachmentChecks attachments = new AttachmentChecks(this);
   final SequentialLaw sequential = new SequentialLaw(this);
   final ConservationChecks conservation = new ConservationChecks(this);
 
@@ -170,6 +171,9 @@ final class Run {
         name,
         options -> {
           options.keepsAttachments(has(Feature.ATTACHMENTS) && name.equals("bob"));
+          if (StorageActions.hasLimit(this, name)) {
+            options.roomBytesMax(StorageActions.LIMIT_BYTES);
+          }
           addWriteRule(options);
         });
   }
@@ -234,6 +238,10 @@ final class Run {
     } else {
       network.disconnectAll();
     }
+  }
+
+  boolean mayFailToStore() {
+    return has(Feature.FULL_DISK) || has(Feature.CRASHES) || has(Feature.IN_DOUBT_COMMITS);
   }
 
   boolean mayPurge() {
@@ -335,13 +343,11 @@ final class Run {
   }
 
   private boolean isInjected(Throwable thrown) {
-    boolean mayFailToStore =
-        has(Feature.FULL_DISK) || has(Feature.CRASHES) || has(Feature.IN_DOUBT_COMMITS);
     return causes(thrown)
         .anyMatch(
             cause ->
                 cause instanceof ProcessEndedException
-                    || (mayFailToStore
+                    || (mayFailToStore()
                         && (cause instanceof StoreException || cause instanceof StorageException)));
   }
 

@@ -27,8 +27,12 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw {@link Feature#JOINS}. */
   static final int FIRST_SEED_WITH_JOINS = 15_000;
 
+  /** Lower seeds never draw {@link Feature#STORAGE}. */
+  static final int FIRST_SEED_WITH_STORAGE = 18_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
   private static final double JOINS_SHARE = 0.2;
+  private static final double STORAGE_SHARE = 0.2;
 
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
@@ -67,7 +71,8 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
                     one != Feature.STORED_RULES
                         && one != Feature.HOST_LOSS
                         && !Feature.ACCOUNTS.contains(one)
-                        && !Feature.JOINS.contains(one))
+                        && !Feature.JOINS.contains(one)
+                        && !Feature.STORAGE.contains(one))
             .toList();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     if (random.chance(SEQUENTIAL_SHARE)) {
@@ -96,6 +101,12 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
         && !features.contains(Feature.SEQUENTIAL)
         && random.chance(JOINS_SHARE)) {
       Feature.JOINS.stream().filter(any -> random.chance(0.8)).forEach(features::add);
+    }
+    if (seed >= FIRST_SEED_WITH_STORAGE
+        && !features.contains(Feature.SEQUENTIAL)
+        && random.chance(STORAGE_SHARE)) {
+      features.add(Feature.ATTACHMENTS);
+      Feature.STORAGE.stream().filter(any -> random.chance(0.7)).forEach(features::add);
     }
     return features;
   }

@@ -34,13 +34,25 @@ final class SharingActions {
     DocumentLocation location = DocumentLocation.draw(random);
     byte[] bytes = new byte[random.pick(List.of(10, 5_000, 300_000))];
     random.fill(bytes);
+    attach(run, peer, location, bytes);
+  }
+
+  static void attach(Run run, Peer peer, DocumentLocation location, byte[] bytes)
+      throws IOException {
     run.log(peer + " stores an attachment of " + bytes.length + " bytes");
     Attachment photo =
         peer.device.pleach().attachments().put(new ByteArrayInputStream(bytes), "image/png");
     run.model.attachments.put(photo, bytes);
     run.model.attachmentExpiry.onAdded(peer.name(), photo);
     EditActions.update(
-        run, peer, location, "attaches it", (write, seen) -> Change.set("photo", photo));
+        run,
+        peer,
+        location,
+        "attaches it",
+        (write, seen) -> {
+          run.attachments.onAttached(write, photo);
+          return Change.set("photo", photo);
+        });
   }
 
   /** Makes a backup and restores the backup on a new device, or merges an older backup. */

@@ -34,7 +34,8 @@ class ShortScenariosTest {
         draw(11, "LARGE_CALLS+FULL_DISK+CLOCKS+REPLICATORS"),
         draw(2, "ADDED_DEVICES+SIGN_OUTS+DEVICE_REMOVALS+LEAVING+RECOVERY+PRIVATE_HOST"),
         draw(3, "PRIVATE_HOST+HOST_LOSS+ATTACHMENTS"),
-        draw(3, "LONG_PAUSES+DELAYED_JOINS+FOLDER_JOINS"));
+        draw(3, "LONG_PAUSES+DELAYED_JOINS+FOLDER_JOINS"),
+        draw(1, "ATTACHMENTS+STORAGE_LIMITS+SELECTIONS"));
   }
 
   private static Scenario draw(long seed, String features) {

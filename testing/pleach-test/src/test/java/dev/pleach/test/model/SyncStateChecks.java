@@ -1,8 +1,6 @@
 package dev.pleach.test.model;
 
-import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.SyncState;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -40,10 +38,7 @@ final class SyncStateChecks {
   static List<Edit> unsentEdits(Run run, Peer peer) {
     run.network.devices().forEach(run.ledger::blocksOn);
     return run.ledger.editsOn(peer.device).stream()
-        .filter(
-            edit ->
-                run.copies.mustExistOn(peer.device, edit)
-                    && !run.model.dropped.contains(edit.location().collection()))
+        .filter(edit -> run.copies.mustExistOn(peer.device, edit))
         .filter(
             edit ->
                 run.recorder.devicesOf(edit.cid).stream().allMatch(peer.name()::equals)
@@ -65,25 +60,6 @@ final class SyncStateChecks {
                 run.model.holders.getOrDefault(photo, Set.of()).equals(Set.of(peer.name()))
                     && peer.device.pleach().attachments().isLocal(photo))
         .count();
-  }
-
-  static void recordHolders(Run run) {
-    for (Attachment photo : run.model.attachments.keySet()) {
-      run.network.devices().stream()
-          .filter(
-              device ->
-                  device.pleach().attachments().isLocal(photo)
-                      || (run.hasHost()
-                          && run.isPrivate()
-                          && device.name().startsWith("host")
-                          && AttachmentCopies.isHosted(device, photo)))
-          .forEach(
-              device ->
-                  run.model
-                      .holders
-                      .computeIfAbsent(photo, any -> new HashSet<>())
-                      .add(device.name()));
-    }
   }
 
   /** Checks that a writer reports no missing work after all devices have synced. */
