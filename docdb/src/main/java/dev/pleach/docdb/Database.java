@@ -1064,7 +1064,8 @@ public final class Database implements JsonConvertible {
   /**
    * Evicts a collection from this device only: deletes its documents, histories, indexes and
    * schema. Other devices retain the collection. The collection is closed at once, and {@code
-   * unsent} decides when its documents are deleted.
+   * unsent} decides when its documents are deleted. With {@link UnsentChanges#KEEP}, another holder
+   * must also accept each stored attachment.
    *
    * <p>Creating the collection again on this device downloads it again from peers. A collection
    * that this device does not {@linkplain #setSyncedCollections sync automatically} remains known
@@ -1090,9 +1091,9 @@ public final class Database implements JsonConvertible {
   }
 
   /**
-   * Removes a collection from the catalogue, so that every device that receives the removal leaves
-   * the collection. The documents remain in the stores. If a peer creates the collection
-   * concurrently, the collection continues to exist.
+   * Removes a collection from the catalogue, so that every device that receives the removal closes
+   * the collection. The documents remain in the stores, and still sync between these stores. If a
+   * peer creates the collection concurrently, the collection continues to exist.
    *
    * @throws UnknownCollectionException if the collection is unknown on this device
    */

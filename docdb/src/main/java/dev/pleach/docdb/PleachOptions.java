@@ -547,9 +547,9 @@ public record PleachOptions(
     }
 
     /**
-     * Sets the disk space check for prefetching attachments. Attachments that have not been read on
-     * this device wait while the check returns false, so that they do not use up the space that
-     * documents need.
+     * Sets the disk space check for prefetching attachments, and for taking them over from a peer.
+     * Attachments that have not been read on this device wait while the check returns false, so
+     * that they do not use up the space that documents need.
      *
      * @param hasSpace returns true if there is enough disk space; called about once per megabyte,
      *     on a thread that may access the disk
@@ -561,9 +561,10 @@ public record PleachOptions(
 
     /**
      * Sets the size limit of the store in bytes. Above the limit, attachments that were downloaded
-     * from other devices are evicted, least recently read first. Documents and locally created
-     * attachments are never evicted or rejected, so the store can still exceed the limit. {@link
-     * Pleach#usage} reports when the limit cannot be met.
+     * from other devices are evicted, least recently read first. Unless its database has a host, an
+     * attachment is evicted only when a connected peer or a remote storage has a copy. Documents
+     * and locally created attachments are never evicted or rejected, so the store can still exceed
+     * the limit. {@link Pleach#usage} reports when the limit cannot be met.
      */
     public Builder roomBytesMax(long bytes) {
       roomBytesMax = OptionalLong.of(bytes);

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * @param unnamed the size of the attachments that no local document refers to
  * @param limit the size limit of the store, if one is set
  * @param isOverLimit whether the store would exceed the limit even after all deletable data is
- *     deleted
+ *     deleted. A download that no other holder has accepted is not deletable.
  */
 public record RoomUsage(
     OptionalLong store, long attachments, long unnamed, OptionalLong limit, boolean isOverLimit) {}

@@ -115,9 +115,9 @@ public final class StatusFormatter {
     }
     if (usage.path("overLimit").asBoolean()) {
       lines.add(
-          "    the limit is exceeded: documents and locally added attachments need more space");
+          "    the limit is exceeded: documents and attachments without another copy need more space");
       remedy(
-          "raise --max-storage, or free space with 'client collection drop' and 'client compact'");
+          "connect to a device that has the attachments, raise --max-storage, or free space with 'client collection drop' and 'client compact'");
     } else if (usage.path("store").asLong() > usage.path("limit").asLong(Long.MAX_VALUE)) {
       remedy("the excess is the store's log and deleted data: 'client compact' frees that space");
     }
