@@ -5,6 +5,7 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.engine.DeferredLeaves;
+import dev.pleach.replica.internal.engine.ScopeReceipts;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import java.util.Comparator;
@@ -90,17 +91,17 @@ public final class Leaves {
    * {@link #discardWhenSent} can delete the scope later. Joining the scope again voids the receipt.
    */
   public StateRecord receiptRequest(ScopeId scope) {
-    return DeferredLeaves.receiptRequest(scope);
+    return ScopeReceipts.request(scope);
   }
 
   /** Returns the record that deletes a requested or granted receipt. */
   public StateRecord receiptRemoval(ScopeId scope) {
-    return DeferredLeaves.receiptRemoval(scope);
+    return ScopeReceipts.removal(scope);
   }
 
   /** Completes with true if none of some scopes is joined, and each has a receipt or no data. */
   public CompletionStage<Boolean> mayDiscard(Set<ScopeId> all) {
-    return executor.call(() -> all.stream().allMatch(leaves::mayDiscard));
+    return executor.call(() -> all.stream().allMatch(leaves.receipts()::mayDiscard));
   }
 
   /**
@@ -108,7 +109,7 @@ public final class Leaves {
    * documents. The value is true if the scope has documents.
    */
   public CompletionStage<Map<ScopeId, Boolean>> findStored(Set<ScopeId> candidates) {
-    return executor.call(() -> leaves.findStored(candidates));
+    return executor.call(() -> leaves.receipts().findStored(candidates));
   }
 
   /** Returns the reason why each scope is leaving, except for scopes that only wait for others. */

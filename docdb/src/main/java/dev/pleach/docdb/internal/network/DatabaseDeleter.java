@@ -60,6 +60,9 @@ public final class DatabaseDeleter {
   /** The databases that may have deletion records. */
   private final Set<DatabaseId> recorded = ConcurrentHashMap.newKeySet();
 
+  /** The deletions that this instance has begun again. The set rules out an endless loop. */
+  private final Set<DatabaseId> restarted = ConcurrentHashMap.newKeySet();
+
   public DatabaseDeleter(
       Replica replica,
       EngineInvoker executor,
@@ -104,6 +107,7 @@ public final class DatabaseDeleter {
         .thenApply(
             isDeleted -> {
               if (!isDeleted) {
+                restarted.remove(id);
                 finishWhenLeft(id);
               }
               return isDeleted;
@@ -221,7 +225,10 @@ public final class DatabaseDeleter {
         .hasAny(id)
         .thenCompose(
             isPending ->
-                isPending || readRecords(id).isEmpty() || databases.contains(id)
+                isPending
+                        || readRecords(id).isEmpty()
+                        || databases.contains(id)
+                        || !restarted.add(id)
                     ? CompletableFuture.completedFuture(null)
                     : joinAndLeave(id, UnsentChanges.KEEP, Optional.empty())
                         .thenRun(() -> finishWhenLeft(id)));

@@ -48,7 +48,7 @@ function roomOf(room) {
   if (!room) return [];
   const found = room.store === null ? [] : [[size(room.store), 'the store']];
   found.push([size(room.attachments), 'attachments' + (room.unnamed ? `, ${size(room.unnamed)} of which no document references` : '')]);
-  if (room.overLimit) found.push([size(room.limit), 'the limit is exceeded: documents and locally added attachments need more space', 'bad']);
+  if (room.overLimit) found.push([size(room.limit), 'the limit is exceeded: documents and attachments without another copy need more space', 'bad']);
   else if (room.limit !== null) found.push([size(room.limit), 'the limit']);
   return found;
 }

@@ -1,5 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
+import static dev.pleach.replica.internal.engine.ChangeSearch.NEVER;
+
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
@@ -7,8 +9,6 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.Changes;
-import dev.pleach.replica.Position;
 import dev.pleach.replica.RemovalReason;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
@@ -16,7 +16,6 @@ import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.AttachmentListener;
 import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
-import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.RetryDelays;
@@ -25,14 +24,12 @@ import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.SyncStateService;
-import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DeletionPermit;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +42,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,11 +59,6 @@ public final class DeferredLeaves
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
   private static final String LEAVING = StoreSchema.Records.LEAVING_SCOPES;
   private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
-  private static final int PAGE_SIZE = 256;
-
-  /** The commit sequence number that stands for a scope that was never sent. */
-  private static final long NEVER = -1;
-
   private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(10);
 
@@ -81,6 +72,7 @@ public final class DeferredLeaves
   private final Consumer<ScopeId> leave;
   private final BiFunction<ScopeId, DeletionPermit, CompletionStage<Void>> discard;
   private final ScopeReceipts receipts;
+  private final ChangeSearch changes;
   private final Map<ScopeId, Request> requests = new TreeMap<>();
   private final JobRunner.Handle uploadCheck;
 
@@ -152,7 +144,8 @@ public final class DeferredLeaves
       SyncStateService state,
       Consumer<ScopeId> leave,
       BiFunction<ScopeId, DeletionPermit, CompletionStage<Void>> discard) {
-    this.receipts = new ScopeReceipts(local);
+    this.receipts = new ScopeReceipts(local, scopes, () -> state.receipts().scopesWithRetained());
+    this.changes = new ChangeSearch(jobs, local);
     this.executor = executor;
     this.jobs = jobs;
     this.local = local;
@@ -266,7 +259,8 @@ public final class DeferredLeaves
 
   private CompletionStage<Boolean> leaveIfEmpty(ScopeId scope, Request request) {
     CompletionStage<Boolean> isEmpty =
-        isUnchanged(scope, NEVER, any -> true)
+        changes
+            .isUnchanged(scope, NEVER, any -> true)
             .thenCompose(
                 hasNoDocuments ->
                     hasNoDocuments && request.handOver.isPresent()
@@ -288,53 +282,13 @@ public final class DeferredLeaves
         scope, request, sent, document -> state.policy().mayBeOnlyCopy(scope, document));
   }
 
-  // ---- the receipts for the deletion of a database
-
-  /** Returns the record with which the next request for a scope also collects a receipt. */
-  public static StateRecord receiptRequest(ScopeId scope) {
-    return ScopeReceipts.request(scope);
-  }
-
-  public static StateRecord receiptRemoval(ScopeId scope) {
-    return ScopeReceipts.removal(scope);
-  }
-
-  /** Returns the permit to delete a scope that is not joined, or empty if a receipt is missing. */
-  private Optional<DeletionPermit> permitFor(ScopeId scope) {
-    if (scopes.find(scope).isPresent()) {
-      return Optional.empty();
-    }
-    if (local.tombstones().isScopeErased(scope)) {
-      return Optional.of(DeletionPermit.WithoutReceipt.BEGUN);
-    }
-    return receipts
-        .permitFor(scope)
-        .or(
-            () ->
-                findStored(Set.of(scope)).isEmpty()
-                    ? Optional.of(DeletionPermit.WithoutReceipt.UNUSED)
-                    : Optional.empty());
-  }
-
-  /** Returns the scopes with documents (true), or with only attachments of evicted documents. */
-  public Map<ScopeId, Boolean> findStored(Set<ScopeId> candidates) {
-    Set<ScopeId> retained = state.receipts().scopesWithRetained();
-    Map<ScopeId, Boolean> found = new TreeMap<>();
-    for (ScopeId scope : candidates) {
-      boolean hasDocuments = receipts.hasDocuments(scope);
-      if (hasDocuments || retained.contains(scope)) {
-        found.put(scope, hasDocuments);
-      }
-    }
-    return found;
-  }
-
-  public boolean mayDiscard(ScopeId scope) {
-    return permitFor(scope).isPresent();
+  public ScopeReceipts receipts() {
+    return receipts;
   }
 
   private CompletionStage<Boolean> discardIfPermitted(ScopeId scope) {
-    return permitFor(scope)
+    return receipts
+        .permitFor(scope)
         .map(permit -> discard.apply(scope, permit).thenApply(done -> true))
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
@@ -388,7 +342,6 @@ public final class DeferredLeaves
 
   /** Ends the request of a scope that was left for any reason. */
   void onLeft(ScopeId scope) {
-
     Optional.ofNullable(requests.remove(scope)).ifPresent(one -> one.ended.complete(null));
     retrySentRequests();
   }
@@ -446,7 +399,8 @@ public final class DeferredLeaves
   /** No peer downloads attachments before the documents are accepted. */
   private CompletionStage<Boolean> handOverAndLeave(
       ScopeId scope, Request request, long upTo, Predicate<DocumentId> filter) {
-    return isUnchanged(scope, upTo, filter)
+    return changes
+        .isUnchanged(scope, upTo, filter)
         .thenCompose(
             isAccepted ->
                 isAccepted
@@ -503,12 +457,13 @@ public final class DeferredLeaves
 
   @Override
   public void scopeUploaded(ScopeId scope, long commitSequence) {
+    leaveIfDocumentsStay(scope, commitSequence);
     Request request = requests.get(scope);
     // The log of a tentative scope is marked, and only this device may be able to remove the mark.
     boolean isTentative = stored.completeness().stateOf(scope) == ScopeCompleteness.State.TENTATIVE;
-    if (request == null || request.handOver.isEmpty()) {
-      scopeWrittenToLocalFolder(scope, commitSequence);
-    } else if (!isTentative || !request.deletesDocuments) {
+    if (request != null
+        && request.handOver.isPresent()
+        && !(isTentative && request.deletesDocuments)) {
       var unused = track(scope, handOverAndLeave(scope, request, commitSequence, any -> true));
     }
   }
@@ -516,6 +471,10 @@ public final class DeferredLeaves
   /** The sync tool delivers the folder later, which is enough while the documents stay here. */
   @Override
   public void scopeWrittenToLocalFolder(ScopeId scope, long commitSequence) {
+    leaveIfDocumentsStay(scope, commitSequence);
+  }
+
+  private void leaveIfDocumentsStay(ScopeId scope, long commitSequence) {
     Optional.ofNullable(requests.get(scope))
         .filter(request -> request.handOver.isEmpty())
         .ifPresent(
@@ -556,39 +515,7 @@ public final class DeferredLeaves
   /** Leaves a scope unless a matching document has changed after a commit. */
   private CompletionStage<Boolean> leaveUnlessChanged(
       ScopeId scope, Request request, long sentUpTo, Predicate<DocumentId> filter) {
-    return runIfUnchanged(scope, sentUpTo, filter, () -> leaveUnlessNeeded(scope, request));
-  }
-
-  private CompletionStage<Boolean> isUnchanged(
-      ScopeId scope, long sentUpTo, Predicate<DocumentId> filter) {
-    return runIfUnchanged(scope, sentUpTo, filter, () -> CompletableFuture.completedFuture(true));
-  }
-
-  /**
-   * Completes with false if a matching document has changed after a commit, and otherwise with the
-   * result of an action. The search follows the change log, so the search also finds the edits that
-   * are made meanwhile.
-   */
-  private CompletionStage<Boolean> runIfUnchanged(
-      ScopeId scope,
-      long sentUpTo,
-      Predicate<DocumentId> filter,
-      Supplier<CompletionStage<Boolean>> action) {
-    ChangeLog log = new ChangeLog(local.store().indexes());
-    Position[] position = {sentUpTo == NEVER ? Position.START : ChangeLog.positionAfter(sentUpTo)};
-    List<CompletionStage<Boolean>> result = new ArrayList<>(1);
-    BackgroundJob search =
-        () -> {
-          Changes page = log.changes(scope, position[0], PAGE_SIZE);
-          position[0] = page.next();
-          if (page.documents().isEmpty()) {
-            result.add(action.get());
-          } else if (page.documents().stream().anyMatch(filter)) {
-            result.add(CompletableFuture.completedFuture(false));
-          }
-          return result.isEmpty();
-        };
-    return jobs.runNow(JobRunner.Policy.CONTINUOUS, search).thenCompose(done -> result.get(0));
+    return changes.runIfUnchanged(scope, sentUpTo, filter, () -> leaveUnlessNeeded(scope, request));
   }
 
   /** Collections cannot sync without the member log, or without the erasures in the catalogue. */

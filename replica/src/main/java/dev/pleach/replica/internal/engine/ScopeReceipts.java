@@ -6,6 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DeletionPermit;
@@ -14,8 +15,11 @@ import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Stores the receipts for the scopes of a database that is being deleted. The documents of all
@@ -26,22 +30,28 @@ import java.util.Set;
  * then contains the last commit that the receipt covers (8 bytes), or the byte 1 if the application
  * has given the data up. Must be used only on the engine thread.
  */
-final class ScopeReceipts {
+public final class ScopeReceipts {
   private static final String RECORD = StoreSchema.Records.SCOPE_RECEIPTS;
   private static final byte[] REQUESTED = {};
   private static final byte[] GIVEN_UP = {1};
 
   private final LocalStore local;
+  private final Scopes scopes;
+  private final Supplier<Set<ScopeId>> scopesWithRetainedAttachments;
 
-  ScopeReceipts(LocalStore local) {
+  ScopeReceipts(
+      LocalStore local, Scopes scopes, Supplier<Set<ScopeId>> scopesWithRetainedAttachments) {
     this.local = local;
+    this.scopes = scopes;
+    this.scopesWithRetainedAttachments = scopesWithRetainedAttachments;
   }
 
-  static StateRecord request(ScopeId scope) {
+  /** Returns the record with which the next request to leave a scope also collects a receipt. */
+  public static StateRecord request(ScopeId scope) {
     return StateRecord.put(RECORD + scope.hex(), REQUESTED);
   }
 
-  static StateRecord removal(ScopeId scope) {
+  public static StateRecord removal(ScopeId scope) {
     return StateRecord.delete(RECORD + scope.hex());
   }
 
@@ -74,15 +84,41 @@ final class ScopeReceipts {
     }
   }
 
-  /** Returns the permit to delete a scope that was left, unless the scope has changed since. */
+  /** Returns the permit to delete a scope that is not joined, or empty if a receipt is missing. */
   Optional<DeletionPermit> permitFor(ScopeId scope) {
+    if (scopes.find(scope).isPresent()) {
+      return Optional.empty();
+    }
+    if (local.tombstones().isScopeErased(scope)) {
+      return Optional.of(DeletionPermit.WithoutReceipt.BEGUN);
+    }
     byte[] value = read(scope).orElse(REQUESTED);
     if (Arrays.equals(value, GIVEN_UP)) {
       return Optional.of(DeletionPermit.WithoutReceipt.DISCARD);
     }
-    return value.length == Long.BYTES && !hasChanged(scope, ByteBuffer.wrap(value).getLong())
-        ? Optional.of(receiptFor(scope))
+    if (value.length == Long.BYTES && !hasChanged(scope, ByteBuffer.wrap(value).getLong())) {
+      return Optional.of(receiptFor(scope));
+    }
+    return findStored(Set.of(scope)).isEmpty()
+        ? Optional.of(DeletionPermit.WithoutReceipt.UNUSED)
         : Optional.empty();
+  }
+
+  public boolean mayDiscard(ScopeId scope) {
+    return permitFor(scope).isPresent();
+  }
+
+  /** Returns the scopes with documents (true), or with only attachments of evicted documents. */
+  public Map<ScopeId, Boolean> findStored(Set<ScopeId> candidates) {
+    Set<ScopeId> retained = scopesWithRetainedAttachments.get();
+    Map<ScopeId, Boolean> found = new TreeMap<>();
+    for (ScopeId scope : candidates) {
+      boolean hasDocuments = hasDocuments(scope);
+      if (hasDocuments || retained.contains(scope)) {
+        found.put(scope, hasDocuments);
+      }
+    }
+    return found;
   }
 
   static DeletionPermit receiptFor(ScopeId scope) {
@@ -97,7 +133,7 @@ final class ScopeReceipts {
   }
 
   /** Ignores the erasure list, which a deletion retains, and documents that are being deleted. */
-  boolean hasDocuments(ScopeId scope) {
+  private boolean hasDocuments(ScopeId scope) {
     DocumentId erasures = ScopeMembership.erasureListName(scope).documentId();
     return !local.rows().pageOfScope(scope, new byte[0], 2).stream().allMatch(erasures::equals)
         && local.store().states().get(StoreSchema.Records.PENDING_DISCARDS + scope.hex()).isEmpty();

@@ -35,10 +35,10 @@ final class DeletionGates {
           entry("WithoutReceipt.ERASURE", Set.of("AttachmentSweeper", "Committer", "ErasureBatch")),
           entry(
               "WithoutReceipt.BEGUN",
-              Set.of("AttachmentHost", "AttachmentSweeper", "DeferredLeaves", "ScopeDiscarder")),
+              Set.of("AttachmentHost", "AttachmentSweeper", "ScopeDiscarder", "ScopeReceipts")),
           entry(
               "WithoutReceipt.UNUSED",
-              Set.of("AttachmentHost", "AttachmentSweeper", "DeferredLeaves", "StorageLimit")),
+              Set.of("AttachmentHost", "AttachmentSweeper", "ScopeReceipts", "StorageLimit")),
           entry("WithoutReceipt.CACHE", Set.of("StorageLimit")),
           entry("WithoutReceipt.FOREIGN_LOG", Set.of("MemberLogWriter")),
           // The document database gives data up only for UnsentChanges.DISCARD.
