@@ -22,7 +22,8 @@ final class DeviceActions {
    *
    * <p>The status covers only the device's own work, and describes the last contact. The reset is
    * therefore omitted if the device has the last copy of another device's work, or of work whose
-   * second copy was on a device that a user has wiped.
+   * second copy was on a device that a user has wiped. A copy on a device with a pending removal
+   * does not count.
    */
   static void reset(Simulation simulation, SeededRandom random) {
     Optional<Device> found = simulation.drawDevice(random, Device::isMember);
@@ -41,15 +42,14 @@ final class DeviceActions {
     if (!isSaved) {
       return;
     }
-    List<Item> lastCopies = simulation.ledger.lastCopiesOn(old);
     List<Item> unsaved =
-        lastCopies.stream()
+        simulation.ledger.lastCopiesOn(old).stream()
             .filter(item -> item.author().equals(old) && !simulation.ledger.wasOnWipedDevice(item))
             .toList();
     if (!unsaved.isEmpty()) {
       simulation.fail(Law.SAVED_WORK_SURVIVES, "the reset of " + old + " would lose " + unsaved);
     }
-    if (lastCopies.isEmpty() && inviter.isPresent()) {
+    if (inviter.isPresent() && simulation.ledger.lastKeptCopiesOn(old).isEmpty()) {
       simulation.wipe(old);
       addReplacement(simulation, inviter.orElseThrow(), old.belongsToOwner, random);
     }
@@ -95,7 +95,7 @@ final class DeviceActions {
     if (!backUp(simulation, old, archive).warnings().isEmpty()) {
       return;
     }
-    List<Item> lastCopies = simulation.ledger.lastCopiesOn(old);
+    List<Item> lastCopies = simulation.ledger.lastKeptCopiesOn(old);
     simulation.wipe(old);
     String selected = random.pick(Simulation.COLLECTIONS);
     TestDevice next = simulation.start(random, options -> options.keeps(selected::equals));

@@ -92,11 +92,27 @@ final class Ledger {
 
   /** Returns the required items that only one device stores. */
   List<Item> lastCopiesOn(Device device) {
+    return itemsOnlyOn(device, simulation.devices);
+  }
+
+  /**
+   * Like {@link #lastCopiesOn}, but ignores the copies on devices with a pending removal. Such a
+   * device may already have the receipt for one collection, and only wait for another collection.
+   */
+  List<Item> lastKeptCopiesOn(Device device) {
+    return itemsOnlyOn(
+        device,
+        simulation.devices.stream()
+            .filter(one -> one.pleach().pendingRemovals().isEmpty())
+            .toList());
+  }
+
+  private List<Item> itemsOnlyOn(Device device, List<Device> others) {
     return required.stream()
         .filter(item -> isOn(device.simulated, item))
         .filter(
             item ->
-                simulation.devices.stream()
+                others.stream()
                     .noneMatch(other -> !other.equals(device) && isOn(other.simulated, item)))
         .filter(item -> !isOnHostOrInFolder(item))
         .toList();
