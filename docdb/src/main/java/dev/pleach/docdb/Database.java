@@ -266,11 +266,13 @@ public final class Database implements JsonConvertible {
   }
 
   private void joinDroppedIf(boolean isNeeded) {
-    collectionsIfReadable()
-        .filter(any -> isNeeded)
-        .ifPresent(
-            all ->
-                executor.await(() -> executor.compose(all.selector().inactive()::joinAllDropped)));
+    if (isNeeded) {
+      collectionsIfReadable()
+          .ifPresent(
+              all ->
+                  executor.await(
+                      () -> executor.compose(all.selector().inactive()::joinAllDropped)));
+    }
   }
 
   /** Lets the collections of a restored archive sync, even if they are dropped or not selected. */
@@ -1074,7 +1076,8 @@ public final class Database implements JsonConvertible {
    * @return true if the documents are deleted, or false if the collection is among the {@linkplain
    *     Pleach#pendingRemovals pending removals}
    * @throws UnknownCollectionException if the collection is unknown on this device, or was already
-   *     evicted or dropped. {@link UnsentChanges#DISCARD} is also accepted for a pending removal
+   *     evicted. A dropped collection is known while this device stores its documents. {@link
+   *     UnsentChanges#DISCARD} is also accepted for a pending removal
    */
   public boolean evictCollection(String name, UnsentChanges unsent) {
     return executor.awaitWrite(() -> collections().remover().evict(name, unsent));

@@ -912,7 +912,10 @@ public final class Pleach implements AutoCloseable {
    * accepted their data yet. Each element names its reason and its remedy.
    */
   public List<PendingRemoval> pendingRemovals() {
-    return executor.await(new PendingRemovals(replica)::list);
+    List<PendingRemoval> pending = executor.await(new PendingRemovals(replica)::list);
+    // The data of a database that the list omits must be gone.
+    executor.await(deleter::finishAccepted);
+    return pending;
   }
 
   /**
@@ -986,7 +989,9 @@ public final class Pleach implements AutoCloseable {
    */
   public SyncResult sync(Duration timeout) {
     executor.writes().awaitEarlierWrites();
-    return executor.await(() -> replica.syncOnce(timeout));
+    SyncResult result = executor.await(() -> replica.syncOnce(timeout));
+    executor.await(deleter::finishAccepted);
+    return result;
   }
 
   /**

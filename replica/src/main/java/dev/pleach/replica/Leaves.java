@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Leaves scopes without losing the changes that exist only on this device. Such a scope is
@@ -28,8 +29,14 @@ public final class Leaves {
   private final EngineExecutor executor;
   private final DeferredLeaves leaves;
   private final Scopes scopes;
+  private final BooleanSupplier hasWorkingStorage;
 
-  Leaves(EngineExecutor executor, DeferredLeaves leaves, Scopes scopes) {
+  Leaves(
+      EngineExecutor executor,
+      DeferredLeaves leaves,
+      Scopes scopes,
+      BooleanSupplier hasWorkingStorage) {
+    this.hasWorkingStorage = hasWorkingStorage;
     this.executor = executor;
     this.leaves = leaves;
     this.scopes = scopes;
@@ -114,7 +121,7 @@ public final class Leaves {
 
   /** Returns the reason why each scope is leaving, except for scopes that only wait for others. */
   public CompletionStage<Map<ScopeId, RemovalReason>> reasons() {
-    return executor.call(leaves::reasons);
+    return executor.call(() -> leaves.reasons(hasWorkingStorage.getAsBoolean()));
   }
 
   /** Returns the joined scopes of a private database, with the member log last. */

@@ -11,14 +11,18 @@ public enum RemovalReason {
   /** No connected peer may take the only copy. */
   STORAGE_PEER_NEEDED(
       "The connected peers only receive, or an admin could remove the peers before they pass the data on. Connect to an owner or a host, or name a peer with setStoragePeers."),
-  /** The host of a private database lacks attachments. */
-  UPLOAD_NEEDED("The host lacks some attachments. Connect to the host, and check its quota."),
+  /** The host of a private database lacks attachments, or an upload to a remote storage is due. */
+  UPLOAD_NEEDED(
+      "The host or the remote storage lacks some data. Call sync, and check the connection and the quota."),
   /** The data is in a folder on this device, and no other device has read the folder. */
   FOLDER_NOT_READ(
       "The data is in the sync folder, but no other device has read the folder. Sync another device, or append ?saved=written to the address if the folder alone is a safe copy."),
   /** The documents are accepted, but no holder has given a receipt for some attachments. */
   ATTACHMENTS_NOT_ACCEPTED(
       "No other device has accepted some attachments yet. Stay connected while a peer downloads the attachments. Otherwise, free space on a peer, upgrade the peer, or open the attachments there."),
+  /** This device can no longer send its documents, and the connected members lack some. */
+  NO_ACCESS(
+      "This device has signed out or lost a collection, and cannot send what the connected members lack. Connect to a member with all the data, ask for access again, or use UnsentChanges.DISCARD (--discard-unsent)."),
   /** No connected peer has accepted the documents. */
   NOT_ACCEPTED(
       "No connected peer has accepted the documents yet. Stay connected to a device that syncs the whole collection, runs the current release, and is not deleting the collection too."),

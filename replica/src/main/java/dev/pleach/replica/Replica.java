@@ -253,7 +253,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public Leaves leaves() {
-    return new Leaves(executor, engine.leaves(), engine.scopes());
+    return new Leaves(executor, engine.leaves(), engine.scopes(), syncStates()::hasWorkingStorage);
   }
 
   /**

@@ -234,8 +234,7 @@ public final class SyncStates {
    */
   public CompletionStage<Summary> summarize(
       DatabaseId database, Set<ScopeId> scopes, Set<ScopeId> metadata) {
-    boolean hasStorage =
-        storages.stream().anyMatch(storage -> storage.status().trouble().isEmpty());
+    boolean hasStorage = hasWorkingStorage();
     return executor.composeWait(
         () -> {
           commits.tryRecoverInDoubtCommits();
@@ -489,5 +488,9 @@ public final class SyncStates {
               return true;
             })
         .thenAccept(done -> {});
+  }
+
+  boolean hasWorkingStorage() {
+    return storages.stream().anyMatch(storage -> storage.status().trouble().isEmpty());
   }
 }

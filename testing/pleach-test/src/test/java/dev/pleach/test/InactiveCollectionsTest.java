@@ -15,6 +15,7 @@ import dev.pleach.simulator.ProcessEndedException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,5 +147,40 @@ class InactiveCollectionsTest extends AlbumFixture {
 
     host.stop();
     assertThat(countAfterCreating(next, "notes")).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leaveDatabase_peerNeverHadTheDroppedCollection_leavesAtOnce(boolean isPrivate) {
+    DatabaseId id = create(isPrivate);
+    TestDevice bob = add("bob");
+    database(ann).dropCollectionEverywhere("notes");
+    network.settle();
+    add("new phone");
+    ann.stop();
+
+    assertThat(bob.pleach().leaveDatabase(id, UnsentChanges.KEEP)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evict_droppedCollection_handsTheDataOver(boolean isPrivate) throws IOException {
+    create(isPrivate);
+    TestDevice bob = add("bob");
+    ScopeId scope = database(bob).scope("album").scopeId();
+    List<Attachment> photos = addPhotos(bob, 2);
+    network.settle();
+    database(ann).dropCollectionEverywhere("album");
+    network.settle();
+
+    assertThat(database(bob).evictCollection("album", UnsentChanges.KEEP)).isTrue();
+    bob.restart();
+    network.pass(Duration.ofMinutes(5));
+
+    assertThat(state(bob).isSaved()).isTrue();
+    assertThat(network.await(bob.pleach().replica().documents(scope))).isEmpty();
+    bob.stop();
+    assertThat(countAfterCreating(ann, "album")).isEqualTo(2);
+    assertReads(ann, photos);
   }
 }

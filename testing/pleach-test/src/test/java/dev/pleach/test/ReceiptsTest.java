@@ -6,8 +6,10 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
@@ -176,7 +178,7 @@ class ReceiptsTest extends AlbumFixture {
     network.pass(Duration.ofHours(1));
 
     assertThat(notes(ann).findById("only")).isEmpty();
-    assertThat(reasons(bob)).containsExactly(RemovalReason.NOT_ACCEPTED);
+    assertThat(reasons(bob)).containsExactly(RemovalReason.NO_ACCESS);
   }
 
   @Test
@@ -233,5 +235,97 @@ class ReceiptsTest extends AlbumFixture {
     network.pass(Duration.ofHours(26));
 
     assertThat(countLocal(phone, photos)).isZero();
+  }
+
+  @Test
+  void logout_membersHaveErasedACollection_completes() throws IOException {
+    DatabaseId id = create(true);
+    TestDevice bob = add("bob", invite(Role.WRITE), options -> {});
+    List<Attachment> photos = addPhotos(bob, 1);
+    bob.pleach().sync(TIMEOUT);
+    database(bob).members().signOut();
+    bob.pleach().sync(TIMEOUT);
+    database(ann).eraseCollection("album");
+    network.settle();
+
+    assertThat(bob.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isTrue();
+
+    assertThat(countLocal(bob, photos)).isZero();
+  }
+
+  @Test
+  void deleteDatabase_readerHasLostACollection_completes() {
+    Database database = ann.pleach().createPrivateDatabaseWithKeyPerCollection("ann");
+    List<String> names = List.of("kept", "lost");
+    names.forEach(name -> database.createCollection(name).insertOne(Document.of("_id", 1)));
+    Invite invite =
+        database.members().invite(InviteTerms.of(Role.READ).withName("bob").withCollections(names));
+    TestDevice bob = add("bob", invite, options -> {});
+    database.members().grant("bob", Role.READ, List.of("kept"));
+    network.settle();
+
+    assertThat(bob.pleach().deleteDatabase(database.id(), UnsentChanges.KEEP)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removal_cacheThatTheHostNeverReceived_keepsThePhotos(boolean deletesDatabase)
+      throws IOException {
+    DatabaseId id = create(true);
+    TestDevice host = addHost();
+    TestDevice phone = add("phone");
+    TestDevice tablet = add("tablet", ownInvite(), options -> options.roomBytesMax(1L << 30));
+    host.stop();
+    List<Attachment> photos = addPhotos(phone, 2);
+    network.settle();
+    assertReads(tablet, photos);
+    phone.stop();
+
+    if (deletesDatabase) {
+      tablet.pleach().deleteDatabase(id, UnsentChanges.KEEP);
+    } else {
+      database(tablet).evictCollection("album", UnsentChanges.KEEP);
+    }
+    network.pass(Duration.ofMinutes(5));
+
+    assertThat(reasons(tablet)).isEmpty();
+    tablet.stop();
+    assertReads(ann, photos);
+  }
+
+  @Test
+  void evict_peerHasNoSpace_asksRarelyUntilTheNextSync() throws IOException {
+    create(false);
+    AtomicBoolean hasSpace = new AtomicBoolean();
+    add("bob", ownInvite(), options -> options.roomForAttachments(hasSpace::get));
+    addPhotos(ann, 20);
+    network.settle();
+    long start = network.bytesSent();
+    database(ann).evictCollection("album", UnsentChanges.KEEP);
+    network.settle();
+    long bytesOfOneAttempt = network.bytesSent() - start;
+    network.pass(Duration.ofHours(1));
+
+    start = network.bytesSent();
+    network.pass(Duration.ofHours(1));
+
+    assertThat(network.bytesSent() - start).isLessThan(12 * bytesOfOneAttempt);
+    hasSpace.set(true);
+    ann.pleach().sync(TIMEOUT);
+    assertThat(reasons(ann)).isEmpty();
+  }
+
+  @Test
+  void deleteDatabase_besideAPortableDrive_endsWithTheNextSync() throws IOException {
+    DatabaseId id = create(false);
+    ann.onStart(pleach -> pleach.syncThrough("folder:/drive"));
+    List<Attachment> photos = addPhotos(ann, 1);
+
+    assertThat(ann.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isFalse();
+    assertThat(reasons(ann)).containsExactly(RemovalReason.UPLOAD_NEEDED);
+    ann.pleach().sync(TIMEOUT);
+
+    assertThat(countLocal(ann, photos)).isZero();
+    assertThat(reasons(ann)).isEmpty();
   }
 }

@@ -50,9 +50,9 @@ public final class CollectionRemover {
         .list()
         .thenCompose(
             pending -> {
-              if (unsent == UnsentChanges.KEEP
-                  || !pending.contains(
-                      new PendingRemoval(catalogue.database(), Optional.of(name)))) {
+              boolean isPending =
+                  pending.contains(new PendingRemoval(catalogue.database(), Optional.of(name)));
+              if (!selection.isInactive(name) && !(isPending && unsent == UnsentChanges.DISCARD)) {
                 states.requireListed(name);
               }
               ScopeId collection = secrets.membership(name).scopeId();

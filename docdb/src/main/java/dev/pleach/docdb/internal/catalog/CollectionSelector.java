@@ -402,14 +402,13 @@ public final class CollectionSelector {
       CompletionStage<Void> done = joined.deactivate(name);
       JoinedCollections.logFailure("drop", done);
       resources.retryOnStoreFailure(
-          catalogue.commonScope(), done, () -> inactive.startSearch(selection.checked()));
+          catalogue.commonScope(), done, () -> inactive.startSearch(selection.searchPosition()));
     }
   }
 
   private void leaveCollection(String name) {
     overLimit.remove(name);
     if (states.isLocalCollection(name)) {
-
       JoinedCollections.logFailure("leave", joined.leave(name, UnsentChanges.DISCARD));
     }
   }

@@ -59,7 +59,7 @@ public final class InactiveCollections {
     return SequentialRunner.run(
             selection.inactiveNames().stream().filter(catalogue.secrets().known()::has).toList(),
             this::resume)
-        .thenRun(() -> startSearch(selection.checked()));
+        .thenRun(() -> startSearch(selection.searchPosition()));
   }
 
   /**
@@ -102,7 +102,8 @@ public final class InactiveCollections {
         ? shared
         : shared
             .thenCompose(done -> knownScopes.visitSince(from, this::joinStored))
-            .thenCompose(end -> hasLeft.getAsBoolean() ? done() : selection.recordChecked(end));
+            .thenCompose(
+                end -> hasLeft.getAsBoolean() ? done() : selection.recordSearchPosition(end));
   }
 
   private CompletionStage<Void> joinStored(List<String> names) {
@@ -154,6 +155,7 @@ public final class InactiveCollections {
                     found
                         .filter(name -> isDropped(name) && scopeOf(name).equals(scope))
                         .filter(name -> selection.isSelected(name) && !selection.isPartial(name))
+                        .filter(name -> !selection.isEvicted(name))
                         .map(this::join)
                         .orElse(done()));
   }

@@ -44,7 +44,7 @@ final class SyncSelection {
   private volatile CollectionPatterns patterns;
 
   private final Set<String> inactive = ConcurrentHashMap.newKeySet();
-  private volatile Position checked;
+  private volatile Position searchPosition;
 
   /**
    * Loads the stored selection.
@@ -65,8 +65,11 @@ final class SyncSelection {
             states.get(MetadataRecords.syncPatterns(database)));
     evicted.addAll(MetadataRecords.evicted(states, database));
     inactive.addAll(MetadataRecords.inactive(states, database));
-    checked =
-        states.get(MetadataRecords.checked(database)).map(Position::of).orElse(Position.START);
+    searchPosition =
+        states
+            .get(MetadataRecords.searchPosition(database))
+            .map(Position::of)
+            .orElse(Position.START);
     requested.putAll(MetadataRecords.requested(states, database));
     SubscriptionRecord.loadAll(states, database).forEach(this::onSubscriptionsStored);
   }
@@ -114,16 +117,16 @@ final class SyncSelection {
   }
 
   /** Returns the position in the catalogue up to which each stored collection is known to sync. */
-  Position checked() {
-    return checked;
+  Position searchPosition() {
+    return searchPosition;
   }
 
-  CompletionStage<Void> recordChecked(Position position) {
-    return position.equals(checked)
+  CompletionStage<Void> recordSearchPosition(Position position) {
+    return position.equals(searchPosition)
         ? done()
         : replica
-            .putState(StateRecord.put(MetadataRecords.checked(database), position.bytes()))
-            .thenRun(() -> checked = position);
+            .putState(StateRecord.put(MetadataRecords.searchPosition(database), position.bytes()))
+            .thenRun(() -> searchPosition = position);
   }
 
   boolean isEvicted(String name) {

@@ -132,6 +132,23 @@ public final class DatabaseDeleter {
         : CompletableFuture.completedFuture(null);
   }
 
+  /** Carries out the deferred deletions that have all their receipts. Never fails. */
+  public CompletionStage<Void> finishAccepted() {
+    CompletionStage<Void> work =
+        SequentialRunner.run(
+            new TreeSet<>(recorded),
+            id ->
+                removals
+                    .hasAny(id)
+                    .thenCompose(
+                        isPending ->
+                            isPending
+                                ? CompletableFuture.completedFuture(null)
+                                : runSerialized(id, () -> finish(id)).thenAccept(isDeleted -> {})));
+    logFailure(work);
+    return work.exceptionally(failure -> null);
+  }
+
   private CompletionStage<Void> leave(
       DatabaseId id, UnsentChanges unsent, Optional<DatabaseHost> host) {
     if (unsent == UnsentChanges.KEEP

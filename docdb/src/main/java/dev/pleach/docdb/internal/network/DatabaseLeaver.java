@@ -135,7 +135,7 @@ public final class DatabaseLeaver {
   private CompletionStage<Void> deleteRecords(DatabaseId database) {
     return SequentialRunner.run(
         List.of(
-            StateRecord.delete(MetadataRecords.checked(database)),
+            StateRecord.delete(MetadataRecords.searchPosition(database)),
             MetadataRecords.databaseRemoval(database),
             UnloadCheckpoint.removal(database),
             DatabaseHost.removal(database),

@@ -188,7 +188,7 @@ public final class MetadataRecords {
    * Returns the name of the record with the position in a catalogue up to which each stored
    * collection is known to be local or inactive.
    */
-  public static String checked(DatabaseId database) {
+  public static String searchPosition(DatabaseId database) {
     return StoreSchema.CHECKED_CATALOGUES + hash(database);
   }
 

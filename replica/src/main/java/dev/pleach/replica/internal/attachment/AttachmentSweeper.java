@@ -27,7 +27,6 @@ final class AttachmentSweeper {
   private final Set<ChunkLease> leases;
 
   AttachmentSweeper(ChunkRefCounts refCounts, ChunkSetIndex chunkSets, Set<ChunkLease> leases) {
-
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.leases = leases;

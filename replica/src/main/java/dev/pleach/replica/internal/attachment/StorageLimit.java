@@ -117,7 +117,7 @@ final class StorageLimit {
     Deque<Digest> unneeded = new ArrayDeque<>();
     Deque<StoredCopy> remaining = new ArrayDeque<>();
     Map<Digest, Integer> referencing = new HashMap<>();
-    BackgroundJob findCopies = copies.visitJob(copy -> needed.putIfAbsent(copy.id(), copy));
+    BackgroundJob findCopies = copies.visitUncachedJob(copy -> needed.putIfAbsent(copy.id(), copy));
     BackgroundJob deleting =
         sweeper.deletionJob(
             unneeded, id -> permitWithoutReceipt(id, referencing.getOrDefault(id, 0)));

@@ -22,9 +22,10 @@ import java.util.stream.Collectors;
 
 /**
  * Decides which stored attachments need a receipt before their deletion, and which attachments this
- * device confirms to peers. Every complete and referenced attachment needs a receipt, except for a
- * <i>cache</i>: a download from a database with a host, which this device has confirmed to nobody.
- * Must be used only on the engine thread.
+ * device confirms to peers. Every complete and referenced attachment needs a receipt. Only the
+ * storage limit and the subscriptions, which must work offline, delete a <i>cache</i> without a
+ * receipt: a download from a database with a host, which this device has confirmed to nobody. Must
+ * be used only on the engine thread.
  */
 public final class StoredCopies {
   private static final int ID_BYTES = 32;
@@ -75,8 +76,16 @@ public final class StoredCopies {
             retainedJob(scope::equals, visitor)));
   }
 
-  /** Returns a job that visits the copies of all scopes. The references must be up to date. */
-  BackgroundJob visitJob(Consumer<StoredCopy> visitor) {
+  /**
+   * Returns a job that visits all copies except for the cache. The references must be up to date.
+   */
+  BackgroundJob visitUncachedJob(Consumer<StoredCopy> uncached) {
+    Consumer<StoredCopy> visitor =
+        copy -> {
+          if (!isCache(copy)) {
+            uncached.accept(copy);
+          }
+        };
     BackgroundJob references =
         BackgroundJob.scanning(
             from -> {
@@ -134,7 +143,6 @@ public final class StoredCopies {
     return refCounts
         .find(id)
         .filter(set -> set.bytes > 0 && !set.hasAnyFlag(ChunkSetRow.ERASED | ChunkSetRow.DELETING))
-        .filter(set -> !isCache(scope, set))
         .map(
             set ->
                 new StoredCopy(
@@ -143,6 +151,10 @@ public final class StoredCopies {
                     Optional.of(document),
                     !set.isDownload() || attachments.isUnsent(scope, id),
                     mayBeUnreferenced));
+  }
+
+  private boolean isCache(StoredCopy copy) {
+    return refCounts.find(copy.id()).filter(set -> isCache(copy.scope(), set)).isPresent();
   }
 
   private boolean isCache(ScopeId scope, ChunkSetRow set) {
@@ -159,7 +171,8 @@ public final class StoredCopies {
     if (refCounts.totals().bytes() > 0) {
       ChunkRefCounts.Edit edit = refCounts.edit();
       for (DocumentId document : documents) {
-        copiesOf(document)
+        copiesOf(document).stream()
+            .filter(one -> !isCache(one))
             .forEach(
                 one ->
                     attachments.retain(new Reference(one.id(), one.scope(), document, true), edit));
@@ -194,7 +207,7 @@ public final class StoredCopies {
    * Returns true if a peer may count this device's copy of an attachment as a second copy. A device
    * with a storage limit does not confirm its cache, so that the limit can evict the cache offline.
    */
-  public boolean confirm(ScopeId scope, LocalAttachment attachment) {
+  public boolean tryConfirm(ScopeId scope, LocalAttachment attachment) {
     boolean isConfirmed =
         findComplete(attachment).filter(set -> !hasLimit || !isCache(scope, set)).isPresent();
     if (isConfirmed) {
@@ -208,7 +221,7 @@ public final class StoredCopies {
    * about to be deleted. Refuses an attachment that this device is offering, so that two devices
    * never rely on each other.
    */
-  public boolean accept(
+  public boolean tryAccept(
       PeerId peer, ScopeId scope, LocalAttachment attachment, Optional<DocumentId> document) {
     boolean isAccepted =
         !offered.containsKey(attachment.id()) && findComplete(attachment).isPresent();

@@ -14,6 +14,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.event.AcknowledgementListener;
 import dev.pleach.replica.internal.event.AttachmentListener;
+import dev.pleach.replica.internal.event.PeerListener;
 import dev.pleach.replica.internal.event.SyncRequestListener;
 import dev.pleach.replica.internal.event.SyncStateListener;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -30,6 +31,7 @@ import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,11 @@ import org.slf4j.LoggerFactory;
  * and the caller's label in UTF-8.
  */
 public final class DeferredLeaves
-    implements AcknowledgementListener, AttachmentListener, SyncRequestListener, SyncStateListener {
+    implements AcknowledgementListener,
+        AttachmentListener,
+        PeerListener,
+        SyncRequestListener,
+        SyncStateListener {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
   private static final String LEAVING = StoreSchema.Records.LEAVING_SCOPES;
   private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
@@ -110,6 +116,9 @@ public final class DeferredLeaves
 
     Optional<Scheduler.Cancellation> retry = Optional.empty();
     Duration retryDelay = FIRST_RETRY_DELAY;
+
+    /** The peers whose answer has started a hand-over since the last retry. */
+    final Set<PeerId> triedPeers = new HashSet<>();
 
     Request(Mode mode, String label) {
       this.mode = mode;
@@ -194,7 +203,7 @@ public final class DeferredLeaves
   }
 
   /** Returns the reason why each scope is leaving, except for scopes that only wait for others. */
-  public Map<ScopeId, RemovalReason> reasons() {
+  public Map<ScopeId, RemovalReason> reasons(boolean hasStorage) {
     Map<ScopeId, RemovalReason> reasons = new TreeMap<>();
     requests.forEach(
         (scope, request) -> {
@@ -205,7 +214,8 @@ public final class DeferredLeaves
                     .diagnosis()
                     .removalReason(
                         scope,
-                        request.handOver.filter(AttachmentHandOver::lacksReceipts).isPresent()));
+                        request.handOver.filter(AttachmentHandOver::lacksReceipts).isPresent(),
+                        hasStorage));
           }
         });
     return reasons;
@@ -230,8 +240,9 @@ public final class DeferredLeaves
     }
     start(scope, request);
     stored.events().notifyScopeListeners(listener -> listener.scopeLeaving(scope));
-    // A member keeps its member log, and an empty scope has nothing to lose.
-    return stored.isMemberLog(scope) && request.handOver.isEmpty()
+    // The connected peers may not have a dropped collection, and a member keeps its member log.
+    boolean needsNoAcceptance = stored.isMemberLog(scope) || state.inactive().contains(scope);
+    return needsNoAcceptance && request.handOver.isEmpty()
         ? leaveWithoutAcceptance(scope, request)
         : leaveIfEmpty(scope, request);
   }
@@ -372,10 +383,15 @@ public final class DeferredLeaves
     request.acceptance.ifPresent(Acceptance.Request::close);
     request.retry.ifPresent(Scheduler.Cancellation::cancel);
     request.retry = Optional.empty();
+    request.triedPeers.clear();
   }
 
   private CompletionStage<Boolean> onAccepted(
       ScopeId scope, Request request, Acceptance acceptance) {
+    // A peer repeats its answer after each periodic comparison.
+    if (!request.triedPeers.add(acceptance.peer()) && request.retry.isPresent()) {
+      return CompletableFuture.completedFuture(false);
+    }
     Predicate<DocumentId> isExcluded =
         document ->
             acceptance.coversOnlyCopies()
@@ -439,6 +455,16 @@ public final class DeferredLeaves
             scheduleRetry(scope, request);
           }
         });
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    requests.values().forEach(request -> request.triedPeers.remove(peer));
+  }
+
+  @Override
+  public void syncRequested() {
+    requests.values().forEach(request -> request.triedPeers.clear());
   }
 
   private CompletionStage<Boolean> track(ScopeId scope, CompletionStage<Boolean> attempt) {

@@ -168,7 +168,6 @@ public final class QuotaEnforcer
   }
 
   private boolean admits(Quota quota, Delivery delivery) {
-
     List<Block> blocks = blocks(delivery);
     if (quota.admits(blocks)) {
       return true;

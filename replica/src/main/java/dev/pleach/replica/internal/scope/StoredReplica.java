@@ -246,7 +246,6 @@ public final class StoredReplica implements ReplicaView {
    */
   public void recordAgreement(PeerId peer, ScopeId scope, boolean isSent) {
     if (!isInDoubt()) {
-
       recordSync(peer, scope, commitSequence(), isSent && !isReleased(peer, scope));
     }
     events.notifySyncProgressListeners(any -> any.scopeInSync(scope));

@@ -41,4 +41,9 @@ record Answer(
   boolean isInSync() {
     return syncedUpTo.isPresent();
   }
+
+  /** Returns true if the whole scope is erased, so that the peer needs none of its content. */
+  boolean reportsErasedScope() {
+    return has(Flag.KEEP) && has(Flag.UNREFERENCED);
+  }
 }

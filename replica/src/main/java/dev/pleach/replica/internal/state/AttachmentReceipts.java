@@ -246,7 +246,8 @@ public final class AttachmentReceipts {
           .thenApply(
               answer -> {
                 boolean isKept =
-                    (answer.has(Flag.KEEP) && answer.has(Flag.HAS_ATTACHMENT))
+                    answer.reportsErasedScope()
+                        || (answer.has(Flag.KEEP) && answer.has(Flag.HAS_ATTACHMENT))
                         || (answer.has(Flag.UNREFERENCED) && copy.mayBeUnreferenced());
                 if (isKept) {
                   collector

@@ -61,12 +61,12 @@ final class AttachmentResponder {
       return mustKeep ? Set.of(Flag.HAS_ATTACHMENT, Flag.KEEP) : Set.of(Flag.HAS_ATTACHMENT);
     }
     LocalAttachments attachments = gc.localAttachments();
-    if (mustKeep && gc.copies().accept(peer, scope, attachment, question.referrer())) {
+    if (mustKeep && gc.copies().tryAccept(peer, scope, attachment, question.referrer())) {
       events.notifyAttachmentListeners(listener -> listener.attachmentAccepted(peer, scope));
       events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
       return Set.of(Flag.HAS_ATTACHMENT, Flag.KEEP);
     }
-    if (!mustKeep && gc.copies().confirm(scope, attachment)) {
+    if (!mustKeep && gc.copies().tryConfirm(scope, attachment)) {
       return Set.of(Flag.HAS_ATTACHMENT);
     }
     return attachments.isUnreferenced(attachment.id()) ? Set.of(Flag.UNREFERENCED) : Set.of();

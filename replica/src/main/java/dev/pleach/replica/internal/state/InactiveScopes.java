@@ -92,7 +92,7 @@ public final class InactiveScopes implements PeerListener, ScopeListener, SyncPr
     return Optional.ofNullable(catalogues.get(scope));
   }
 
-  boolean contains(ScopeId scope) {
+  public boolean contains(ScopeId scope) {
     return catalogues.containsKey(scope);
   }
 

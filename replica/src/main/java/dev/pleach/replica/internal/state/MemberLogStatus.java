@@ -290,23 +290,46 @@ final class MemberLogStatus
         .isPresent();
   }
 
-  /** Returns true if this device is a member, and a peer has ended its own membership. */
-  boolean hasSignedOut(PeerId peer, ScopeId scope) {
+  /**
+   * Returns true if this device is a member, and a peer may ask about its own copy of a scope that
+   * the two no longer sync: the peer has ended its own membership, or may no longer read the scope.
+   */
+  boolean mayAskWithoutAccess(PeerId peer, ScopeId scope) {
     return scopes
         .logOf(scope)
-        .filter(log -> log.role().isPresent() && isRemoved(peer, scope))
-        .filter(
-            log ->
-                isOutAfterOwnEntries(
-                    log,
-                    peer.key(),
-                    one -> log.state().device(one).equals(Optional.of(peer.key()))))
+        .filter(log -> log.role().isPresent())
+        .filter(log -> hasSignedOut(peer, log) || isOutsideReadLimit(log, peer.key(), scope))
         .isPresent();
+  }
+
+  /** Returns true if a peer has signed out of a database of which this device is a member. */
+  boolean hasSignedOutAnywhere(PeerId peer) {
+    return scopes.logs().all().stream()
+        .anyMatch(log -> log.role().isPresent() && hasSignedOut(peer, log));
+  }
+
+  private boolean hasSignedOut(PeerId peer, LocalMemberLog log) {
+    return isRemoved(peer, log.name().scope())
+        && isOutAfterOwnEntries(
+            log, peer.key(), one -> log.state().device(one).equals(Optional.of(peer.key())));
+  }
+
+  private static boolean isOutsideReadLimit(LocalMemberLog log, PublicKey device, ScopeId scope) {
+    Set<ScopeId> readable = log.state().readsOnly(device);
+    return log.state().role(device).isPresent()
+        && !readable.isEmpty()
+        && !readable.contains(scope)
+        && !scope.equals(log.catalogue())
+        && !scope.equals(log.name().scope());
   }
 
   /** Returns the scope over which this device can ask peers to keep the data of a scope. */
   ScopeId scopeForRequests(ScopeId scope) {
-    return hasSignedOut(scope) ? scopes.logOf(scope).orElseThrow().name().scope() : scope;
+    return scopes
+        .logOf(scope)
+        .filter(log -> hasSignedOut(scope) || isOutsideReadLimit(log, log.self(), scope))
+        .map(log -> log.name().scope())
+        .orElse(scope);
   }
 
   /** A device that an admin has removed was still a member after its last own entry. */

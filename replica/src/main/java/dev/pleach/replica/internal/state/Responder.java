@@ -90,7 +90,7 @@ final class Responder implements NoticeListener, PeerListener {
               ? work.afterDownloads(Optional.of(question.scope()))
               : work.afterJoins();
       if (question.has(Flag.FETCH)
-          && (links.shares(peer, question.scope()) || isFromSignedOut(peer, question))) {
+          && (links.shares(peer, question.scope()) || isFromPeerWithoutAccess(peer, question))) {
         idle =
             idle.thenCompose(done -> attachments.download(question)).exceptionally(failure -> null);
       }
@@ -112,11 +112,21 @@ final class Responder implements NoticeListener, PeerListener {
     return question.attachment().isPresent() && !question.has(Flag.JOIN);
   }
 
-  /** A device that has signed out may still ask whether the members keep its data. */
-  private boolean isFromSignedOut(PeerId peer, ScopeReport question) {
+  /**
+   * A device that has signed out or lost a collection may still ask whether the members keep its
+   * data.
+   */
+  private boolean isFromPeerWithoutAccess(PeerId peer, ScopeReport question) {
     return question.has(Flag.KEEP)
         && !stored.isMemberLog(question.scope())
-        && logs.hasSignedOut(peer, question.scope());
+        && logs.mayAskWithoutAccess(peer, question.scope());
+  }
+
+  /** A device that has signed out receives no erasures, and would wait for a receipt for ever. */
+  private boolean hasMissedErasure(PeerId peer, ScopeReport question) {
+    return question.has(Flag.KEEP)
+        && local.tombstones().isScopeErased(question.scope())
+        && logs.hasSignedOutAnywhere(peer);
   }
 
   private CompletableFuture<Void> writeKeys(ScopeId log) {
@@ -130,7 +140,7 @@ final class Responder implements NoticeListener, PeerListener {
     ScopeId scope = question.scope();
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     Value.ByteString documents = DocumentEntries.NONE;
-    if (isFromSignedOut(peer, question)) {
+    if (isFromPeerWithoutAccess(peer, question)) {
       if (isAboutAttachment(question)) {
         flags.addAll(attachments.answer(peer, question));
       } else if (policy.accept(peer, scope)) {
@@ -157,6 +167,8 @@ final class Responder implements NoticeListener, PeerListener {
         flags.add(Flag.KEEP);
         reporter.onReleased(peer, scope);
       }
+    } else if (hasMissedErasure(peer, question)) {
+      flags.addAll(Set.of(Flag.KEEP, Flag.UNREFERENCED));
     } else if (question.has(Flag.REDIRECT) && stored.scope(scope).isEmpty()) {
       documents = Redirects.read(local.store(), scope);
     }

@@ -71,7 +71,10 @@ record ScopeReport(
      * The sender of the question wants the {@link Redirects} of a scope that the receiver has left.
      */
     REDIRECT,
-    /** The sender has seen the attachment in a document, and no document references it any more. */
+    /**
+     * The sender has seen the attachment in a document, and no document references it any more.
+     * With KEEP, the whole scope is erased.
+     */
     UNREFERENCED,
     /** The receiver downloads the attachment before it answers, if the receiver has the space. */
     FETCH,

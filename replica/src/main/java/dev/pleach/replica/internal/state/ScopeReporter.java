@@ -151,7 +151,6 @@ final class ScopeReporter
   /** Records that a peer may now delete its copy. A subscriber's copy has never counted. */
   void onReleased(PeerId peer, ScopeId scope) {
     if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
-
       stored.withdrawAgreement(peer, scope, true);
     }
   }

@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Asks the members to keep the data of one scope after this device has signed out. The members no
- * longer sync the scope with this device, so the request names the heads of each document. Must be
- * used only on the engine thread.
+ * Asks the members to keep the data of one scope after this device has signed out, or has lost its
+ * access to the scope. The members no longer sync the scope with this device, so the request names
+ * the heads of each document. Must be used only on the engine thread.
  */
 final class SignedOutRequest implements Acceptance.Request {
   private static final int DOCUMENTS_PER_PAGE = 256;
@@ -119,9 +119,10 @@ final class SignedOutRequest implements Acceptance.Request {
 
   private static boolean keepsAll(Answer answer, int count) {
     List<DocumentEntries.Status> statuses = DocumentEntries.decodeAnswer(answer.documents());
-    return answer.has(Flag.KEEP)
-        && statuses.size() == count
-        && statuses.stream().allMatch(status -> status.hasBlock() || status.isErased());
+    return answer.reportsErasedScope()
+        || (answer.has(Flag.KEEP)
+            && statuses.size() == count
+            && statuses.stream().allMatch(status -> status.hasBlock() || status.isErased()));
   }
 
   private void onFinished(PeerId peer) {

@@ -159,8 +159,10 @@ public final class SyncDiagnosis {
    * Returns the reason why a scope is still leaving.
    *
    * @param lacksReceipts true if the last attempt has lacked only receipts for attachments
+   * @param hasStorage true if a remote storage is working
    */
-  public RemovalReason removalReason(ScopeId scope, boolean lacksReceipts) {
+  public RemovalReason removalReason(ScopeId scope, boolean lacksReceipts, boolean hasStorage) {
+    boolean hasAccess = logs.scopeForRequests(scope).equals(scope);
     List<PeerId> peers = links.peersSharing(logs.scopeForRequests(scope));
     boolean isRemoved =
         scopes
@@ -178,6 +180,9 @@ public final class SyncDiagnosis {
       if (stored.writtenToLocalFolderUpTo(scope).isPresent()) {
         return RemovalReason.FOLDER_NOT_READ;
       }
+      if (hasStorage && hasAccess && !partial.isPartial(scope)) {
+        return RemovalReason.UPLOAD_NEEDED;
+      }
       if (!peers.isEmpty()) {
         return RemovalReason.STORAGE_PEER_NEEDED;
       }
@@ -189,7 +194,10 @@ public final class SyncDiagnosis {
           ? RemovalReason.NO_PEER
           : RemovalReason.NOT_ACCEPTED;
     }
-    return lacksReceipts ? RemovalReason.ATTACHMENTS_NOT_ACCEPTED : RemovalReason.NOT_ACCEPTED;
+    if (lacksReceipts) {
+      return RemovalReason.ATTACHMENTS_NOT_ACCEPTED;
+    }
+    return hasAccess ? RemovalReason.NOT_ACCEPTED : RemovalReason.NO_ACCESS;
   }
 
   private List<PeerId> peersWithFormerRules(List<ScopeId> joined) {

@@ -265,7 +265,7 @@ public final class SyncStateService {
     return inactive;
   }
 
-  /** Returns true if a connected peer could accept the data of a scope. */
+  /** Returns true if this device can ask a connected peer to keep a scope. */
   public boolean hasPeerFor(ScopeId scope) {
     return !links.peersSharing(logs.scopeForRequests(scope)).isEmpty();
   }

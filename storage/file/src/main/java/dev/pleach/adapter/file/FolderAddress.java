@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
 /** Parses the folder addresses that users type. */
 final class FolderAddress {
   private static final String SCHEME = "folder:";
-  private static final Pattern OPTION = Pattern.compile("(?i)\\s*\\?saved=([^/\\\\]*)$");
+
+  /** Also matches a misspelt name, which would otherwise silently select another folder. */
+  private static final Pattern OPTION =
+      Pattern.compile("(?i)\\s*\\?(sa[vf]\\w*\\s*=[^/\\\\]*)[/\\\\]?\\s*$");
 
   private FolderAddress() {}
 
@@ -56,9 +59,9 @@ final class FolderAddress {
     if (!option.find()) {
       return Optional.empty();
     }
-    return switch (option.group(1).strip().toLowerCase(Locale.ROOT)) {
-      case "read" -> Optional.of(true);
-      case "written" -> Optional.of(false);
+    return switch (option.group(1).replaceAll("\\s", "").toLowerCase(Locale.ROOT)) {
+      case "saved=read" -> Optional.of(true);
+      case "saved=written" -> Optional.of(false);
       default ->
           throw invalidAddress(
               address, "has an unknown option: write ?saved=read or ?saved=written");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the guess whether a folder is on this device, and the option that overrides the guess. */
 class FolderVolumeTest {
@@ -30,6 +31,7 @@ class FolderVolumeTest {
     "'', true",
     "?saved=read, true",
     "?saved=written, false",
+    "?saved=written/, false",
     "' ?Saved=WRITTEN ', false"
   })
   void open_folderBesideTheData_isOnThisDeviceUnlessOverridden(String option, boolean expected) {
@@ -40,10 +42,11 @@ class FolderVolumeTest {
     }
   }
 
-  @Test
-  void open_unknownOption_namesTheValidOptions() {
-    assertThatThrownBy(() -> open(tempDir, "?saved=yes"))
-        .hasMessageContainingAll("?saved=yes", "?saved=read", "?saved=written");
+  @ParameterizedTest
+  @ValueSource(strings = {"?saved=yes", "?save=read"})
+  void open_unknownOption_namesTheValidOptions(String option) {
+    assertThatThrownBy(() -> open(tempDir, option))
+        .hasMessageContainingAll(option, "?saved=read", "?saved=written");
   }
 
   @Test

@@ -105,7 +105,6 @@ final class ConservationChecks {
   private void findSplitTransactions(Peer peer) {
     Set<Edit> stored = run.ledger.editsOn(peer.device);
     for (Edit part : Ledger.select(stored, edit -> edit.call.size() > 1)) {
-
       boolean isOld = run.network.elapsed().minus(run.recorder.timeOf(part.cid)).toDays() > 0;
       if (part.call.stream()
           .anyMatch(

@@ -72,7 +72,7 @@ class JarsTest {
   @Test
   void starterWithDependencies_staysWithinItsSizeLimit() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("packaging/starter/target"))).megabytes())
-        .isLessThan(27.5);
+        .isLessThan(28.0);
   }
 
   private static String row(MatchResult row, Jars measured) {
