@@ -328,4 +328,34 @@ class ReceiptsTest extends AlbumFixture {
     assertThat(countLocal(ann, photos)).isZero();
     assertThat(reasons(ann)).isEmpty();
   }
+
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void isSaved_deviceHasAcceptedTheLastCopy_isFalseUntilAFurtherDeviceHasIt(boolean isPrivate) {
+    create(isPrivate);
+    TestDevice tablet = add("tablet");
+
+    assertThat(database(ann).evictCollection("notes", UnsentChanges.KEEP)).isTrue();
+    network.settle();
+    tablet.restart();
+    network.settle();
+
+    assertThat(state(tablet).unsentDocuments()).isOne();
+    add("laptop");
+    assertThat(state(tablet).isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void isSaved_thirdDeviceHasTheEvictedCollection_staysTrue(boolean isPrivate) {
+    create(isPrivate);
+    List<TestDevice> others = List.of(add("tablet"), add("laptop"));
+
+    assertThat(database(ann).evictCollection("notes", UnsentChanges.KEEP)).isTrue();
+    network.settle();
+
+    others.forEach(device -> assertThat(state(device).isSaved()).isTrue());
+  }
+
 }

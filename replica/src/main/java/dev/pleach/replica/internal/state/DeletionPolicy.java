@@ -142,12 +142,14 @@ public final class DeletionPolicy {
   /**
    * Returns true if this device will keep the whole scope, and then records durably that a peer
    * relies on this device.
+   *
+   * @param isAll false if the peer gives up only single documents, as a subscriber does
    */
-  boolean accept(PeerId peer, ScopeId scope) {
+  boolean accept(PeerId peer, ScopeId scope, boolean isAll) {
     if (!keepsWhole(scope)) {
       return false;
     }
-    if (acceptsAsOrdinaryMember(peer, scope)) {
+    if ((isAll && !isPrivateHost(scope)) || acceptsAsOrdinaryMember(peer, scope)) {
       long commit = CommitSequence.read(local.store().indexes()).current();
       if (!onlyCopyUpTo(scope).equals(Optional.of(commit))) {
         write(
@@ -188,9 +190,7 @@ public final class DeletionPolicy {
   }
 
   /**
-   * Returns the last commit up to which a sole admin device relies on this writer or reader. The
-   * data must reach a further peer, because the data is unreachable after this device has signed
-   * out.
+   * Returns the last commit up to which this device may have the only copy of a peer's data. That data counts as unsent until a further holder confirms the data, because a user may reset this device or sign it out.
    */
   Optional<Long> onlyCopyUpTo(ScopeId scope) {
     return local
@@ -201,7 +201,11 @@ public final class DeletionPolicy {
         .map(value -> ByteBuffer.wrap(value).getLong());
   }
 
-  private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {
+  private boolean isPrivateHost(ScopeId scope) {
+return scopes.logOf(scope).flatMap(LocalMemberLog::role).equals(Optional.of(Role.RELAY));
+}
+
+private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {
     return scopes
         .logOf(scope)
         .filter(log -> log.role().filter(Role::mayRead).isPresent())
