@@ -5,6 +5,7 @@ import dev.pleach.test.TestDevice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tracks which disks contain the club's receipts. Without a host, a receipt is on few devices, so
@@ -18,6 +19,9 @@ final class ClubReceipts {
     final Device<ClubApp> author;
     List<TestDevice> holders;
     boolean hasLostHolder;
+
+    /** True if a holder has deleted its copy or has tried to, which needs another holder. */
+    boolean wasOffered;
 
     /** True if the author has synced with the host, whose encrypted copies cannot be inspected. */
     boolean isHosted;
@@ -62,6 +66,7 @@ final class ClubReceipts {
         findings.add(Symptom.PHOTO_DESTROYED, receipt, describeDeletion(receipt));
         receipts.remove(receipt);
       }
+      receipt.wasOffered |= !holders.containsAll(receipt.holders);
       receipt.holders = holders;
     }
   }
@@ -144,6 +149,43 @@ final class ClubReceipts {
                 keeper
                     .filter(peer -> !hasEvicted(peer, one) && stores(peer.simulated, one))
                     .isPresent());
+  }
+
+  /** Records that a device evicts a book, and so offers its receipts to the other devices. */
+  void markOffered(Device<ClubApp> device, String book) {
+    storedOn(device).filter(one -> one.book.equals(book)).forEach(one -> one.wasOffered = true);
+  }
+
+  /**
+   * Returns true if a peer has each receipt that a device may have accepted from another holder.
+   * Such a receipt counts as unsent until a further device has a copy.
+   */
+  boolean areAcceptedKept(Device<ClubApp> device, List<Device<ClubApp>> peers) {
+    return storedOn(device)
+        .filter(one -> one.wasOffered || !one.holders.stream().allMatch(disk -> stores(disk, one)))
+        .allMatch(one -> isOnAny(peers, one));
+  }
+
+  /** Returns true if some peers have a device's receipts of a book, or one has room for the rest. */
+  boolean canBeAccepted(Device<ClubApp> device, String book, List<Device<ClubApp>> peers) {
+    long lacking =
+        storedOn(device).filter(one -> one.book.equals(book) && !isOnAny(peers, one)).count();
+    return lacking == 0
+        || peers.stream().anyMatch(peer -> fit(storedOn(peer).count() + lacking, peer.user));
+  }
+
+  /** Downloads leave a tenth of the limit free, and a stored receipt has some overhead. */
+  static boolean fit(long count, String user) {
+    return count <= ClubMembers.receiptsMax(user) * 3 / 4;
+  }
+
+  private Stream<Receipt> storedOn(Device<ClubApp> device) {
+    return receipts.stream().filter(one -> stores(device.simulated, one));
+  }
+
+  private static boolean isOnAny(List<Device<ClubApp>> peers, Receipt receipt) {
+    return peers.stream()
+        .anyMatch(peer -> !hasEvicted(peer, receipt) && stores(peer.simulated, receipt));
   }
 
   /** Counts the receipts on a device that other devices have added. */

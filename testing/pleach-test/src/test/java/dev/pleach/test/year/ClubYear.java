@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * A treasurer, two auditors and two other members keep the expenses of a club, and meet once a
@@ -125,8 +124,7 @@ class ClubYear extends Year<ClubApp> {
   /** Checks that the keeper downloads while it has room, and that a host lets devices free room. */
   private List<Finding> checkDownloads() {
     List<Finding> found = new ArrayList<>();
-    // Prefetching leaves a tenth of the limit free, and a stored receipt has some overhead.
-    boolean hasRoom = receipts.countAdded() <= Rates.Club.TREASURER_RECEIPTS_MAX * 3 / 4;
+    boolean hasRoom = ClubReceipts.fit(receipts.countAdded(), ClubApp.TREASURER);
     for (Device<ClubApp> device : working(connected)) {
       if (keepsReceipts(device) && hasRoom) {
         found.addAll(receipts.findNotKept(device, working(connected)));
@@ -184,6 +182,7 @@ class ClubYear extends Year<ClubApp> {
     for (String book : listed.subList(0, Math.max(0, listed.size() - 2))) {
       if (device.copy.mustShow(books.get(book))) {
         receipts.inspect();
+        receipts.markOffered(device, book);
         devices.runUntilDone(device, "evictCollection", () -> device.app.evict(book));
         ledger.evict(device.copy, book);
         findings.countEvent("evictions", device);
@@ -200,28 +199,36 @@ class ClubYear extends Year<ClubApp> {
                 book ->
                     device.copy.mustShow(book.getValue())
                         || device.copy.evictedCollections.contains(book.getKey()));
-    Optional<Device<ClubApp>> keeper =
-        working(connected).stream()
-            .filter(one -> !one.equals(device) && keepsReceipts(one))
-            .findFirst();
+    List<Device<ClubApp>> peers = peersOf(device);
+    Optional<Device<ClubApp>> keeper = peers.stream().filter(this::keepsReceipts).findFirst();
+    boolean hasHost = hostIfUp().isPresent();
     return new Expected(
         books.values().stream()
             .filter(device.copy::mustShow)
-            .allMatch(book -> isOnPeer(book, other -> !other.equals(device))),
-        receipts.areKept(device, keeper, hostIfUp().isPresent()),
+            .allMatch(book -> hasHost || peers.stream().anyMatch(one -> one.copy.mustShow(book))),
+        receipts.areKept(device, keeper, hasHost)
+            && (hasHost || receipts.areAcceptedKept(device, peers)),
         hasAllBooks && (!keepsReceipts(device) || receipts.haveAll(sources())),
         device.copy.evictedCollections.stream().allMatch(book -> canHandOver(device, book)));
   }
 
-  /** A member needs the host or the owner to accept a book, and the owner needs any member. */
+  /**
+   * A member needs the host or the owner to accept a book, and the owner needs any member. Without
+   * the host, the accepting devices must also have the receipts, or room for the receipts.
+   */
   private boolean canHandOver(Device<ClubApp> device, String book) {
     Device<ClubApp> owner = members.treasurer();
-    return isOnPeer(books.get(book), other -> device.equals(owner) || other.equals(owner));
+    List<Device<ClubApp>> takers =
+        peersOf(device).stream()
+            .filter(peer -> device.equals(owner) || peer.equals(owner))
+            .filter(peer -> peer.copy.mustShow(books.get(book)))
+            .toList();
+    return hostIfUp().isPresent()
+        || (!takers.isEmpty() && receipts.canBeAccepted(device, book, takers));
   }
 
-  private boolean isOnPeer(Operation book, Predicate<Device<ClubApp>> filter) {
-    return hostIfUp().isPresent()
-        || working(connected).stream().filter(filter).anyMatch(other -> other.copy.mustShow(book));
+  private List<Device<ClubApp>> peersOf(Device<ClubApp> device) {
+    return working(connected).stream().filter(other -> !other.equals(device)).toList();
   }
 
   private boolean keepsReceipts(Device<ClubApp> device) {

@@ -11,13 +11,6 @@ import java.util.regex.Pattern;
  * constant when you fix the fault.
  */
 enum KnownFailure {
-  SAVED_BEFORE_UPLOAD(
-      "KF-77", Symptom.FALSE_SAVED, "^the write cannot have left the device", Application.NOTES),
-  LOST_BEFORE_UPLOAD(
-      "KF-77",
-      Symptom.SAVED_WORK_LOST,
-      "^the write cannot have left the device",
-      Application.NOTES),
   HALF_THROUGH_SUBSCRIBER("KF-78", Symptom.HALF_TRANSACTION, "", Application.FIELD),
   NO_SOURCE_WITH_HOST(
       "KF-79", Symptom.NEEDLESS_REASON, "^NO_SOURCE with the host alone", Application.FIELD),
@@ -34,17 +27,6 @@ enum KnownFailure {
       Symptom.NEEDLESS_PROBLEM,
       "^RULE_BROKEN: STALLING.*, beside a full disk$",
       Application.values()),
-  EVICTION_DELETES_PHOTOS(
-      "KF-82",
-      Symptom.PHOTO_DESTROYED,
-      "^by an eviction, which the author's device no longer had",
-      Application.CLUB),
-  LIMIT_DELETES_PHOTOS(
-      "KF-83",
-      Symptom.PHOTO_DESTROYED,
-      "^by the storage limit, which the author's device no longer had",
-      Application.CLUB),
-  DELETION_AFTER_SIGN_OUT("KF-84", Symptom.REMOVAL_PENDING, "^after a sign-out", Application.CLUB),
   LOADING_WITHOUT_PHOTOS(
       "KF-124",
       Symptom.NOT_COMPLETE,

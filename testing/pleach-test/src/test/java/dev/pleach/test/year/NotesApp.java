@@ -8,6 +8,7 @@ import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Revision;
+import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
@@ -26,6 +27,13 @@ final class NotesApp extends App {
   record Note(String id, String title, String body, List<Attachment> photos) {}
 
   record BinnedNote(String id, Revision delete) {}
+
+  /** The label that tells the user how far the latest edits have come. */
+  enum SaveLabel {
+    SAVING,
+    IN_FOLDER,
+    SAVED
+  }
 
   // Both fields are null until the collection has arrived.
   private TypedCollection<Note> notes;
@@ -59,6 +67,14 @@ final class NotesApp extends App {
       notes = opened;
     }
     return notes != null;
+  }
+
+  SaveLabel saveLabel() {
+    if (statusBar().filter(SyncState::isSaved).isPresent()) {
+      return SaveLabel.SAVED;
+    }
+    boolean isInFolder = statusBar().filter(SyncState::isInFolder).isPresent();
+    return isInFolder ? SaveLabel.IN_FOLDER : SaveLabel.SAVING;
   }
 
   Optional<Note> find(String id) {

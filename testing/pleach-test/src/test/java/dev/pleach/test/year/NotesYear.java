@@ -29,6 +29,7 @@ class NotesYear extends Year<NotesApp> {
   private final Copy cloud = new Copy("cloud");
   private final NotesWork work = new NotesWork(this);
   private final Accounts<NotesApp> accounts = new Accounts<>(this);
+  private final FolderLabels labels = new FolderLabels();
   private List<Device<NotesApp>> online = List.of();
   private Optional<Replacement> replacement = Optional.empty();
 
@@ -52,6 +53,7 @@ class NotesYear extends Year<NotesApp> {
   /** Connects devices to the cloud drive, and possibly to each other. */
   private void goOnline(List<Device<NotesApp>> group, boolean isSameNetwork) {
     online = group;
+    labels.recordOnline(group);
     devices.connect(isSameNetwork ? group : List.of(), Optional.empty());
     for (Device<NotesApp> device : devices.all()) {
       // An application cannot tell whether the sync tool reaches the cloud.
@@ -88,11 +90,13 @@ class NotesYear extends Year<NotesApp> {
     for (Device<NotesApp> device : devices.all()) {
       for (int i = world.between(0, Rates.Notes.ACTIONS_PER_VISIT_MAX); i > 0; i--) {
         work.act(device);
+        labels.recordWrites(device, group);
         devices.pass(Duration.ofMillis(500));
       }
     }
     stayOnline(hour == EVENING ? SECONDS_TO_SYNC : SECONDS_TO_SYNC / 2);
     devices.all().forEach(status::checkStatusBar);
+    reportUnlessLate(() -> labels.compare(working(devices.all())));
     if (hour == EVENING) {
       check();
       if (!working(group).isEmpty()) {
@@ -138,11 +142,17 @@ class NotesYear extends Year<NotesApp> {
         });
   }
 
-  /** Pleach cannot see an upload, so "saved" is required only if the other device is online too. */
+  /** Requires "saved" if the other device is online, and can thus read the folder and report. */
   @Override
   Expected expectedStatus(Device<NotesApp> device) {
     boolean hasReader = working(online).size() > 1;
     return new Expected(hasReader, hasReader, true, true);
+  }
+
+  @Override
+  void beforeDataLoss(Device<NotesApp> device) {
+    labels.forget(device);
+    super.beforeDataLoss(device);
   }
 
   @Override

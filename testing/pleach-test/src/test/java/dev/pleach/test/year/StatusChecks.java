@@ -16,9 +16,10 @@ final class StatusChecks<A extends App> {
   private static final int PROBLEMS_PER_FULL_DISK_MAX = 10;
 
   /** The parts of the sync state that the status bar displays. */
-  private record Displayed(boolean isSaved, boolean isComplete, Optional<?> reason) {
+  private record Displayed(
+      boolean isSaved, boolean isInFolder, boolean isComplete, Optional<?> reason) {
     static Displayed of(SyncState state) {
-      return new Displayed(state.isSaved(), state.isComplete(), state.reason());
+      return new Displayed(state.isSaved(), state.isInFolder(), state.isComplete(), state.reason());
     }
   }
 
@@ -94,9 +95,10 @@ final class StatusChecks<A extends App> {
    * The status that the connected peers make possible.
    *
    * @param hasSentDocuments false if no connected peer syncs a collection that the device stores
-   * @param hasSentPhotos false if no connected peer has a photo that the device has added
+   * @param hasSentPhotos false if no connected peer has a photo that the device has added or accepted
    * @param isComplete false if only absent peers have a collection or photo that the device wants
-   * @param canEvict false if no connected peer may accept a collection that the device has evicted
+   * @param canEvict false if no connected peer may accept a collection that the device has evicted,
+   *     or if the peers lack room for its photos
    */
   record Expected(
       boolean hasSentDocuments, boolean hasSentPhotos, boolean isComplete, boolean canEvict) {
