@@ -10,7 +10,8 @@ import java.util.Optional;
  * The sync state of a database on this device. See docs/how-to/monitor-sync.md.
  *
  * @param unsentDocuments the documents with local edits that no peer with the whole collection and
- *     no remote storage has confirmed, up to 10,000 per collection; includes the documents with revoked edits, and the documents that a peer has handed over
+ *     no remote storage has confirmed, up to 10,000 per collection; includes the documents with
+ *     revoked edits, and the documents that a peer has handed over
  * @param unsentAttachments the attachments in documents that no other device is known to have
  * @param missingAttachments the attachments that a device with {@code keepsAttachments} has not
  *     downloaded yet

@@ -329,7 +329,6 @@ class ReceiptsTest extends AlbumFixture {
     assertThat(reasons(ann)).isEmpty();
   }
 
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void isSaved_deviceHasAcceptedTheLastCopy_isFalseUntilAFurtherDeviceHasIt(boolean isPrivate) {
@@ -357,5 +356,4 @@ class ReceiptsTest extends AlbumFixture {
 
     others.forEach(device -> assertThat(state(device).isSaved()).isTrue());
   }
-
 }

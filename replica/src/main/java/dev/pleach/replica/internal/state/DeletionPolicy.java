@@ -190,7 +190,9 @@ public final class DeletionPolicy {
   }
 
   /**
-   * Returns the last commit up to which this device may have the only copy of a peer's data. That data counts as unsent until a further holder confirms the data, because a user may reset this device or sign it out.
+   * Returns the last commit up to which this device may have the only copy of a peer's data. That
+   * data counts as unsent until a further holder confirms the data, because a user may reset this
+   * device or sign it out.
    */
   Optional<Long> onlyCopyUpTo(ScopeId scope) {
     return local
@@ -202,10 +204,10 @@ public final class DeletionPolicy {
   }
 
   private boolean isPrivateHost(ScopeId scope) {
-return scopes.logOf(scope).flatMap(LocalMemberLog::role).equals(Optional.of(Role.RELAY));
-}
+    return scopes.logOf(scope).flatMap(LocalMemberLog::role).equals(Optional.of(Role.RELAY));
+  }
 
-private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {
+  private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {
     return scopes
         .logOf(scope)
         .filter(log -> log.role().filter(Role::mayRead).isPresent())

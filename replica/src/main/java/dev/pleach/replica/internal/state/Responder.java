@@ -163,7 +163,8 @@ final class Responder implements NoticeListener, PeerListener {
       Answer unused = reporter.receive(peer, question);
       if (isAboutAttachment(question)) {
         flags.addAll(attachments.answer(peer, question));
-      } else if (question.has(Flag.KEEP) && policy.accept(peer, scope, !question.has(Flag.DOCUMENTS))) {
+      } else if (question.has(Flag.KEEP)
+          && policy.accept(peer, scope, !question.has(Flag.DOCUMENTS))) {
         flags.add(Flag.KEEP);
         reporter.onReleased(peer, scope);
       }

@@ -166,7 +166,9 @@ final class ClubReceipts {
         .allMatch(one -> isOnAny(peers, one));
   }
 
-  /** Returns true if some peers have a device's receipts of a book, or one has room for the rest. */
+  /**
+   * Returns true if some peers have a device's receipts of a book, or one has room for the rest.
+   */
   boolean canBeAccepted(Device<ClubApp> device, String book, List<Device<ClubApp>> peers) {
     long lacking =
         storedOn(device).filter(one -> one.book.equals(book) && !isOnAny(peers, one)).count();

@@ -95,7 +95,8 @@ final class StatusChecks<A extends App> {
    * The status that the connected peers make possible.
    *
    * @param hasSentDocuments false if no connected peer syncs a collection that the device stores
-   * @param hasSentPhotos false if no connected peer has a photo that the device has added or accepted
+   * @param hasSentPhotos false if no connected peer has a photo that the device has added or
+   *     accepted
    * @param isComplete false if only absent peers have a collection or photo that the device wants
    * @param canEvict false if no connected peer may accept a collection that the device has evicted,
    *     or if the peers lack room for its photos
