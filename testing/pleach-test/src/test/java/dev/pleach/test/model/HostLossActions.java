@@ -91,6 +91,7 @@ final class HostLossActions {
             .filter(
                 edit ->
                     run.copies.mustExistOn(owner.device, edit)
+                        && !SyncStateChecks.mayFollowRevokedErasure(run, edit)
                         && !run.copies.hasReachedFolder(edit))
             .anyMatch(
                 edit ->

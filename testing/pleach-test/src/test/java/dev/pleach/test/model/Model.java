@@ -72,6 +72,9 @@ final class Model {
   /** The names of the collections that a device has dropped everywhere or erased. */
   final Set<String> dropped = new HashSet<>();
 
+  /** The names of the collections that a device has erased. */
+  final Set<String> erasedCollections = new HashSet<>();
+
   /** For each device, the incarnations whose erasure the device has acknowledged. */
   final Map<String, Set<TrackedDocument>> erased = new HashMap<>();
 

@@ -167,6 +167,7 @@ final class RemovalActions {
         if (!run.recorder.blocksSince(earlier).isEmpty()) {
           run.erasures.add(peer, document -> scopes.contains(document.scope().scopeId()), earlier);
           run.model.dropped.add(name);
+          run.model.erasedCollections.add(name);
         }
       }
     }

@@ -39,11 +39,18 @@ final class SyncStateChecks {
     run.network.devices().forEach(run.ledger::blocksOn);
     return run.ledger.editsOn(peer.device).stream()
         .filter(edit -> run.copies.mustExistOn(peer.device, edit))
+        .filter(edit -> !mayFollowRevokedErasure(run, edit))
         .filter(
             edit ->
                 run.recorder.devicesOf(edit.cid).stream().allMatch(peer.name()::equals)
                     && !run.copies.hasReachedFolder(edit))
         .toList();
+  }
+
+  /** A device stops syncing a new collection if the erasure of the former one is revoked. */
+  static boolean mayFollowRevokedErasure(Run run, Edit edit) {
+    return run.rights.hasDecisions()
+        && run.model.erasedCollections.contains(edit.location().collection());
   }
 
   /** The tester cannot read the attachments in a folder. */
