@@ -21,6 +21,7 @@ import java.util.Set;
 class NotesYear extends Year<NotesApp> {
   private static final int MORNING = 9;
   private static final int EVENING = 20;
+  private static final int SECONDS_TO_WRITE = 5;
   private static final int SECONDS_TO_SYNC = 40;
 
   private record Replacement(Device<NotesApp> old, boolean isLost) {}
@@ -63,7 +64,18 @@ class NotesYear extends Year<NotesApp> {
   }
 
   private void stayOnline(int seconds) {
-    devices.withoutCrash(() -> devices.passSeconds(seconds));
+    devices.withoutCrash(
+        () -> {
+          devices.passSeconds(SECONDS_TO_WRITE);
+          for (int second = SECONDS_TO_WRITE; second < seconds; second++) {
+            devices.passSeconds(1);
+            recordUploads();
+          }
+        });
+  }
+
+  /** Runs every second, because a later report of reading starts another upload. */
+  private void recordUploads() {
     for (Device<NotesApp> device : online) {
       if (!device.hasFullDisk && drive.isUploaded(device.simulated)) {
         device.copy.unsent.forEach(operation -> operation.couldHaveLeft = true);
