@@ -31,11 +31,16 @@ final class PeerProcess implements AutoCloseable {
 
   /** Starts a peer whose clock is some days ahead. */
   PeerProcess(Build build, Path folder, int days) throws IOException {
+    this(build, PeerProgram.class, folder, Integer.toString(days));
+  }
+
+  /** Starts another program, which receives the folder and an option as its arguments. */
+  PeerProcess(Build build, Class<?> program, Path folder, String option) throws IOException {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Path source =
         Repository.root()
             .resolve("testing/verification/src/test/java")
-            .resolve(PeerProgram.class.getName().replace('.', '/') + ".java");
+            .resolve(program.getName().replace('.', '/') + ".java");
     this.build = build;
     this.process =
         new ProcessBuilder(
@@ -48,7 +53,7 @@ final class PeerProcess implements AutoCloseable {
                 build.classPath(),
                 source.toString(),
                 folder.toString(),
-                Integer.toString(days))
+                option)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     this.commands = new PrintWriter(process.outputWriter(UTF_8));
