@@ -14,10 +14,12 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Asks a hosting node to delete a database. Must not be used on the engine thread. */
 public final class HostRemoval {
@@ -50,21 +52,25 @@ public final class HostRemoval {
             peer ->
                 unsent == UnsentChanges.KEEP
                     ? download(peer)
-                        .thenCompose(digest -> requestDeletion(peer, token, digest))
+                        .thenCompose(digests -> requestDeletion(peer, token, digests))
                         .thenCompose(this::uploadToSuccessor)
-                    : requestDeletion(peer, token, Value.NULL).thenAccept(hasSuccessor -> {}));
+                    : requestDeletion(peer, token, List.of(Value.NULL))
+                        .thenAccept(hasSuccessor -> {}));
   }
 
-  /** Downloads the data that only the node has, and completes with the digest of the local copy. */
-  private CompletionStage<Value> download(PeerId peer) {
+  /**
+   * Downloads the data that only the node has, and completes with the digests of the local copy.
+   */
+  private CompletionStage<List<Value>> download(PeerId peer) {
     requireNoPartialCollection();
     return waiter
         .waitFor(replica.syncOnce(TIMEOUT))
         .thenCompose(synced -> downloadAttachments(peer));
   }
 
-  private CompletionStage<Value> downloadAttachments(PeerId peer) {
-    Set<ScopeId> scopes = new HashSet<>(local.scopes());
+  private CompletionStage<List<Value>> downloadAttachments(PeerId peer) {
+    Set<ScopeId> active = local.scopes();
+    Set<ScopeId> scopes = new HashSet<>(active);
     for (ScopeId other : ApiBridge.otherStoredScopes(local)) {
       // The host of a public database may lack a dropped collection.
       if (executor.await(
@@ -72,9 +78,17 @@ public final class HostRemoval {
         scopes.add(other);
       }
     }
-    // The digest comes first, so that the host refuses if a later document adds an attachment.
-    Value digest =
-        executor.await(() -> executor.call(() -> UnhostRequest.digestOf(replica, scopes)));
+    // The digests come first, so that the host refuses if a later document adds an attachment. A
+    // public host of an earlier release leaves a dropped collection without telling this device.
+    List<Value> digests =
+        executor.await(
+            () ->
+                executor.call(
+                    () ->
+                        Stream.of(scopes, local.id().isPrivate() ? scopes : active)
+                            .map(one -> UnhostRequest.digestOf(replica, one))
+                            .distinct()
+                            .toList()));
     return waiter
         .waitFor(replica.syncStates().keepLastCopies(peer, common, scopes))
         .thenApply(
@@ -86,17 +100,19 @@ public final class HostRemoval {
                         + " download: free disk space and repeat the call, call hostAt for"
                         + " another host, or use UnsentChanges.DISCARD (--discard-unsent)");
               }
-              return digest;
+              return digests;
             });
   }
 
   /** Completes after the deletion, with true if the database has another host. */
-  private CompletionStage<Boolean> requestDeletion(PeerId peer, String token, Value digest) {
+  private CompletionStage<Boolean> requestDeletion(PeerId peer, String token, List<Value> digests) {
     Optional<PeerAddress> successor =
         executor.await(() -> hosts.listWithout(peer)).stream().findFirst();
-    byte[] request = new UnhostRequest(token, local.id(), digest, successor).encode();
-    return waiter
-        .waitFor(replica.requests().ask(peer, request, TIMEOUT))
+    return ask(
+            peer,
+            digests.stream()
+                .map(digest -> new UnhostRequest(token, local.id(), digest, successor))
+                .toList())
         .thenAccept(this::requireDeleted)
         // The connection would still report the deleted scopes as in sync. A replicator reconnects.
         .thenCompose(deleted -> waiter.waitFor(replica.disconnect(peer)))
@@ -108,17 +124,31 @@ public final class HostRemoval {
             });
   }
 
+  /**
+   * Sends the next request if the node has found a different digest. Completes with the response.
+   */
+  private CompletionStage<Value> ask(PeerId peer, List<UnhostRequest> requests) {
+    return waiter
+        .waitFor(replica.requests().ask(peer, requests.get(0).encode(), TIMEOUT))
+        .thenApply(
+            encoded ->
+                encoded
+                    .flatMap(bytes -> HostRequest.decodeList(bytes).stream().findFirst())
+                    .orElse(Value.NULL))
+        .thenCompose(
+            response ->
+                response.equals(Value.of(false)) && requests.size() > 1
+                    ? ask(peer, requests.subList(1, requests.size()))
+                    : CompletableFuture.completedFuture(response));
+  }
+
   private CompletionStage<Void> uploadToSuccessor(boolean hasSuccessor) {
     return hasSuccessor
         ? waiter.waitFor(replica.syncOnce(TIMEOUT)).thenAccept(synced -> {})
         : CompletableFuture.completedFuture(null);
   }
 
-  private void requireDeleted(Optional<byte[]> encoded) {
-    Value response =
-        encoded
-            .flatMap(bytes -> HostRequest.decodeList(bytes).stream().findFirst())
-            .orElse(Value.NULL);
+  private void requireDeleted(Value response) {
     if (!response.equals(Value.of(true))) {
       throw ApiBridge.newNotHostedException(node + describeFailure(response));
     }

@@ -122,6 +122,7 @@ class EarlierBuildReceiptsTest {
     "RECENT, CURRENT, true, false",
     "RECENT, CURRENT, true, true",
     "CURRENT, RECENT, false, false",
+    "CURRENT, RECENT, false, true",
     "CURRENT, RECENT, true, false",
     "CURRENT, RECENT, true, true"
   })
