@@ -149,7 +149,7 @@ public final class DeletionPolicy {
     if (!keepsWhole(scope)) {
       return false;
     }
-    if ((isAll && !isPrivateHost(scope)) || acceptsAsOrdinaryMember(peer, scope)) {
+    if ((isAll && mayGetOnlyCopies(scope)) || acceptsAsOrdinaryMember(peer, scope)) {
       long commit = CommitSequence.read(local.store().indexes()).current();
       if (!onlyCopyUpTo(scope).equals(Optional.of(commit))) {
         write(
@@ -203,8 +203,15 @@ public final class DeletionPolicy {
         .map(value -> ByteBuffer.wrap(value).getLong());
   }
 
-  private boolean isPrivateHost(ScopeId scope) {
-    return scopes.logOf(scope).flatMap(LocalMemberLog::role).equals(Optional.of(Role.RELAY));
+  /**
+   * An ordinary member gets only data that has reached another device. A private host is meant to
+   * be the last holder.
+   */
+  private boolean mayGetOnlyCopies(ScopeId scope) {
+    return scopes
+        .logOf(scope)
+        .map(log -> log.role().filter(Role::mayInvite).isPresent())
+        .orElse(true);
   }
 
   private boolean acceptsAsOrdinaryMember(PeerId peer, ScopeId scope) {

@@ -118,17 +118,7 @@ public final class SyncStateService {
         new AttachmentUploader(
             executor, jobs, scopes, stored, links, questions, requests, hosted, collector);
 
-    attachments =
-        new AttachmentDelivery(
-            executor,
-            jobs,
-            stored.events(),
-            links,
-            questions,
-            policy,
-            uploader,
-            attachmentHosts,
-            collector);
+    attachments = newAttachmentDelivery(uploader, collector);
     storages = new StorageDelivery(stored.events(), attachments, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
     logs = new MemberLogStatus(jobs, local, scopes, author);
@@ -137,28 +127,9 @@ public final class SyncStateService {
     receipts =
         new AttachmentReceipts(
             stored, links, questions, policy, logs, attachmentHosts, uploader, collector);
-    inactive =
-        new InactiveScopes(
-            executor,
-            scopes,
-            links,
-            questions,
-            policy,
-            unsent,
-            attachments,
-            work,
-            directory::joinIfDropped);
+    inactive = newInactiveScopes(scopes, directory);
     diagnosis = newDiagnosis(scopes, reporter, directory::commonScopeOf);
-    departures =
-        new DepartureDetector(
-            local.store(),
-            scopes,
-            stored,
-            links,
-            replicators,
-            questions,
-            work,
-            diagnosis::commonScopeOf);
+    departures = newDepartureDetector(scopes);
     var responder = newResponder(notices, reporter, collector, directory);
     ReplicaEvents events = stored.events();
     events.addListener(ListenerOrder.HOSTING_REQUESTS, requests);
@@ -166,6 +137,45 @@ public final class SyncStateService {
     events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
     events.addListener(ListenerOrder.RESPONDER, responder);
     addListeners(events, new HostReplicators(local.store(), scopes, replicators, departures));
+  }
+
+  private AttachmentDelivery newAttachmentDelivery(
+      AttachmentUploader uploader, Supplier<Optional<AttachmentGc>> collector) {
+    return new AttachmentDelivery(
+        executor,
+        jobs,
+        stored.events(),
+        links,
+        questions,
+        policy,
+        uploader,
+        attachmentHosts,
+        collector);
+  }
+
+  private InactiveScopes newInactiveScopes(Scopes scopes, ScopeDirectory directory) {
+    return new InactiveScopes(
+        executor,
+        scopes,
+        links,
+        questions,
+        policy,
+        unsent,
+        attachments,
+        work,
+        directory::joinIfDropped);
+  }
+
+  private DepartureDetector newDepartureDetector(Scopes scopes) {
+    return new DepartureDetector(
+        local.store(),
+        scopes,
+        stored,
+        links,
+        replicators,
+        questions,
+        work,
+        diagnosis::commonScopeOf);
   }
 
   private Responder newResponder(

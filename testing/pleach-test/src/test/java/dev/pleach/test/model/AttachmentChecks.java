@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Checks that some copy of each referenced attachment remains, whoever has added it. */
+/** Checks that some copy of each referenced attachment remains, regardless of its author. */
 final class AttachmentChecks {
   private final Run run;
 

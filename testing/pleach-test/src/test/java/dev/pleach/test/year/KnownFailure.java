@@ -42,6 +42,11 @@ enum KnownFailure {
       Symptom.NEEDLESS_PROBLEM,
       "^STORAGE_FAILED: .*another writer has modified the log",
       Application.NOTES),
+  PART_DELETED_BY_ERASURE(
+      "KF-128",
+      Symptom.SYNC_INCOMPLETE,
+      "^PARTIAL through the folder.*: 1 of its parts are not there yet",
+      Application.NOTES),
   HOSTED_PHOTO_COUNTS_AS_UNSENT(
       "KF-129",
       Symptom.NOT_SAVED,

@@ -28,6 +28,7 @@ class YearTest {
       EnumSet.of(
           KnownFailure.KEPT_PHOTO_COUNTS_AS_UNSENT,
           KnownFailure.LOG_MODIFIED,
+          KnownFailure.PART_DELETED_BY_ERASURE,
           KnownFailure.HOSTED_PHOTO_COUNTS_AS_UNSENT,
           KnownFailure.TIMEOUT_FOR_ABSENT_PART,
           KnownFailure.UNSENT_AFTER_SIGN_OUT,

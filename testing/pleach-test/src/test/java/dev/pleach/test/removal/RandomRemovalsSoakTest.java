@@ -1,8 +1,8 @@
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.test.custody.History.Outcome;
+import dev.pleach.test.removal.History.Outcome;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;
 
 import dev.pleach.docdb.BackupResult;
 import dev.pleach.simulator.CrashPoint;

@@ -6,4 +6,4 @@
  * the public API. The {@code Ledger} records what the users have written, and finds the copies in
  * the stores and in the sync folder. Each {@code Law} is an expectation about these copies.
  */
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;

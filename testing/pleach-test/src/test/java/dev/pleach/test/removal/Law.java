@@ -1,4 +1,4 @@
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;
 
 /** Names the rules that every history must satisfy. */
 enum Law {

@@ -1,4 +1,4 @@
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
@@ -149,7 +149,7 @@ final class Simulation {
     return add(joiner, belongsToOwner);
   }
 
-  /** Stops a device for good, so that its copies no longer count. */
+  /** Stops a device permanently, so that its copies no longer count. */
   void wipe(Device device) {
     log(device + " is wiped");
     ledger.beforeWipe(device);

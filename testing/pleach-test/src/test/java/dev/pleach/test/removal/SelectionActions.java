@@ -1,4 +1,4 @@
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;
 
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;

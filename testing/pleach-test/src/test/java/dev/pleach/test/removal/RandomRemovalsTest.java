@@ -1,4 +1,4 @@
-package dev.pleach.test.custody;
+package dev.pleach.test.removal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
