@@ -356,4 +356,24 @@ class ReceiptsTest extends AlbumFixture {
 
     others.forEach(device -> assertThat(state(device).isSaved()).isTrue());
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void isSaved_subscriberDeletesTheDatabase_staysTrueOnItsSource(boolean isPrivate) {
+    DatabaseId id = create(isPrivate);
+    TestDevice writer = add("writer", invite(Role.WRITE), options -> {});
+    TestDevice reader = add("reader", invite(Role.READ), options -> {});
+    for (TestDevice subscriber : List.of(writer, reader)) {
+      database(subscriber).subscriptions("tasks").subscribe("all", Filter.all());
+    }
+    database(ann).createCollection("tasks");
+    network.settle();
+    database(writer).collection("tasks").insertOne(Document.of("_id", 1));
+    network.settle();
+
+    assertThat(reader.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isTrue();
+
+    assertThat(ann.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    assertThat(state(ann).isSaved()).isTrue();
+  }
 }

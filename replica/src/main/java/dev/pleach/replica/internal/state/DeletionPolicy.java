@@ -15,6 +15,7 @@ import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.SharedScopeState;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -142,14 +143,15 @@ public final class DeletionPolicy {
   /**
    * Returns true if this device will keep the whole scope, and then records durably that a peer
    * relies on this device.
-   *
-   * @param isAll false if the peer gives up only single documents, as a subscriber does
    */
-  boolean accept(PeerId peer, ScopeId scope, boolean isAll) {
+  boolean accept(PeerId peer, ScopeId scope) {
     if (!keepsWhole(scope)) {
       return false;
     }
-    if ((isAll && mayGetOnlyCopies(scope)) || acceptsAsOrdinaryMember(peer, scope)) {
+    // The copy of a subscriber has never counted as a second copy.
+    boolean peerHasAll =
+        links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent();
+    if ((peerHasAll && mayGetOnlyCopies(scope)) || acceptsAsOrdinaryMember(peer, scope)) {
       long commit = CommitSequence.read(local.store().indexes()).current();
       if (!onlyCopyUpTo(scope).equals(Optional.of(commit))) {
         write(

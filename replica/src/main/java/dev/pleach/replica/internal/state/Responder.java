@@ -143,7 +143,7 @@ final class Responder implements NoticeListener, PeerListener {
     if (isFromPeerWithoutAccess(peer, question)) {
       if (isAboutAttachment(question)) {
         flags.addAll(attachments.answer(peer, question));
-      } else if (policy.accept(peer, scope, true)) {
+      } else if (policy.accept(peer, scope)) {
         flags.add(Flag.KEEP);
         documents = DocumentEntries.answerWithoutCounts(local, scope, question.documents());
       }
@@ -163,8 +163,7 @@ final class Responder implements NoticeListener, PeerListener {
       Answer unused = reporter.receive(peer, question);
       if (isAboutAttachment(question)) {
         flags.addAll(attachments.answer(peer, question));
-      } else if (question.has(Flag.KEEP)
-          && policy.accept(peer, scope, !question.has(Flag.DOCUMENTS))) {
+      } else if (question.has(Flag.KEEP) && policy.accept(peer, scope)) {
         flags.add(Flag.KEEP);
         reporter.onReleased(peer, scope);
       }
@@ -184,7 +183,7 @@ final class Responder implements NoticeListener, PeerListener {
 
   /** Answers a peer of an earlier release. */
   private void onLeaving(PeerId peer, ScopeId scope) {
-    if (policy.accept(peer, scope, true)) {
+    if (policy.accept(peer, scope)) {
       reporter.onReleased(peer, scope);
       notices.send(peer, NoticeKind.STAYING, scope.bytes());
     }
