@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -67,8 +68,12 @@ class ManyDatabasesTest {
   }
 
   private void addIdleDatabases() {
-    IntStream.rangeClosed(0, DatabaseRegistry.ALWAYS_LOADED_MAX)
-        .forEach(i -> host.pleach().createDatabase().release());
+    for (int i = 0; i <= DatabaseRegistry.ALWAYS_LOADED_MAX; i++) {
+      Database database = host.pleach().createDatabase();
+      // The call waits for the search for stored collections, during which a database is not idle.
+      assertThat(ApiBridge.otherStoredScopes(database)).isEmpty();
+      database.release();
+    }
   }
 
   private void enableHosting() {
