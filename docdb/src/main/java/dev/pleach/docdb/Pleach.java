@@ -733,6 +733,7 @@ public final class Pleach implements AutoCloseable {
         .thenApply(
             lease -> {
               findPeers(database);
+              prioritizePeers(database);
               return newHandle(database, Optional.of(lease));
             });
   }
@@ -743,6 +744,12 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
+  private void prioritizePeers(DatabaseId database) {
+    if (options.findsPeers()) {
+      peerDiscovery.prioritize(database);
+    }
+  }
+
   /**
    * Returns a database that this node has created or joined.
    *
@@ -750,7 +757,9 @@ public final class Pleach implements AutoCloseable {
    */
   public Database database(DatabaseId database) {
     executor.requireNotOnEngineThread();
-    return newHandle(database).load();
+    Database loaded = newHandle(database).load();
+    prioritizePeers(database);
+    return loaded;
   }
 
   private Database newHandle(DatabaseId database) {

@@ -81,6 +81,20 @@ class WebRtcRecipesTest {
     }
   }
 
+  @Test
+  void status_serverRefusesToken_reportsTheRefusal() throws IOException {
+    try (Shell shell = new Shell(folder)) {
+      shell.run("head -c 32 /dev/urandom > key");
+      String url = shell.start("pleach signal --key key --listen " + FREE_PORT).awaitField("url");
+      ShellJob node =
+          shell.start("pleach start --data erin --signal %s --http %s".formatted(url, FREE_PORT));
+
+      client(node, "database", "create");
+
+      await().until(() -> client(node, "status", "--json").output().contains("tokenRefused"));
+    }
+  }
+
   private static void assertNodesSync(ShellJob first, ShellJob second) throws IOException {
     client(first, "database", "create");
     client(first, "collection", "create", "todos");

@@ -9,13 +9,10 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicationPool;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -25,16 +22,16 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class PeerDiscovery {
   /**
-   * The maximum number of databases whose peers are discovered. Further databases sync only with
-   * peers that are already connected.
+   * The maximum number of databases whose peers are discovered in each of the two ways. Further
+   * databases sync only with peers that are already connected.
    */
   static final int DATABASES_MAX = 64;
 
   private final Replica replica;
-  private final Map<DatabaseId, List<ReplicationPool>> pools = new HashMap<>();
+  private final Map<DatabaseId, ReplicationPool> broadcastPools = new HashMap<>();
 
-  /** The databases beyond the limit, which wait until another database is left. */
-  private final Set<DatabaseId> waiting = new LinkedHashSet<>();
+  /** The pools in signalling rooms, starting with the least recently opened database. */
+  private final Map<DatabaseId, ReplicationPool> roomPools = new LinkedHashMap<>();
 
   private final Lock lock = new ReentrantLock();
 
@@ -42,42 +39,55 @@ public final class PeerDiscovery {
     this.replica = replica;
   }
 
+  /** Starts to discover the peers of a database, unless other databases have reached the limit. */
   public void join(DatabaseId database) {
     lock.lock();
     try {
-      if (pools.size() < DATABASES_MAX) {
-        pools.computeIfAbsent(database, this::startPools);
-      } else if (!pools.containsKey(database)) {
-        waiting.add(database);
+      if (broadcastPools.size() < DATABASES_MAX) {
+        broadcastPools.computeIfAbsent(database, id -> replica.discoverPeers(topic(id)));
+      }
+      if (roomPools.size() < DATABASES_MAX) {
+        prioritize(database);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private List<ReplicationPool> startPools(DatabaseId database) {
-    List<ReplicationPool> started = new ArrayList<>();
-    started.add(replica.discoverPeers(topic(database)));
-    replica
-        .discoverPeersInRoom(roomTopic(database), JoinedDatabase.commonScopeOf(database))
-        .ifPresent(started::add);
-    return started;
+  /**
+   * Joins the signalling room of a database that the application has opened. At the limit, the
+   * least recently opened database leaves its room. A page often has no other way to its peers.
+   */
+  public void prioritize(DatabaseId database) {
+    lock.lock();
+    try {
+      Optional.ofNullable(roomPools.remove(database))
+          .or(() -> joinRoom(database))
+          .ifPresent(pool -> roomPools.put(database, pool));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Optional<ReplicationPool> joinRoom(DatabaseId database) {
+    if (roomPools.size() >= DATABASES_MAX) {
+      close(roomPools, roomPools.keySet().iterator().next());
+    }
+    return replica.discoverPeersInRoom(roomTopic(database), JoinedDatabase.commonScopeOf(database));
   }
 
   public void leave(DatabaseId database) {
     lock.lock();
     try {
-      waiting.remove(database);
-      List<ReplicationPool> started = pools.remove(database);
-      if (started != null) {
-        started.forEach(ReplicationPool::close);
-        Optional<DatabaseId> next = waiting.stream().findFirst();
-        next.ifPresent(waiting::remove);
-        next.ifPresent(this::join);
-      }
+      close(broadcastPools, database);
+      close(roomPools, database);
     } finally {
       lock.unlock();
     }
+  }
+
+  private static void close(Map<DatabaseId, ReplicationPool> pools, DatabaseId database) {
+    Optional.ofNullable(pools.remove(database)).ifPresent(ReplicationPool::close);
   }
 
   /**

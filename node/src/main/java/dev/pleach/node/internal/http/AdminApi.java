@@ -32,6 +32,7 @@ import dev.pleach.replica.Replicator;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
+import dev.pleach.replica.SyncReason;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -213,6 +214,9 @@ public final class AdminApi {
     if (node.isWaitingForDiskSpace()) {
       json.put("attachmentsWait", true);
     }
+    if (status.peers().isEmpty() && isTokenRefused()) {
+      json.put("tokenRefused", true);
+    }
     diskUsage().ifPresent(usage -> json.set("room", usage));
     ArrayNode peers = json.putArray("peers");
     status.peers().forEach(peer -> peers.add(peer(peer)));
@@ -242,6 +246,18 @@ public final class AdminApi {
     erasures.addTo(json);
     documents.addWaitingTo(json);
     return json;
+  }
+
+  /** Asks only one database, because all databases use the same signalling servers and tokens. */
+  private boolean isTokenRefused() {
+    try {
+      return RequestDatabases.loaded(node.pleach()).stream()
+          .findFirst()
+          .flatMap(database -> database.syncState().reason())
+          .equals(Optional.of(SyncReason.TOKEN_REFUSED));
+    } catch (UnknownCollectionException | UnknownDatabaseException | StoreException e) {
+      return false; // The status must also work during a removal, and after a failure of the store.
+    }
   }
 
   /** A subscriber can be in sync with a host, although the host sends no documents. */

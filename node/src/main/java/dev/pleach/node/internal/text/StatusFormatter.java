@@ -322,7 +322,10 @@ public final class StatusFormatter {
     }
     if (peers.isEmpty()) {
       lines.add("  no peer is connected");
-      if (status.path("replicators").isEmpty()
+      if (status.path("tokenRefused").asBoolean()) {
+        lines.add("  the signalling server refuses the token of this node");
+        remedy("run 'pleach signal token --all-rooms', and add '?token=TOKEN' to --signal");
+      } else if (status.path("replicators").isEmpty()
           && status.path("pools").isEmpty()
           && status.path("storages").isEmpty()) {
         remedy("stay connected to a peer with 'client p2p replicator add ADDRESS'");

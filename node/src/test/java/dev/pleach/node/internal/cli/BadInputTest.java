@@ -284,6 +284,14 @@ class BadInputTest {
   }
 
   @Test
+  void start_misspelledOptionWithToken_omitsTheToken() {
+    CommandRun run = CommandRun.of("start", "--singal=wss://signal.example/?token=secret-token");
+
+    assertFails(run, 2, "--singal");
+    assertThat(run.toString()).doesNotContain("secret-token");
+  }
+
+  @Test
   void origin_invalidValue_reportsExpectedForm() {
     for (String command : List.of("start", "signal")) {
       assertFails(

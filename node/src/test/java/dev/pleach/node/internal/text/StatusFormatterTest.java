@@ -128,6 +128,14 @@ class StatusFormatterTest {
   }
 
   @Test
+  void of_tokenRefused_printsRemedy() {
+    assertThat(text("{'tokenRefused': true}"))
+        .containsSequence(
+            "  the signalling server refuses the token of this node",
+            "    → run 'pleach signal token --all-rooms', and add '?token=TOKEN' to --signal");
+  }
+
+  @Test
   void of_attachmentsWaitForDiskSpace_printsProblem() {
     assertThat(text("{'attachmentsWait': true}"))
         .contains(

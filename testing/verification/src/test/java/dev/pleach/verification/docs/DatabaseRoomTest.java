@@ -15,8 +15,11 @@ import dev.pleach.node.signal.SignalOptions;
 import dev.pleach.node.signal.SignalServer;
 import dev.pleach.node.signal.TokenKey;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.replica.PoolOptions;
+import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ReplicationPool;
 import dev.pleach.replica.SyncReason;
 import java.net.InetAddress;
@@ -144,6 +147,70 @@ class DatabaseRoomTest {
     device.setOnline(false);
     device.setOnline(true);
     await().until(() -> garden.syncState().reason().equals(Optional.of(SyncReason.TOKEN_REFUSED)));
+  }
+
+  /** A page of an application with one database for each list can store many databases. */
+  @Test
+  void database_openedBeyondTheLimitOfRooms_findsItsPeer() {
+    WebRtcOptions webRtc = withQuery("?token=" + FOR_ALL);
+    Pleach crowded = open(webRtc, true);
+    crowded.setOnline(false);
+    Database garden = crowded.createDatabase();
+    garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
+    for (int i = 0; i < 64; i++) {
+      crowded.createDatabase();
+    }
+
+    crowded.database(garden.id());
+    crowded.setOnline(true);
+
+    Database joined = open(webRtc, true).join(garden.invite().link());
+    var todos = joined.awaitCollection("todos", Duration.ofMinutes(1));
+    await().until(() -> todos.countDocuments() == 1);
+  }
+
+  @Test
+  void join_filterOfTopicRejectsPeer_connectsOnlyToAcceptedPeer() {
+    WebRtcOptions webRtc = withQuery("?token=" + KEY.issue(TokenKey.ALL_ROOMS, EXPIRY, 9, "nine"));
+    Pleach accepted = open(webRtc, true);
+    PeerId acceptedId = statusOf(accepted).peer();
+    Pleach alice = open(webRtc, true);
+    Pleach bob = open(webRtc, true);
+    for (Pleach device : List.of(alice, bob)) {
+      PoolOptions filter = PoolOptions.defaults().withPeers(acceptedId::equals);
+      device.replica().replicate(new Topic("topic of " + statusOf(device).peer()), filter);
+    }
+    Database garden = alice.createDatabase();
+    garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
+
+    // Alice and Bob meet in the room first, so they would connect before the accepted peer does.
+    Database bobGarden = bob.join(garden.invite().link());
+    accepted.join(garden.invite().link());
+
+    var todos = bobGarden.awaitCollection("todos", Duration.ofMinutes(1));
+    await().until(() -> todos.countDocuments() == 1);
+    assertThat(statusOf(bob).peers()).extracting(peer -> peer.peer()).containsExactly(acceptedId);
+  }
+
+  private static ReplicaStatus statusOf(Pleach device) {
+    return device.replica().status().toCompletableFuture().join();
+  }
+
+  /** A device that listens in one room, with a token for that room, works as intended. */
+  @Test
+  void syncState_tokenOnlyForListenAddress_reportsNoRefusal() {
+    WebRtcOptions webRtc = withQuery("").withTokens(KEY.issue("our-room", EXPIRY, 2, "two"));
+    Pleach listener = open(webRtc.withListen(new PeerAddress("/pleach-room/our-room")), true);
+    Database garden = listener.createDatabase();
+    garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
+
+    // The server has refused the room of the database before a peer can connect.
+    Pleach guest = open(webRtc, false);
+    guest.join(garden.invite().link()).awaitCollection("todos", Duration.ofMinutes(1));
+    guest.close();
+
+    await().until(() -> statusOf(listener).peers().isEmpty());
+    assertThat(garden.syncState().reason()).isNotEqualTo(Optional.of(SyncReason.TOKEN_REFUSED));
   }
 
   @Test

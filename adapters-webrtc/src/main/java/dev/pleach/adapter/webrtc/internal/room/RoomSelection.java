@@ -2,6 +2,7 @@ package dev.pleach.adapter.webrtc.internal.room;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -40,14 +41,15 @@ final class RoomSelection {
     return ofDatabases.containsKey(room);
   }
 
-  /** Returns the named rooms, followed by as many rooms of databases as the limit allows. */
+  /**
+   * Returns the named rooms, followed by as many rooms of databases as the limit allows. The rooms
+   * that were added last are preferred, because the application has opened their databases last.
+   */
   Set<String> selected() {
     Set<String> rooms = new LinkedHashSet<>(named.keySet());
-    for (String room : ofDatabases.keySet()) {
-      if (rooms.size() < roomsMax) {
-        rooms.add(room);
-      }
-    }
+    List<String> others = ofDatabases.keySet().stream().filter(r -> !rooms.contains(r)).toList();
+    int omitted = Math.max(0, rooms.size() + others.size() - roomsMax);
+    rooms.addAll(others.subList(omitted, others.size()));
     return rooms;
   }
 }

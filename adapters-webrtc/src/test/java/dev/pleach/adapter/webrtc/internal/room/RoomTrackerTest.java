@@ -62,7 +62,7 @@ class RoomTrackerTest implements RoomTracker.Listener {
   }
 
   @Test
-  void enter_limitReachedByDatabases_replacesTheLastDatabaseUntilTheTopicIsLeft() {
+  void enter_limitReachedByDatabases_replacesTheOldestDatabaseUntilTheTopicIsLeft() {
     WebRtcOptions options = WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.ROOMS_MAX, 2);
     RoomTracker limited = new RoomTracker(RecordingPeer.key(1), options, this);
     StubClient server = new StubClient();
@@ -70,12 +70,13 @@ class RoomTrackerTest implements RoomTracker.Listener {
     List.of("first", "second", "third").forEach(database -> limited.enter(database, true));
 
     assertThat(limited.enter("topic")).isTrue();
-    assertThat(changes).containsExactly("second we are in too many rooms");
+    assertThat(changes)
+        .containsExactly("first we are in too many rooms", "second we are in too many rooms");
     limited.leave("topic");
-    limited.leave("first", true);
+    limited.leave("third", true);
 
     assertThat(String.join(" ", server.requests))
-        .isEqualTo("+first +second -second +topic -topic +second -first +third");
+        .isEqualTo("+first +second -first +third -second +topic -topic +second -third +first");
   }
 
   @Test
