@@ -75,6 +75,10 @@ const PAIRS = {
   'two overlapping comments': [p('abc'), comment('ab', '1'), comment('bc', '2'), p(commented('a', 1) + commented('b', 2, 1) + commented('c', 2))],
   'remove a comment; add a comment': [p(commented('ab', 1)), editor => removeComment(editor, '1'), comment('b', '2'), p('a' + commented('b', 2))],
   'comment; type': [p('ab'), comment('ab', '1'), typeAfter('a', '!'), p(commented('a!b', 1))],
+  'replace the end of a comment; type': [
+    p(commented('ab', 1)), ({ view, state }) => view.dispatch(state.tr.insertText('x', 2, 3)), typeAfter('a', '!'), p(commented('a!', 1) + 'x'),
+    { actual: [p(commented('a', 1) + 'x!')] }
+  ],
   'new row; type': [GRID, before('c', 'addRowAfter'), typeAfter('e', '!'), table('a b', 'c d', '_ _', 'e! f')],
   'new column; type': [GRID, before('a', 'addColumnAfter'), typeAfter('d', '!'), table('a _ b', 'c _ d!', 'e _ f')],
   'two new rows': [GRID, before('c', 'addRowAfter'), before('c', 'addRowAfter'), table('a b', 'c d', '_ _', '_ _', 'e f')],
