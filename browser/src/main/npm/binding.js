@@ -324,7 +324,7 @@ export class TextBinding {
     while (this.#hasUsableEvent) {
       const { version, spans, patches, isOwnEdit, exists } = events.shift()
       if (exists) this.#hasSeenDocument = true
-      else if (!this.#mayLoad) this.#checkMissingDocument(exists === false && this.#text.isExpected?.(version))
+      else if (!this.#mayLoad) this.#checkMissingDocument(exists, version)
       if (spans) this.#receiveSpans(normalize(spans))
       else if (!isOwnEdit || this.#sent.length === 0) {
         this.#finishWrite(false)
@@ -336,8 +336,9 @@ export class TextBinding {
 
   get #mayLoad () { return this.#hasSeenDocument || this.#isNewDocument }
 
-  /** @param {Promise<boolean> | false | undefined} answer is no promise if the engine cannot tell whether a document is expected */
-  #checkMissingDocument (answer) {
+  /** Waits for a missing document if the document is expected. An earlier engine cannot tell, so its document counts as new. */
+  #checkMissingDocument (exists, version) {
+    const answer = exists === false && this.#text.isExpected?.(version)
     if (!answer) this.#isNewDocument = true
     else {
       answer.then(isExpected => {

@@ -25,8 +25,8 @@ export interface InputOptions extends BindingOptions {
   onCursors?: (cursors: RemoteCursor[]) => void
   /**
    * Stores a value that a script assigns, after the script's task and without an `input` event. A change by `setRangeText`
-   * is stored with the next key or remote edit. The stored text replaces a value that is assigned before loading. Stop the
-   * binding before you show a placeholder, and do not let a framework control the value.
+   * is stored with the next key or remote edit. A value that is assigned before loading is stored only if the text is
+   * empty. Stop the binding before you show a placeholder, and do not let a framework control the value.
    */
   storeScriptValues?: boolean
 }

@@ -13,6 +13,12 @@ import { isSameText } from './text.js'
 /** The last binding of each element. */
 const bindings = new WeakMap()
 
+/**
+ * The value of the attribute `readonly` while a binding waits for the document. An application that makes the element
+ * read-only replaces the value, and the element then stays read-only.
+ */
+const WAITING = 'waiting'
+
 /** The input types that change the text at the caret. Consecutive edits of one such type are undone together. */
 const TYPING = /^(insertText|insertCompositionText|deleteContent(Backward|Forward))$/
 
@@ -51,7 +57,6 @@ class InputBinding {
   #stopObservingValue
   #scriptTimer // set while the value may have a change of a script that is not stored yet
   #isAfterInput = false // true while other listeners of an input event may still change the value
-  #isWaiting = false // true if this binding has made the element read-only
   #isComposing = false
   #wasFocused = false
   #isStopped = false
@@ -67,7 +72,7 @@ class InputBinding {
     if (storeScriptValues) this.#stopObservingValue = observeValue(input, () => this.#scheduleScriptEdit())
     this.#binding = TextBinding.bind(input, text, {
       value: this.#value,
-      waiting: () => { if (!input.readOnly) input.readOnly = this.#isWaiting = true },
+      waiting: () => { if (!input.readOnly) input.setAttribute('readonly', WAITING) },
       loaded: () => {
         this.#stopWaiting()
         this.#storeScriptEdit()
@@ -116,7 +121,7 @@ class InputBinding {
     this.#binding.stop()
   }
 
-  #stopWaiting () { if (this.#isWaiting) this.#input.readOnly = this.#isWaiting = false }
+  #stopWaiting () { if (this.#input.getAttribute('readonly') === WAITING) this.#input.readOnly = false }
 
   get #events () {
     const events = ['keydown', 'beforeinput', 'input', 'compositionend', 'focus'].map(type => [this.#input, type])
@@ -176,8 +181,8 @@ class InputBinding {
 
   /**
    * Stores a change that a script has made without an input event. If a listener, such as an input mask, has corrected the
-   * user's last edit, both changes are one undo step. The stored text replaces a value that was set before the loading.
-   * Other changes need the option `storeScriptValues`, because a framework may assign its outdated state in each render.
+   * user's last edit, both changes are one undo step. Other changes need the option `storeScriptValues`, because a framework
+   * may assign its outdated state in each render. A value that was set before the loading is stored only in an empty text.
    */
   #storeScriptEdit () {
     if (!this.#isAfterInput && !(this.#storesScriptValues && this.#binding.isLoaded)) return

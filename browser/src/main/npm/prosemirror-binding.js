@@ -68,7 +68,7 @@ export class ViewBinding {
   history = new EditHistory(invertOnSpans)
 
   constructor (view, text, options) {
-    const { database, cursors, schemes, whenCreated, failed } = this.#options = options
+    const { database, cursors, schemes, failed } = this.#options = options
     this.view = view
     this.#list = new BlockList(new Decoder(view.state.schema, schemes))
     this.#validator = new ContentValidator(options.images)
@@ -76,7 +76,7 @@ export class ViewBinding {
       value: [],
       applyRemote: delta => this.#receive(delta),
       readInput: () => this.#readSelection(),
-      loaded: () => whenCreated(() => this.#finishLoading()),
+      loaded: () => this.#finishLoading(),
       synced: () => this.refreshCursors(),
       savedChanged: () => this.#notifySaved(),
       reverted: () => { this.history = new EditHistory(invertOnSpans) },
@@ -126,7 +126,7 @@ export class ViewBinding {
   }
 
   #finishLoading () {
-    if (this.view.isDestroyed || this.#isStopped) return
+    if (this.view.isDestroyed) return
     this.#replaceDocument()
     this.refreshCursors()
     this.#options.onLoaded?.()
@@ -141,9 +141,10 @@ export class ViewBinding {
   /** Returns true if a transaction of another plugin or of the application may change the document. */
   accepts (tr, state) {
     const isDirect = state === this.view.state
+    // Extensions such as UniqueID set attributes when the editor starts. Every editor would store different attributes.
+    if (isDirect && (!this.#doc || this.#options.isCreating()) && hasSameContent(tr.before, tr.doc)) return false
     if (!this.isEditable) {
-      // Extensions such as UniqueID set attributes in the initial document, which the stored text replaces anyway.
-      if (isDirect && (this.#doc || !hasSameContent(tr.before, tr.doc))) this.#options.failed(this.#refusal())
+      if (isDirect) this.#options.failed(this.#refusal())
       return false
     }
     // Every editor would store the same reaction of a plugin to a remote change or to the opened document.
@@ -179,7 +180,7 @@ export class ViewBinding {
 
   #storeTransactions (transactions, previous) {
     let change
-    // A change of the plugins hides the previous state.
+    // After a change of the plugins, `previous` is the current state, so the selection before the edit is unknown.
     let selection = previous.doc === transactions[0].before ? saveSelection(this.#list, previous) : undefined
     for (const tr of transactions) {
       const { delta, isInline } = editOf(tr, this.#list)

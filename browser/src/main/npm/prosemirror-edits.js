@@ -114,7 +114,7 @@ function align (old, now, mapping) {
 /** Returns true if a block needs no first character. Several editors would otherwise each insert the same line break. */
 function isImplicit (tr, old, { node, pos, marks, previous }) {
   if (!node) return false
-  // An implicit paragraph can continue a cell. Every editor appends a last paragraph, which must not store the implicit one.
+  // An implicit paragraph in a cell has marks. That paragraph stays implicit when a plugin appends the trailing paragraph.
   const isUnaffected = tr.getMeta('appendedTransaction') && isEqual(marks, old?.marks)
   if (Object.keys(marks).length > 0 && !isUnaffected) return false
   if (node.content.size > 0) return old?.node.content.size > 0 && (!previous || previous.isLeaf)

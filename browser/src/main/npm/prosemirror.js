@@ -58,9 +58,9 @@ const handleDOMEvents = {
   }
 }
 
-/** `whenCreated` is not public. Tiptap's extension passes a function that delays the loading until the editor is ready. */
-export function sharedText (text, given, whenCreated = load => load()) {
-  const options = { ...parseOptions(text, given), whenCreated }
+/** `isCreating` is not public. The function returns true while Tiptap's extensions handle the event 'create'. */
+export function sharedText (text, given, isCreating = () => false) {
+  const options = { ...parseOptions(text, given), isCreating }
   let binding
   let isAttached = false
   function stopIfDetached () {

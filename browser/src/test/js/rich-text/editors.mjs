@@ -3,7 +3,7 @@
 import { PleachDevices, extensionsWith, withTablesAndComments } from './devices.js'
 import assert from 'node:assert/strict'
 import { after, afterEach, mock, test } from 'node:test'
-import { Editor } from '@tiptap/core'
+import { Editor, Extension } from '@tiptap/core'
 import UniqueID from '@tiptap/extension-unique-id'
 import { awaitEqual, delaySelectionEvents, failure, typeInto } from '../editing/support.js'
 import { positionOf, typeAfter } from './pairs.js'
@@ -25,8 +25,8 @@ afterEach(() => {
   assert.deepEqual(devices.errors.splice(0), [])
 })
 
-function createEditor (extensions, content) {
-  devices.editors.push(new Editor({ extensions, content, injectCSS: false, editorProps: { handleScrollToSelection: () => true } }))
+function createEditor (extensions, options) {
+  devices.editors.push(new Editor({ ...options, extensions, injectCSS: false, editorProps: { handleScrollToSelection: () => true } }))
   return devices.editors.at(-1)
 }
 
@@ -42,7 +42,7 @@ async function openWithTwin (id, content) {
   const author = await devices.editor(0, id, { extensions })
   author.commands.setContent(content)
   await awaitBindings()
-  const editors = [await devices.editor(0, id, { extensions }), createEditor(extensions, author.getJSON())]
+  const editors = [await devices.editor(0, id, { extensions }), createEditor(extensions, { content: author.getJSON() })]
   for (const editor of editors) editor.commands.setTextSelection(1)
   return editors
 }
@@ -144,19 +144,43 @@ test('remoteEdit_beforeSelectionChangeEvent_keepsMovedCaret', async ({ name }) =
 const withIds = () => [...extensionsWith(), UniqueID.configure({ types: ['heading', 'paragraph'] })]
 const idsOf = editor => editor.state.doc.children.map(node => node.attrs.id)
 
+/** Opens an editor that loads its text before Tiptap's timer sends the event 'create', as in a background tab. */
+async function openBeforeCreate (text, extensions, { onLoaded, ...options } = {}) {
+  const { promise, resolve } = Promise.withResolvers()
+  const timer = mock.method(window, 'setTimeout', () => 0)
+  const editor = createEditor([...extensions, sharedText(text, { failed, onLoaded: () => resolve(onLoaded?.(editor)) })], options)
+  timer.mock.restore()
+  await promise
+  assert.equal(editor.isInitialized, false)
+  for (const call of timer.mock.calls) call.arguments[0]()
+  assert.equal(editor.isInitialized, true)
+  return editor
+}
+
 test('uniqueId_editorsOpen_writeNothing', async ({ name }) => {
   await devices.notes(0).insertOne({ _id: name, body: 'a\nb' })
-  // The first event of this text precedes Tiptap's event 'create', as it can on a busy page.
-  const stored = devices.text(0, name)
-  const watch = next => {
-    queueMicrotask(() => next({ version: {}, exists: true, spans: [{ insert: 'a\nb' }] }))
-    return () => {}
+  const [stored, missing] = [devices.text(0, name), devices.text(0, 'no ids')]
+  for (const text of [stored, missing]) {
+    await openBeforeCreate(text, withIds())
+    const editor = await devices.editor(0, name, { text, extensions: withIds() })
+    await awaitEqual(() => editor.isInitialized, true)
   }
-  const early = { watch, editAt: () => assert.fail('the editor has written'), toString: () => String(stored) }
-  const editors = await Promise.all([stored, early, devices.text(0, 'no ids')].map(text => devices.editor(0, name, { text, extensions: withIds() })))
-  await awaitEqual(() => editors.every(editor => editor.isInitialized), true)
   await devices.settle()
   assert.deepEqual([await stored.spans(), await devices.notes(0).findOne({ _id: 'no ids' })], [[{ insert: 'a\nb' }], null])
+})
+
+test('callbacks_loadingPrecedesCreate_editLoadedText', { timeout: 60_000 }, async ({ name }) => {
+  await devices.text(0, name).insert(0, 'a\nb')
+  const setId = (editor, pos, id) => editor.view.dispatch(editor.state.tr.setNodeAttribute(pos, 'id', id))
+  const typist = Extension.create({ name: 'typist', onCreate () { type('!')(this.editor) } })
+  await openBeforeCreate(devices.text(0, name), [...withIds(), typist], {
+    autofocus: 'end',
+    onLoaded: editor => setId(editor, 0, 'loaded'),
+    onCreate: ({ editor }) => setId(editor, 3, 'created')
+  })
+  await awaitBindings()
+  const other = await devices.editor(0, name, { extensions: withIds() })
+  assert.deepEqual([other.state.doc.textContent, idsOf(other)], ['ab!', ['loaded', 'created']])
 })
 
 test('uniqueId_twoUsersEditOffline_giveEachBlockOneId', async ({ name }) => {
@@ -194,6 +218,12 @@ test('bindInput_scriptSetsValue_storesValueAsOwnUndoStep', async ({ name }) => {
   await awaitEqual(() => text.read(), 'a')
 })
 
+test('bindInput_scriptSetsValueBeforeEmptyTextLoads_storesValue', async ({ name }) => {
+  const text = devices.text(0, name)
+  createInput(text).value = 'a'
+  await awaitEqual(() => text.read(), 'a')
+})
+
 test('bindInput_remoteEditAfterChangeByScript_keepsBoth', async ({ name }) => {
   const text = devices.text(0, name)
   await text.insert(0, 'b')
@@ -224,6 +254,15 @@ test('bindInput_scriptClearsValueAndStops_keepsText', async ({ name }) => {
   stops.pop()()
   await awaitBindings()
   assert.deepEqual([await text.read(), Object.hasOwn(input, 'value')], ['a', false])
+})
+
+test('bindInput_applicationSetsReadOnlyWhileWaiting_staysReadOnly', async ({ name }) => {
+  const input = createInput(devices.notes(0).text(name, 'body', { mustExist: true }))
+  await awaitEqual(() => input.readOnly, true)
+  input.readOnly = true
+  await devices.notes(0).insertOne({ _id: name, body: 'a' })
+  await awaitEqual(() => input.value, 'a')
+  assert.equal(input.readOnly, true)
 })
 
 let subscription
