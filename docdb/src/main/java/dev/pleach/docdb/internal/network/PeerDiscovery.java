@@ -11,8 +11,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -33,6 +35,9 @@ public final class PeerDiscovery {
   /** The pools in signalling rooms, starting with the least recently opened database. */
   private final Map<DatabaseId, ReplicationPool> roomPools = new LinkedHashMap<>();
 
+  /** All databases, including those that wait for a free place. */
+  private final Set<DatabaseId> databases = new LinkedHashSet<>();
+
   private final Lock lock = new ReentrantLock();
 
   public PeerDiscovery(Replica replica) {
@@ -43,10 +48,11 @@ public final class PeerDiscovery {
   public void join(DatabaseId database) {
     lock.lock();
     try {
+      databases.add(database);
       if (broadcastPools.size() < DATABASES_MAX) {
         broadcastPools.computeIfAbsent(database, id -> replica.discoverPeers(topic(id)));
       }
-      if (roomPools.size() < DATABASES_MAX) {
+      if (roomPools.size() < DATABASES_MAX && !roomPools.containsKey(database)) {
         prioritize(database);
       }
     } finally {
@@ -81,6 +87,9 @@ public final class PeerDiscovery {
     try {
       close(broadcastPools, database);
       close(roomPools, database);
+      databases.remove(database);
+      // These databases suffice to fill the free places.
+      databases.stream().limit(DATABASES_MAX).toList().forEach(this::join);
     } finally {
       lock.unlock();
     }

@@ -49,10 +49,13 @@ public final class DatabaseRooms {
    * alone does not count for such a device.
    */
   public boolean isTokenRefused(List<ScopeId> database) {
+    List<PeerPool> rooms = background.stream().filter(one -> one.roomOwner().isPresent()).toList();
+    // A database beyond the limit on rooms would get the same answer as the other databases.
     Optional<PeerPool> room =
-        background.stream()
+        rooms.stream()
             .filter(pool -> pool.roomOwner().filter(database::contains).isPresent())
-            .findFirst();
+            .findFirst()
+            .or(() -> rooms.stream().findFirst());
     List<PeerPool> topics = topics();
     return topics.isEmpty()
         ? room.filter(PeerPool::isTokenRefused).isPresent()

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +120,10 @@ class DatabaseRoomTest {
     Database garden = device.createDatabase();
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
     List<SyncReason> reasons = new CopyOnWriteArrayList<>();
+    // In one case, the database loses its room to further databases.
+    Stream.generate(device::createDatabase)
+        .limit(kind.equals("missing") ? 64 : 0)
+        .forEach(Database::release);
     var unused = garden.watchSyncState(state -> state.reason().ifPresent(reasons::add));
     await().until(() -> reasons.contains(SyncReason.OFFLINE));
 
@@ -150,18 +155,21 @@ class DatabaseRoomTest {
   }
 
   /** A page of an application with one database for each list can store many databases. */
-  @Test
-  void database_openedBeyondTheLimitOfRooms_findsItsPeer() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void join_databaseBeyondTheLimitIsOpenedOrAnotherIsLeft_syncs(boolean isOpened) {
     WebRtcOptions webRtc = withQuery("?token=" + FOR_ALL);
     Pleach crowded = open(webRtc, true);
     crowded.setOnline(false);
     Database garden = crowded.createDatabase();
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
-    for (int i = 0; i < 64; i++) {
-      crowded.createDatabase();
-    }
+    List<Database> others = Stream.generate(crowded::createDatabase).limit(64).toList();
 
-    crowded.database(garden.id());
+    if (isOpened) {
+      crowded.database(garden.id());
+    } else {
+      crowded.leaveDatabase(others.get(0).id());
+    }
     crowded.setOnline(true);
 
     Database joined = open(webRtc, true).join(garden.invite().link());
