@@ -177,6 +177,71 @@ class LateJoinTest extends HostFixture {
     assertRefused(first);
   }
 
+  @Test
+  void unconfirmedJoin_onlyANewerMemberIsReachable_isAccepted() {
+    TestDevice guest = startJoinOffline("guest", invite("guest", Role.WRITE), Path.DIRECT);
+    owner.start();
+    TestDevice newer = join("newer", invite("newer", Role.READ), owner, Path.DIRECT);
+    assertThat(activeDevices(newer)).containsExactly("owner", "newer");
+
+    network.meet(guest, newer);
+
+    assertJoined(guest, "first");
+    assertThat(activeDevices(newer)).contains("guest");
+  }
+
+  @Test
+  void unconfirmedJoin_expiresBeforeANewerMemberIsReached_isRefused() {
+    TestDevice guest = startJoinOffline("guest", invite("guest", Role.ADMIN), Path.DIRECT);
+    owner.start();
+    TestDevice newer = join("newer", invite("newer", Role.READ), owner, Path.DIRECT);
+    pause(8);
+
+    network.meet(guest, newer);
+
+    assertThat(activeDevices(guest)).contains("newer");
+    assertThat(activeDevices(newer)).containsExactly("owner", "newer");
+    assertRefused(guest);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unconfirmedJoin_meetsAnotherNewDevice_isNeitherSentNorConfirmed(boolean hasOtherJoin) {
+    Invite first = invite("guest", Role.WRITE);
+    Invite second = invite("other", Role.WRITE);
+    TestDevice guest = startJoinOffline("guest", first, Path.DIRECT);
+    guest.stop();
+    TestDevice other;
+    if (hasOtherJoin) {
+      owner.start();
+      other = startJoinOffline("other", second, Path.DIRECT);
+    } else {
+      other = network.device("other");
+      other.pleach().join(second, "other").setName("db");
+    }
+    guest.start();
+    List<Problem> problems = new ArrayList<>();
+    guest.pleach().watchProblems(problems::add);
+    other.pleach().watchProblems(problems::add);
+    long bytesBefore = network.bytesSent();
+
+    network.heal();
+    network.pass(Duration.ofMinutes(20));
+
+    assertThat(network.bytesSent() - bytesBefore).isLessThan(100_000);
+    assertThat(problems).extracting(Problem::kind).isSubsetOf(Problem.Kind.DIAL_FAILED);
+    assertThat(activeDevices(other)).doesNotContain("guest");
+    assertThat(members(guest).joinFailure()).isPresent();
+    assertThat(members(other).joinFailure()).isPresent();
+
+    owner.start();
+    network.disconnectAll();
+    network.meet(guest, owner);
+    network.meet(other, guest);
+
+    assertJoined(other, "first");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void offlineSignIn_inviteExpires_isReportedAndOneInviteDeliversAllWrites(boolean signsOut) {

@@ -26,7 +26,7 @@ final class MemberLogAccess implements ScopeAccess {
   }
 
   /**
-   * Offers a join that no member has confirmed only to members. A new device trusts its peers, and
+   * Sends a join that no member has confirmed only to members. A new device trusts its peers, and
    * the members would refuse that device too if its join descended from a late join.
    */
   @Override

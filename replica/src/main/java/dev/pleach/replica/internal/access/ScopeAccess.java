@@ -255,7 +255,10 @@ public interface ScopeAccess {
     return true;
   }
 
-  /** Returns true if a peer may learn that this replica has the scope. */
+  /**
+   * Returns true if the scope may be sent to a peer. Any other peer does not learn that this
+   * replica has the scope, unless the scope contains a member log.
+   */
   default boolean isVisibleTo(PublicKey peer) {
     return true;
   }

@@ -446,7 +446,7 @@ public final class MembershipChangeHandler
   private void onLogInSync(LocalMemberLog log) {
     if (log.join().confirm()) {
       notifyWatchers(log.database(), log.state());
-      onLogChanged(log.database()); // The log is now offered to all peers.
+      onLogChanged(log.database()); // The log is now sent to all peers.
     }
     if (log.state().hasRecoveryKey()) {
       syncedLogs.add(log.database());

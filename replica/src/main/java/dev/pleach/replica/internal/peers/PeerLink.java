@@ -530,8 +530,11 @@ final class PeerLink {
     if (state.markInSync(scope)) {
       sliceResult.recordAgreement();
     }
-    replica.recordAgreement(
-        peer(), scope, session.flow(scope).sends() && !subscriptions.hasSubset(scope));
+    // An agreement about a member log confirms this device's join, so the peer must have the log.
+    boolean sends = session.flow(scope).sends();
+    if (sends || !replica.isMemberLog(scope)) {
+      replica.recordAgreement(peer(), scope, sends && !subscriptions.hasSubset(scope));
+    }
   }
 
   private void publishLinkedEvent() {

@@ -75,7 +75,7 @@ public final class SelectedReplica implements ReplicaView {
   private boolean isVisible(ScopeView scope) {
     return replica.isSelected(selection, scope.id())
         && (requested.isEmpty() || requested.get().contains(scope.id()))
-        && replica.isVisibleTo(scope.id(), peer);
+        && (replica.isMemberLog(scope.id()) || replica.isVisibleTo(scope.id(), peer));
   }
 
   @Override
@@ -114,9 +114,15 @@ public final class SelectedReplica implements ReplicaView {
     return true;
   }
 
+  /**
+   * Accepts a member log even from a peer that may not see the local log, because the peer's log
+   * may prove that the peer is a member.
+   */
   @Override
   public Flow flowLimit(ScopeId scope) {
-    return limits.flowLimit(scope);
+    return replica.isMemberLog(scope) && !replica.isVisibleTo(scope, peer)
+        ? Flow.IN
+        : limits.flowLimit(scope);
   }
 
   @Override

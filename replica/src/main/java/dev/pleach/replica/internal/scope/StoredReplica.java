@@ -154,7 +154,7 @@ public final class StoredReplica implements ReplicaView {
                 .isPresent());
   }
 
-  /** Returns true if a peer may sync a joined scope. */
+  /** Returns true if a joined scope may be sent to a peer. */
   public boolean isVisibleTo(ScopeId scope, PublicKey peer) {
     return memberships.access(scope).isVisibleTo(peer);
   }

@@ -202,7 +202,10 @@ public final class ScopeReconciler {
         awaitingTransfer.add(scope);
         awaitsTransferSince = Math.min(awaitsTransferSince, context.now());
       } else if (scope.oneWayState().isLeader()) {
-        scopes.sendClaims(List.of(scope));
+        // A peer with the same flow limit is a leader too, and would answer each answer.
+        if (!scope.isClaimSent() || context.replica().flowLimit(scope.id()) != Flow.IN) {
+          scopes.sendClaims(List.of(scope));
+        }
         scope.scheduleClaimResend(context.now(), context::randomize);
       } else if (!scope.mayList(context.now())) {
         scope.compareBy(scope.noListBefore());

@@ -172,6 +172,9 @@ final class DocumentPusher implements BulkSource {
   }
 
   private Optional<Message> messageOf(PushQueue.Entry entry, DocumentId document, long now) {
+    if (!entry.kind().scope().sends()) {
+      return Optional.empty(); // the flow has changed since the document was queued
+    }
     try {
       return entry
           .kind()

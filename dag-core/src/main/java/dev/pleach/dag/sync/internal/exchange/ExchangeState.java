@@ -131,9 +131,7 @@ final class ExchangeState {
     tipReader.clear();
     in = new InboundPacks();
     out = new OutboundPacks(intro.map(given -> local.id()), intro);
-    if (!local.sends()) {
-      out.withhold();
-    }
+    out.withholdUnless(local::sends);
     local.withheldStub().ifPresent(out::withholdIfLacking);
     offeredBlocks = 0;
     credit = ExchangeCredit.ofExchange(setup.options());

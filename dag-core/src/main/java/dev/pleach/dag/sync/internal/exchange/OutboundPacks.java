@@ -11,6 +11,7 @@ import dev.pleach.dag.sync.internal.pack.PackBuilder;
 import dev.pleach.dag.sync.internal.pack.PackTarget;
 import dev.pleach.dag.sync.internal.pack.SendPlan;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Builds the packs that one exchange sends, and tracks the peer's acknowledgements. */
 final class OutboundPacks {
@@ -25,6 +26,8 @@ final class OutboundPacks {
 
   /** True if every request is answered with an empty pack. */
   private boolean isWithholding;
+
+  private BooleanSupplier maySend = () -> true;
 
   /** A stub that the peer lacked in an earlier exchange. */
   private Optional<Cid> earlierStub = Optional.empty();
@@ -41,6 +44,7 @@ final class OutboundPacks {
    */
   void send(DocumentView view, Iterable<ChainSegment> segments) {
     SendPlan extended = plan.orElseGet(() -> new SendPlan(view));
+    isWithholding |= !maySend.getAsBoolean();
     if (!isWithholding) {
       segments.forEach(extended::add);
       earlierStub.ifPresent(extended::endIfStubIsPlanned);
@@ -50,11 +54,12 @@ final class OutboundPacks {
   }
 
   /**
-   * Disables sending blocks. Requests are still answered with empty packs, which the peer may be
-   * waiting for.
+   * Disables sending blocks as soon as a condition is false, now or at a later request. Requests
+   * are still answered with empty packs, which the peer may be waiting for.
    */
-  void withhold() {
-    isWithholding = true;
+  void withholdUnless(BooleanSupplier condition) {
+    maySend = condition;
+    isWithholding = !condition.getAsBoolean();
   }
 
   /** Returns true if the peer lacks or may lack blocks that are not sent to it. */
