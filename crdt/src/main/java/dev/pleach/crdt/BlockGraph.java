@@ -289,7 +289,12 @@ final class BlockGraph {
   }
 
   DocumentUpdates all() {
-    return updatesOf(IntStream.range(0, events.size()).toArray());
+    return since(0);
+  }
+
+  /** Returns the blocks of an event and of all later events. */
+  DocumentUpdates since(int firstEvent) {
+    return updatesOf(IntStream.range(firstEvent, events.size()).toArray());
   }
 
   private DocumentUpdates updatesOf(int[] selected) {

@@ -1,18 +1,11 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
-import dev.pleach.dag.Value;
-import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.history.DocumentUpdates;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -47,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Create and store: {@link #create(String, Consumer) create}, {@link #save save}, {@link
- *       #load load}
+ *       #saveCheckpoint saveCheckpoint}, {@link #load load}
  *   <li>Edit and read: {@link #edit(Consumer) edit}, {@link #read read}
  *   <li>Sync: {@link #version version}, {@link #updatesSince updatesSince}, {@link #apply(byte[])
- *       apply}
+ *       apply}, {@link #applyAll applyAll}, {@link #observeLocalUpdates observeLocalUpdates}
  *   <li>Connect an editor: {@link #observe observe}, {@link #observeText observeText}, {@link
  *       #indexTextBy indexTextBy}, {@link #cursor cursor}, {@link #enableUndo enableUndo}
  *   <li>Use the history: {@link #history history}, {@link #readAt readAt}, {@link #diff diff},
@@ -67,16 +60,11 @@ public final class LocalDocument {
   /** The maximum total size of the blocks that wait for earlier updates, in bytes. */
   public static final int PENDING_BYTES_MAX = 64 << 20;
 
-  private static final int ID_CHARS_MAX = 1_024;
-
-  private static final ScopeSecret NO_DATABASE = ScopeSecret.of(new byte[32]);
-  private static final Value PUBLIC_POLICY = Value.of(Map.of("policy", Value.of("open")));
-
   private final DocumentName name;
   private final Consumer<byte[]> random;
 
   private final UpdateReceiver receiver = new UpdateReceiver();
-  private final ChangeListeners listeners = new ChangeListeners();
+  private final ChangeListeners listeners = new ChangeListeners(this::read, this::writer);
   private LocalWriter writer;
 
   /** The writer before the current edit, if the edit has already written a block. */
@@ -85,14 +73,13 @@ public final class LocalDocument {
   private @Nullable UndoHistory undo;
   private TextUnit unit = TextUnit.CODE_POINT;
   private LongSupplier clock = () -> 0;
-  private int recordings;
   private boolean isEditing;
 
   /**
    * The id of a replica that {@code create} has returned. The id is written only when the replica
    * needs a first block.
    */
-  private Optional<Value> createdId = Optional.empty();
+  private Optional<CreatedId> createdId = Optional.empty();
 
   private LocalDocument(DocumentName name, BlockGraph graph, Consumer<byte[]> random) {
     this.name = name;
@@ -108,7 +95,7 @@ public final class LocalDocument {
    * @param random fills an array with random bytes, such as {@code new SecureRandom()::nextBytes}
    */
   public static LocalDocument create(String id, Consumer<byte[]> random) {
-    return create(NO_DATABASE, id, random);
+    return create(CreatedId.withoutDatabase(id), random);
   }
 
   /**
@@ -120,40 +107,13 @@ public final class LocalDocument {
    */
   public static LocalDocument create(
       DatabaseId database, String collection, String id, Consumer<byte[]> random) {
-    if (database.isPrivate()) {
-      throw new IllegalArgumentException(
-          "a LocalDocument cannot encrypt its edits for a private database: use a public database, or write through a Collection");
-    }
-    if (id.isEmpty() || id.length() > ID_CHARS_MAX) {
-      throw new IllegalArgumentException(
-          "an id must have 1 to " + ID_CHARS_MAX + " characters, got " + id.length());
-    }
-    return create(database.scopeSecret(collection), id, random);
+    return create(CreatedId.inCollection(database, collection, id), random);
   }
 
-  private static LocalDocument create(ScopeSecret scope, String id, Consumer<byte[]> random) {
-    DocumentName name =
-        new DocumentName(
-            scope.scopeId(DagCbor.encode(PUBLIC_POLICY)),
-            ContainerType.MAP.number(),
-            scope.idHash(DagCbor.encode(Value.of(id))));
-    LocalDocument document = new LocalDocument(name, new BlockGraph(name), random);
-    document.createdId = Optional.of(Value.of(id));
+  private static LocalDocument create(CreatedId id, Consumer<byte[]> random) {
+    LocalDocument document = new LocalDocument(id.name(), new BlockGraph(id.name()), random);
+    document.createdId = Optional.of(id);
     return document;
-  }
-
-  /** The block is passive, because creating a replica must not bring back a cleared document. */
-  private void writeIdIfEmpty() {
-    if (isEmpty()) {
-      writer.write(
-          DocumentEditor.on(writer.state())
-              .useCurrentRules()
-              .passive()
-              .set(Path.of("_id"), createdId.orElseThrow())
-              .block()
-              .ops(),
-          false);
-    }
   }
 
   private boolean isEmpty() {
@@ -250,13 +210,7 @@ public final class LocalDocument {
    */
   public Runnable observe(Consumer<List<Patch>> listener) {
     requireNotEditing();
-    return listeners.add(
-        (before, after) -> {
-          List<Patch> patches = SnapshotPatches.between(before, after, unit);
-          if (!patches.isEmpty()) {
-            listener.accept(patches);
-          }
-        });
+    return listeners.addPatchListener(() -> unit, listener);
   }
 
   /**
@@ -265,35 +219,33 @@ public final class LocalDocument {
    */
   public Runnable observeText(Path path, Consumer<Patch.SpliceText> listener) {
     requireNotEditing();
-    return listeners.add(
-        (before, after) -> {
-          for (Patch patch :
-              new TextPatches(path, unit)
-                  .between(
-                      before.textNode(path).orElse(Node.OfText.EMPTY),
-                      after.textNode(path).orElse(Node.OfText.EMPTY))) {
-            if (patch instanceof Patch.SpliceText splice) {
-              listener.accept(splice);
-            }
-          }
-        });
+    return listeners.addTextListener(path, () -> unit, listener);
   }
 
-  /** Runs a change, and then notifies the listeners. */
+  /**
+   * Calls a listener with the bytes of each new local commit, for {@link #apply} on other replicas.
+   * Each edit, undo or redo that writes something causes one call. Saving or forking a new, empty
+   * document also causes a call, because the document then writes its id. Applied updates and
+   * earlier commits are not reported; exchange those with {@link #updatesSince}.
+   *
+   * <p>The rules of {@link #observe} apply. While a listener is registered, edits are not joined,
+   * and each edit costs a signature.
+   *
+   * @return the action that removes the listener
+   */
+  public Runnable observeLocalUpdates(Consumer<byte[]> listener) {
+    requireNotEditing();
+    return listeners.addUpdateListener(listener);
+  }
+
+  /** Runs a local change, and then notifies the listeners. */
   boolean notifying(BooleanSupplier change) {
     requireNotEditing();
-    if (listeners.isEmpty()) {
-      return change.getAsBoolean();
-    }
-    DocumentSnapshot before = read();
-    writer.state().causality().setRecording(++recordings);
-    try {
-      return change.getAsBoolean();
-    } finally {
-      DocumentSnapshot after = read();
-      writer.state().causality().setRecording(0);
-      listeners.publish(before, after);
-    }
+    return listeners.runLocal(change);
+  }
+
+  private LocalWriter writer() {
+    return writer;
   }
 
   /** Returns an immutable snapshot of the merged content. */
@@ -302,13 +254,7 @@ public final class LocalDocument {
   }
 
   private DocumentSnapshot initialContent() {
-    if (createdId.isEmpty()) {
-      return DocumentCrdt.MAP.empty().snapshot();
-    }
-    LocalDocument preview = new LocalDocument(name, new BlockGraph(name), bytes -> {});
-    preview.createdId = createdId;
-    preview.writeIdIfEmpty();
-    return preview.read();
+    return createdId.map(CreatedId::preview).orElseGet(() -> DocumentCrdt.MAP.empty().snapshot());
   }
 
   /**
@@ -371,7 +317,7 @@ public final class LocalDocument {
     try {
       if (isEmpty()) {
         backup = writer.backup();
-        writeIdIfEmpty();
+        createdId.orElseThrow().writeTo(writer);
       }
       change.accept(editor);
       if (editor.isEmpty()) {
@@ -447,12 +393,11 @@ public final class LocalDocument {
 
   /**
    * Returns the document with its whole history, but without {@linkplain #hasPendingUpdates pending
-   * updates}.
+   * updates}. Each call encodes the whole history, so use {@link #saveCheckpoint} for repeated
+   * saves.
    */
   public byte[] save() {
-    requireNotEditing();
-    writeIdIfEmpty();
-    return writer.signedGraph().all().encode();
+    return exportedGraph().all().encode();
   }
 
   /**
@@ -461,9 +406,7 @@ public final class LocalDocument {
    * Releases without this method cannot read the result.
    */
   public byte[] saveCheckpoint() {
-    requireNotEditing();
-    writeIdIfEmpty();
-    return writer.signedGraph().toCheckpoint().encode();
+    return exportedGraph().toCheckpoint().encode();
   }
 
   /**
@@ -471,9 +414,20 @@ public final class LocalDocument {
    * undo steps.
    */
   public LocalDocument fork() {
+    return forkOf(exportedGraph().copy());
+  }
+
+  /** Returns the signed graph, which has at least the block with the id. */
+  private BlockGraph exportedGraph() {
     requireNotEditing();
-    writeIdIfEmpty();
-    return forkOf(writer.signedGraph().copy());
+    if (isEmpty()) {
+      notifying(
+          () -> {
+            createdId.orElseThrow().writeTo(writer);
+            return true;
+          });
+    }
+    return writer.signedGraph();
   }
 
   private LocalDocument forkOf(BlockGraph graph) {
@@ -532,9 +486,7 @@ public final class LocalDocument {
    * signature, without showing them.
    */
   public LocalDocument forkAt(byte[] version) {
-    requireNotEditing();
-    writeIdIfEmpty();
-    BlockGraph graph = writer.signedGraph();
+    BlockGraph graph = exportedGraph();
     EncodedVersion wanted = EncodedVersion.parse(version);
     // A loaded document has its id only in its first block.
     return forkOf(
@@ -567,18 +519,31 @@ public final class LocalDocument {
    */
   public boolean apply(byte[] updates, Predicate<AuthorId> isAccepted) {
     requireNotEditing();
-    DocumentUpdates decoded = UpdateValidator.decode(updates);
-    if (!decoded.name().equals(name)) {
-      throw new IllegalArgumentException(
-          "the updates belong to another document: create both replicas with the same id, or use fork or load");
-    }
-    Set<AuthorId> authors = authorsOfNewBlocks(decoded);
-    for (AuthorId author : authors) {
-      if (!isAccepted.test(author)) {
-        throw new IllegalArgumentException(
-            "the updates contain a commit of " + author + ", who is not an accepted author");
-      }
-    }
+    DocumentUpdates decoded = UpdateValidator.decode(updates, name);
+    UpdateValidator.verify(decoded);
+    Set<AuthorId> authors = UpdateValidator.checkAuthors(decoded, writer.sealedGraph(), isAccepted);
+    return merge(authors, graph -> receiver.receive(decoded, graph));
+  }
+
+  /**
+   * Merges many updates as one change, such as those of a stored log. The content is the same as
+   * after {@link #apply(byte[])} for each update, in any order. The method is faster, because a
+   * signature also authenticates the author's earlier commits: most signatures are dropped without
+   * verification, and commits that this replica has are skipped. If an update is refused, the
+   * document is unchanged.
+   *
+   * @return false if earlier updates are missing; the updates that need them then wait in memory
+   * @throws IllegalArgumentException if an update is corrupt, has a forged commit, or belongs to
+   *     another document
+   * @throws IllegalStateException if the pending updates would exceed {@link #PENDING_BYTES_MAX}
+   */
+  public boolean applyAll(List<byte[]> updates) {
+    requireNotEditing();
+    UpdateJoiner.Batch batch = UpdateJoiner.join(updates, writer.sealedGraph());
+    return merge(batch.authors(), graph -> receiver.receiveAll(batch, graph));
+  }
+
+  private boolean merge(Set<AuthorId> authors, Predicate<BlockGraph> receive) {
     if (authors.contains(author())) {
       writer.markKeyShared();
     }
@@ -586,26 +551,13 @@ public final class LocalDocument {
       undo.endPart();
     }
     // A pending update may continue the chain of a shared key.
-    return notifying(
-        () ->
-            receiver.receive(
-                decoded, hasPendingUpdates() ? writer.signedGraph() : writer.sealedGraph()));
+    return listeners.run(
+        () -> receive.test(hasPendingUpdates() ? writer.signedGraph() : writer.sealedGraph()));
   }
 
   /** Returns true if applied updates still wait for earlier updates. */
   public boolean hasPendingUpdates() {
     return receiver.hasPending();
-  }
-
-  private Set<AuthorId> authorsOfNewBlocks(DocumentUpdates updates) {
-    Set<AuthorId> authors = new LinkedHashSet<>();
-    BlockGraph graph = writer.sealedGraph();
-    for (SignedBlock signed : updates.blocks()) {
-      if (!authors.contains(signed.block().author()) && !graph.contains(signed.block())) {
-        authors.add(signed.block().author());
-      }
-    }
-    return authors;
   }
 
   void requireNotEditing() {

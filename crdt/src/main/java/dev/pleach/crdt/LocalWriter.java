@@ -22,8 +22,14 @@ final class LocalWriter {
 
   private final BlockGraph graph;
   private final Consumer<byte[]> random;
-  private SigningKey key;
-  private AuthorId author;
+  private final byte[] seed;
+
+  /**
+   * Null until the first use, because deriving a key takes longer than opening a small document.
+   */
+  private @Nullable SigningKey key;
+
+  private @Nullable AuthorId author;
 
   /**
    * True while another replica with the same key could write the same block, which would count only
@@ -46,14 +52,13 @@ final class LocalWriter {
 
   /** Creates a writer with a new random key. */
   LocalWriter(BlockGraph graph, Consumer<byte[]> random) {
-    this(graph, random, SigningKey.ofSeed(randomBytes(random, SEED_BYTES)));
+    this(graph, random, randomBytes(random, SEED_BYTES));
   }
 
-  private LocalWriter(BlockGraph graph, Consumer<byte[]> random, SigningKey key) {
+  private LocalWriter(BlockGraph graph, Consumer<byte[]> random, byte[] seed) {
     this.graph = graph;
     this.random = random;
-    this.key = key;
-    this.author = AuthorId.of(key.publicKey());
+    this.seed = seed;
   }
 
   private static byte[] randomBytes(Consumer<byte[]> random, int count) {
@@ -64,13 +69,24 @@ final class LocalWriter {
 
   /** Returns a copy with the same key, which can replace this writer after a failed edit. */
   LocalWriter backup() {
-    LocalWriter copy = new LocalWriter(signedGraph().copy(), random, key);
+    LocalWriter copy = new LocalWriter(signedGraph().copy(), random, seed);
+    copy.key = key();
     copy.needsNonce = needsNonce;
     copy.isKeyShared = isKeyShared;
     return copy;
   }
 
+  private SigningKey key() {
+    if (key == null) {
+      key = SigningKey.ofSeed(seed);
+    }
+    return key;
+  }
+
   AuthorId author() {
+    if (author == null) {
+      author = AuthorId.of(key().publicKey());
+    }
     return author;
   }
 
@@ -81,7 +97,7 @@ final class LocalWriter {
   void setKey(SigningKey authorKey) {
     signedGraph();
     key = authorKey;
-    author = AuthorId.of(key.publicKey());
+    author = AuthorId.of(authorKey.publicKey());
     needsNonce = true;
   }
 
@@ -117,7 +133,7 @@ final class LocalWriter {
   private void signLast() {
     if (unsigned >= 0) {
       graph.addSignature(
-          unsigned, SignedBlock.sign(graph.block(unsigned), key).signature().orElseThrow());
+          unsigned, SignedBlock.sign(graph.block(unsigned), key()).signature().orElseThrow());
       unsigned = -1;
     }
   }
@@ -171,7 +187,7 @@ final class LocalWriter {
     signedGraph();
     Block block =
         override.toBlock(
-            author, cid -> graph.find(cid).orElseThrow(), randomBytes(random, NONCE_BYTES));
+            author(), cid -> graph.find(cid).orElseThrow(), randomBytes(random, NONCE_BYTES));
     Payload payload = Payload.of(block);
     graph.open(block, payload);
     unsigned = graph.seal(block, payload);
@@ -204,9 +220,9 @@ final class LocalWriter {
 
   private Block nextBlock(List<Block> parents, Payload payload) {
     return Block.append(
-        author,
+        author(),
         graph.documentId(),
-        graph.lastOf(author),
+        graph.lastOf(author()),
         parents,
         payload.opCount(),
         payload.bytes());

@@ -33,14 +33,31 @@ final class UpdateReceiver {
   /** Returns false if the updates must wait. */
   boolean receive(DocumentUpdates updates, BlockGraph graph) {
     UpdateValidator.Result result = mergeOrDefer(updates, graph);
-    result
-        .rejection()
-        .ifPresent(
-            rejection -> {
-              throw UpdateValidator.invalid(rejection.reason());
-            });
-    Deque<SignedBlock> arrived =
-        new ArrayDeque<>(result.isValid() && hasPending() ? updates.blocks() : List.of());
+    result.throwIfRejected();
+    if (result.isValid()) {
+      mergePendingAfter(updates, graph);
+    }
+    return result.isValid();
+  }
+
+  /**
+   * Merges the joined updates of a batch, and buffers its other updates. Returns false if one of
+   * these updates must still wait.
+   */
+  boolean receiveAll(UpdateJoiner.Batch batch, BlockGraph graph) {
+    List<DocumentUpdates> early = batch.waiting().values().stream().flatMap(Set::stream).toList();
+    requireSpace(early.stream().mapToLong(UpdateReceiver::bytesOf).sum());
+    batch.waiting().forEach((missing, all) -> all.forEach(updates -> defer(updates, missing)));
+    graph.merge(batch.joined());
+    mergePendingAfter(batch.joined(), graph);
+    // The missing blocks may have been in updates that were pending before this call.
+    return early.stream()
+        .flatMap(updates -> updates.blocks().stream())
+        .allMatch(signed -> graph.contains(signed.block()));
+  }
+
+  private void mergePendingAfter(DocumentUpdates merged, BlockGraph graph) {
+    Deque<SignedBlock> arrived = new ArrayDeque<>(hasPending() ? merged.blocks() : List.of());
     while (!arrived.isEmpty() && hasPending()) {
       for (DocumentUpdates next :
           Optional.ofNullable(pending.remove(arrived.remove().block().cid())).orElse(Set.of())) {
@@ -51,11 +68,10 @@ final class UpdateReceiver {
         }
       }
     }
-    return result.isValid();
   }
 
   private UpdateValidator.Result mergeOrDefer(DocumentUpdates updates, BlockGraph graph) {
-    UpdateValidator.Result result = UpdateValidator.checkLinks(updates.blocks(), graph);
+    UpdateValidator.Result result = UpdateValidator.checkLinks(updates.blocks(), graph::find);
     result.missing().ifPresent(missing -> defer(updates, missing));
     if (result.isValid()) {
       graph.merge(updates);
@@ -65,14 +81,18 @@ final class UpdateReceiver {
 
   private void defer(DocumentUpdates updates, Cid missing) {
     long bytes = bytesOf(updates);
+    requireSpace(bytes);
+    if (pending.computeIfAbsent(missing, any -> new LinkedHashSet<>()).add(updates)) {
+      pendingBytes += bytes;
+    }
+  }
+
+  private void requireSpace(long bytes) {
     if (pendingBytes + bytes > LocalDocument.PENDING_BYTES_MAX) {
       throw new IllegalStateException(
           "more than "
               + LocalDocument.PENDING_BYTES_MAX
               + " bytes would wait for earlier updates: ask the peer for updatesSince(version())");
-    }
-    if (pending.computeIfAbsent(missing, any -> new LinkedHashSet<>()).add(updates)) {
-      pendingBytes += bytes;
     }
   }
 

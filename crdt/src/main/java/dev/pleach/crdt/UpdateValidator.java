@@ -1,6 +1,8 @@
 package dev.pleach.crdt;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Rejection;
@@ -10,28 +12,66 @@ import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.dag.history.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Validates the updates that a {@link LocalDocument} receives. */
 final class UpdateValidator {
   private UpdateValidator() {}
 
-  /** Decodes untrusted bytes, and verifies that the authors have signed all blocks. */
-  static DocumentUpdates decode(byte[] bytes) {
+  /** Decodes untrusted bytes that must belong to a document. {@link #verify} must follow. */
+  static DocumentUpdates decode(byte[] bytes, DocumentName document) {
     List<SignedBlock> all = new ArrayList<>();
+    DocumentUpdates.Header header;
     try {
-      DocumentUpdates.Header header = read(bytes, any -> BlockColumns.Receiver.into(all));
-      SignatureVerifier verifier = new SignatureVerifier();
-      all.forEach(verifier::add);
-      verifier.finish();
-      int end = Math.min(header.blockCount(), all.size());
-      return new DocumentUpdates(header.name(), all.subList(0, end), all.subList(end, all.size()));
+      header = read(bytes, any -> BlockColumns.Receiver.into(all));
     } catch (MalformedException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }
+    if (!header.name().equals(document)) {
+      throw new IllegalArgumentException(
+          "the updates belong to another document: create both replicas with the same id, or use fork or load");
+    }
+    int end = Math.min(header.blockCount(), all.size());
+    return new DocumentUpdates(document, all.subList(0, end), all.subList(end, all.size()));
+  }
+
+  /** Verifies that the authors have signed all blocks and proofs. */
+  static void verify(DocumentUpdates updates) {
+    try {
+      SignatureVerifier verifier = new SignatureVerifier();
+      updates.withProofs().forEach(verifier::add);
+      verifier.finish();
+    } catch (MalformedException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Returns the authors of the blocks that a graph lacks.
+   *
+   * @throws IllegalArgumentException if one of these authors is not accepted
+   */
+  static Set<AuthorId> checkAuthors(
+      DocumentUpdates updates, BlockGraph graph, Predicate<AuthorId> isAccepted) {
+    Set<AuthorId> authors = new LinkedHashSet<>();
+    for (SignedBlock signed : updates.blocks()) {
+      if (!authors.contains(signed.block().author()) && !graph.contains(signed.block())) {
+        authors.add(signed.block().author());
+      }
+    }
+    for (AuthorId author : authors) {
+      if (!isAccepted.test(author)) {
+        throw new IllegalArgumentException(
+            "the updates contain a commit of " + author + ", who is not an accepted author");
+      }
+    }
+    return authors;
   }
 
   /**
@@ -56,9 +96,15 @@ final class UpdateValidator {
     boolean isValid() {
       return missing.isEmpty() && rejection.isEmpty();
     }
+
+    void throwIfRejected() {
+      if (rejection.isPresent()) {
+        throw invalid(rejection.get().reason());
+      }
+    }
   }
 
-  static Result checkLinks(List<SignedBlock> updates, BlockGraph graph) {
+  static Result checkLinks(List<SignedBlock> updates, Function<Cid, Optional<Block>> find) {
     Map<Cid, Block> known = new HashMap<>();
     int indexed = 0;
     for (int i = 0; i < updates.size(); i++) {
@@ -70,7 +116,7 @@ final class UpdateValidator {
           for (; indexed < i; indexed++) {
             known.put(updates.get(indexed).block().cid(), updates.get(indexed).block());
           }
-          if (known.computeIfAbsent(link, cid -> graph.find(cid).orElse(null)) == null) {
+          if (known.computeIfAbsent(link, cid -> find.apply(cid).orElse(null)) == null) {
             return new Result(Optional.of(link), Optional.empty());
           }
         }

@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
+import dev.pleach.dag.history.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +28,9 @@ class VersionCacheTest {
           List<DocumentCommit> missing = new ArrayList<>(sender.history());
           missing.removeAll(document.history());
           byte[] updates = sender.updatesSince(document.version());
-          assertThat(UpdateValidator.decode(updates).blocks()).hasSameSizeAs(missing);
+          DocumentUpdates decoded = DocumentUpdates.decode(updates).value().orElseThrow();
+          UpdateValidator.verify(decoded);
+          assertThat(decoded.blocks()).hasSameSizeAs(missing);
           assertThat(document.apply(updates)).isTrue();
         }
       }
