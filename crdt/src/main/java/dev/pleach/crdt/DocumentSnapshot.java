@@ -204,7 +204,7 @@ public final class DocumentSnapshot {
       return Optional.ofNullable(map.slots().get(step));
     }
     if (node instanceof Node.OfTree tree) {
-      return tree.items().find(step).map(item -> new Node.Slot(List.of(item.fields)));
+      return tree.items().find(step).map(item -> Node.Slot.of(List.of(item.fields)));
     }
     if (node instanceof Node.OfList list) {
       OptionalInt index = Node.OfList.index(step);

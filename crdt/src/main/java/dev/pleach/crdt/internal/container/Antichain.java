@@ -5,17 +5,27 @@ import dev.pleach.crdt.internal.graph.Causality;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A set of mutually concurrent ops, each with an associated value. Adding an op removes all ops
  * that the new op dominates. The size is the number of concurrent writers, which is usually 1.
  */
 class Antichain<T> {
-  private final List<T> contents = new ArrayList<>(1);
-  private long[] ops = new long[1];
+  private static final long[] NO_OPS = {};
+
+  /** The first entry has fields of its own, because a document has several sets for each value. */
+  private long firstOp;
+
+  private @Nullable T firstContent;
+  private long[] otherOps = NO_OPS;
+  private List<T> otherContents = List.of();
+  private int size;
 
   Antichain<T> copy() {
     return copy(content -> content);
@@ -30,24 +40,35 @@ class Antichain<T> {
 
   /** Copies all entries into an empty antichain. */
   final void copyInto(Antichain<T> copy, UnaryOperator<T> copyOf) {
-    contents.forEach(content -> copy.contents.add(copyOf.apply(content)));
-    copy.ops = ops.clone();
+    for (int i = 0; i < size; i++) {
+      copy.append(op(i), copyOf.apply(content(i)));
+    }
   }
 
   boolean isEmpty() {
-    return contents.isEmpty();
+    return size == 0;
   }
 
   int size() {
-    return contents.size();
+    return size;
   }
 
   long op(int index) {
-    return ops[index];
+    return index == 0 ? firstOp : otherOps[index - 1];
   }
 
   T content(int index) {
-    return contents.get(index);
+    return index == 0 ? Objects.requireNonNull(firstContent) : otherContents.get(index - 1);
+  }
+
+  private void set(int index, long op, T content) {
+    if (index == 0) {
+      firstOp = op;
+      firstContent = content;
+    } else {
+      otherOps[index - 1] = op;
+      otherContents.set(index - 1, content);
+    }
   }
 
   /**
@@ -55,16 +76,14 @@ class Antichain<T> {
    * is guaranteed because ops arrive in causal order.
    */
   public void add(long op, T content, Causality causality) {
-    int last = contents.size() - 1;
-    if (last >= 0 && Causality.event(ops[last]) == Causality.event(op)) {
+    int last = size - 1;
+    if (last >= 0 && Causality.event(op(last)) == Causality.event(op)) {
       // The previous op of the same block has already removed all other ops that this op dominates.
-      ops[last] = op;
-      contents.set(last, content);
+      set(last, op, content);
       return;
     }
-    if (last == 0 && causality.isPast(ops[0], op)) {
-      ops[0] = op;
-      contents.set(0, content);
+    if (last == 0 && causality.isPast(op(0), op)) {
+      set(0, op, content);
       return;
     }
     removePast(op, causality);
@@ -76,21 +95,24 @@ class Antichain<T> {
    * is concurrent with {@code before}. Reuses the value of the last entry.
    */
   final void addSuccessor(long before, long op, Causality causality) {
-    int last = contents.size() - 1;
-    if (ops[last] == before) {
-      ops[last] = op;
+    int last = size - 1;
+    if (op(last) == before) {
+      set(last, op, content(last));
     } else {
-      add(op, contents.get(last), causality);
+      add(op, content(last), causality);
     }
   }
 
   /** Appends an op without removing any existing op. */
   final void append(long op, T content) {
-    if (contents.size() == ops.length) {
-      ops = Arrays.copyOf(ops, 2 * ops.length);
+    if (size > otherOps.length) {
+      otherOps = Arrays.copyOf(otherOps, 2 * size - 1);
+      otherContents = new ArrayList<>(otherContents);
     }
-    ops[contents.size()] = op;
-    contents.add(content);
+    if (size > 0) {
+      otherContents.add(content);
+    }
+    set(size++, op, content);
   }
 
   /** Removes the ops that the given op dominates, and returns true if any op was removed. */
@@ -100,33 +122,36 @@ class Antichain<T> {
 
   /** Removes the ops that match the filter and that the given op dominates. */
   final boolean removePast(long op, Causality causality, LongPredicate filter) {
-    int size = contents.size();
     int event = Causality.event(op);
     // With many concurrent writers, most entries are newer than all parents of the op and need no
     // ancestry check.
     int newest = size > 2 ? causality.lastParent(event) : Integer.MAX_VALUE;
     int kept = 0;
     for (int i = 0; i < size; i++) {
-      int other = Causality.event(ops[i]);
+      int other = Causality.event(op(i));
       boolean mayBePast = other <= newest || other == event;
-      if (!mayBePast || !filter.test(ops[i]) || !causality.isPast(ops[i], op)) {
+      if (!mayBePast || !filter.test(op(i)) || !causality.isPast(op(i), op)) {
         if (kept < i) {
-          ops[kept] = ops[i];
-          contents.set(kept, contents.get(i));
+          set(kept, op(i), content(i));
         }
         kept++;
       }
     }
-    for (int i = size - 1; i >= kept; i--) {
-      contents.remove(i);
+    boolean isChanged = kept < size;
+    for (; size > kept; size--) {
+      if (size == 1) {
+        firstContent = null;
+      } else {
+        otherContents.remove(size - 2);
+      }
     }
-    return kept < size;
+    return isChanged;
   }
 
   /** Returns true if some op in this set has both given ops in its causal past. */
   boolean anyDominatesBoth(long one, long other, Causality causality) {
-    return Arrays.stream(ops, 0, size())
-        .anyMatch(op -> causality.isPast(one, op) && causality.isPast(other, op));
+    return IntStream.range(0, size)
+        .anyMatch(i -> causality.isPast(one, op(i)) && causality.isPast(other, op(i)));
   }
 
   /** Returns the index of the op with the greatest order key, or -1 if the set is empty. */
@@ -137,8 +162,8 @@ class Antichain<T> {
   /** Returns the included index whose op has the greatest order key, or -1 if there is none. */
   int greatest(Causality causality, IntPredicate isIncluded) {
     int greatest = -1;
-    for (int i = 0; i < contents.size(); i++) {
-      if (isIncluded.test(i) && (greatest < 0 || causality.compare(ops[i], ops[greatest]) > 0)) {
+    for (int i = 0; i < size; i++) {
+      if (isIncluded.test(i) && (greatest < 0 || causality.compare(op(i), op(greatest)) > 0)) {
         greatest = i;
       }
     }
@@ -148,18 +173,27 @@ class Antichain<T> {
   /** Returns the indexes of the ops in descending order of their order keys. */
   List<Integer> ranked(Causality causality) {
     List<Integer> indexes = new ArrayList<>();
-    for (int i = 0; i < contents.size(); i++) {
+    for (int i = 0; i < size; i++) {
       indexes.add(i);
     }
-    indexes.sort((left, right) -> causality.compare(ops[right], ops[left]));
+    indexes.sort((left, right) -> causality.compare(op(right), op(left)));
     return indexes;
   }
 
   /** Transfers the ops and their values. */
   Antichain<T> transfer(StateCodec codec, T blank, UnaryOperator<T> content) {
-    long[] used = codec.transfer(Arrays.copyOf(ops, size()));
-    ops = used.length == 0 ? ops : used;
-    codec.each(contents, () -> blank, content);
+    long[] known = new long[size];
+    for (int i = 0; i < size; i++) {
+      known[i] = op(i);
+    }
+    long[] used = codec.transfer(known);
+    int unused = codec.transfer(size); // The format repeats the length.
+    for (int i = 0; i < used.length; i++) {
+      T transferred = content.apply(codec.isReading() ? blank : content(i));
+      if (codec.isReading()) {
+        append(used[i], transferred);
+      }
+    }
     return this;
   }
 

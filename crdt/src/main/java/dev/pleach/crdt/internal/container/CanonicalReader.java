@@ -168,7 +168,7 @@ public final class CanonicalReader {
   }
 
   private static Node.Slot slot(Value encodedSlot) {
-    return new Node.Slot(list(encodedSlot).stream().map(CanonicalReader::node).toList());
+    return Node.Slot.of(list(encodedSlot).stream().map(CanonicalReader::node).toList());
   }
 
   private static String text(Value value) {

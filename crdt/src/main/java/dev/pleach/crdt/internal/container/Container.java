@@ -50,6 +50,15 @@ public abstract class Container {
     causality.onContainerCreated();
   }
 
+  /** Restores a container whose state was only its {@link #soleWrite}. */
+  Container(Container parent, Node node) {
+    type = node.type();
+    causality = parent.causality;
+    makes = new Antichain<>();
+    this.parent = parent;
+    this.node = node;
+  }
+
   /** Copies all state except the parent. */
   Container(Container original, Causality causality) {
     type = original.type;
@@ -101,6 +110,23 @@ public abstract class Container {
   /** Returns the op that set the visible value of a register or number, or -1 if there is none. */
   long visibleWrite() {
     return -1;
+  }
+
+  /**
+   * Returns the op of the only write if that op and the node determine the whole state, and -1
+   * otherwise.
+   */
+  long soleWrite() {
+    return -1;
+  }
+
+  /** Returns true if a make or a keep is a part of the state. */
+  final boolean hasMakeOrKeep() {
+    return !makes.isEmpty() || keptBy >= 0;
+  }
+
+  final @Nullable Container parent() {
+    return parent;
   }
 
   /** Applies a run whose first op is {@code first}. */

@@ -245,9 +245,7 @@ public final class ListContainer extends SequenceContainer {
     long greatest = -1;
     for (ListElement element : elements) {
       if (element != null) {
-        for (Container container : element.slot.ranked(causality)) {
-          greatest = maxOp(greatest, container.greatest());
-        }
+        greatest = maxOp(greatest, element.slot.greatest());
       }
     }
     return greatest;

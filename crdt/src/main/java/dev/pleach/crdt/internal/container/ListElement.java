@@ -9,7 +9,7 @@ import java.util.List;
 
 /** One list element, with its register and its nested containers. */
 final class ListElement {
-  private static final Node.Slot EMPTY = new Node.Slot(List.of(Node.empty(ContainerType.REGISTER)));
+  private static final Node.Slot EMPTY = Node.Slot.of(List.of(Node.empty(ContainerType.REGISTER)));
 
   private final ListContainer list;
   Slot slot;

@@ -33,7 +33,7 @@ public record ListEntry(
   public static final Measure LOSING = Measure.SECOND;
 
   static final ListEntry LOST =
-      new ListEntry(new Node.Slot(List.of()), 0, 0, 0, false, false, Node.Hidden.LOST);
+      new ListEntry(Node.Slot.of(List.of()), 0, 0, 0, false, false, Node.Hidden.LOST);
   static final ListEntry MOVED_OR_DELETED =
       new ListEntry(LOST.slot, 0, 0, 0, false, false, Node.Hidden.MOVED_OR_DELETED);
 

@@ -44,6 +44,11 @@ final class LiveWrites<T> extends Antichain<T> {
     return copy;
   }
 
+  /** Returns true if there is exactly one write, and no bound is stored or declared. */
+  boolean isOnePlainWrite() {
+    return size() == 1 && bounds.isEmpty() && declaredBy < 0;
+  }
+
   /**
    * Declares the next write in the block of the op as a bound.
    *

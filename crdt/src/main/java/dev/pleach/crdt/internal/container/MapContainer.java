@@ -40,7 +40,7 @@ final class MapContainer extends Container {
    */
   private SlotMap built = SlotMap.empty();
 
-  private final Set<String> changedKeys = new HashSet<>(4);
+  private Set<String> changedKeys = Set.of();
   private int changeCount;
 
   /** The live ops that started an atomic write of the map. The set is empty for most maps. */
@@ -71,7 +71,7 @@ final class MapContainer extends Container {
           (key, slot) -> unnamedSlots.put(key, slot.copy(causality, this)));
     }
     built = original.built;
-    changedKeys.addAll(original.changedKeys);
+    changedKeys = original.changedKeys.isEmpty() ? Set.of() : new HashSet<>(original.changedKeys);
     changeCount = original.changeCount;
     atomicWrites =
         original.atomicWrites.isEmpty() ? NO_ATOMIC_WRITES : original.atomicWrites.copy();
@@ -200,9 +200,7 @@ final class MapContainer extends Container {
   long greatestOwn() {
     long greatest = -1;
     for (Slot slot : slots.values()) {
-      for (Container container : slot.ranked(causality)) {
-        greatest = maxOp(greatest, container.greatest());
-      }
+      greatest = maxOp(greatest, slot.greatest());
     }
     return greatest;
   }
@@ -228,7 +226,7 @@ final class MapContainer extends Container {
         built = visible.isPresent() ? built.with(key, visible.get()) : built.without(key);
       }
     }
-    changedKeys.clear();
+    changedKeys = Set.of();
     changeCount = 0;
     return atomicWrites.size() < 2 ? new Node.OfMap(built) : buildWithConflicts();
   }
@@ -279,8 +277,9 @@ final class MapContainer extends Container {
   private void markChanged(String key) {
     if (built.isEmpty()) {
       changeCount = CHANGES_MAX + 1; // a new map is built in one pass
-    } else if (changeCount <= CHANGES_MAX && changedKeys.add(key)) {
-      changeCount++;
+    } else if (changeCount <= CHANGES_MAX) {
+      changedKeys = changedKeys.isEmpty() ? new HashSet<>(4) : changedKeys;
+      changeCount += changedKeys.add(key) ? 1 : 0;
     }
   }
 
@@ -298,10 +297,15 @@ final class MapContainer extends Container {
       return Optional.empty();
     }
     markChanged(place.key);
-    return Slot.supports(ref.type())
-        ? Optional.of(
-            place.slots.computeIfAbsent(place.key, k -> new Slot()).child(ref.type(), this))
-        : Optional.empty();
+    if (!Slot.supports(ref.type())) {
+      return Optional.empty();
+    }
+    Slot slot = place.slots.get(place.key);
+    if (slot == null) {
+      slot = new Slot();
+      place.slots.put(causality.intern(place.key), slot);
+    }
+    return Optional.of(slot.child(ref.type(), this));
   }
 
   @Override
@@ -332,7 +336,11 @@ final class MapContainer extends Container {
   void transferOwn(StateCodec codec) {
     changeCount = CHANGES_MAX + 1;
     codec.entries(
-        slots, "", codec::transfer, key -> new Slot(), slot -> slot.transfer(codec, this));
+        slots,
+        "",
+        key -> causality.intern(codec.transfer(key)),
+        key -> new Slot(),
+        slot -> slot.transfer(codec, this));
     if (codec.transfer(!atomicWrites.isEmpty())) {
       atomicWrites = Antichain.transferOps(codec, atomicWrites.copy());
     }

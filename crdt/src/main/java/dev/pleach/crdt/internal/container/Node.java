@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -52,7 +53,7 @@ public sealed interface Node {
 
   /** Returns true if the visible value includes decimal increments. */
   default boolean hasDecimalIncrements() {
-    return this instanceof OfNumber number && number.sum() != null;
+    return this instanceof OfNumber number && number.sum != null;
   }
 
   /** Returns the fingerprint of the op that set the visible number, or 0 if no such op is known. */
@@ -135,24 +136,39 @@ public sealed interface Node {
    * The visible containers under one map key or list element. The containers have different types
    * and are sorted by descending order key.
    */
-  record Slot(List<Node> candidates) {
-    public Slot {
-      candidates = List.copyOf(candidates);
+  sealed interface Slot {
+    static Slot of(List<Node> candidates) {
+      return candidates.size() == 1
+          ? new Single(candidates.get(0))
+          : new Several(List.copyOf(candidates));
     }
 
-    public Node visible() {
-      return candidates.get(0);
+    List<Node> candidates();
+
+    default Node visible() {
+      return candidates().get(0);
     }
 
-    Value canonical() {
-      return Value.of(candidates.stream().map(Node::canonical).toList());
+    default Value canonical() {
+      return Value.of(candidates().stream().map(Node::canonical).toList());
     }
 
-    public List<Value> conflicts() {
+    default List<Value> conflicts() {
       List<Value> all = new ArrayList<>();
-      candidates.forEach(node -> all.addAll(node.conflicts()));
+      candidates().forEach(node -> all.addAll(node.conflicts()));
       return all;
     }
+
+    /** The usual slot, which needs no list. */
+    record Single(Node visible) implements Slot {
+      @Override
+      public List<Node> candidates() {
+        return List.of(visible);
+      }
+    }
+
+    /** A slot without a container, or with several containers. */
+    record Several(List<Node> candidates) implements Slot {}
   }
 
   /** The snapshot of a map. */
@@ -589,19 +605,61 @@ public sealed interface Node {
    */
   record DecimalSum(ContainerType baseType, Value base, List<Value> results) {}
 
-  /**
-   * The snapshot of a number.
-   *
-   * @param values the visible value, followed by the values that would result if another concurrent
-   *     write had won
-   * @param write the fingerprint of the op that set the first value, or 0 if there is no such op or
-   *     it is unknown
-   * @param sum null unless the number includes decimal increments, in which case {@code values} has
-   *     only the exact sum of the base value and the decimal increments
-   */
-  record OfNumber(List<BigDecimal> values, long write, @Nullable DecimalSum sum) implements Node {
+  /** The snapshot of a number. */
+  final class OfNumber implements Node {
+    /** The only number, if a value represents that number exactly. Otherwise null. */
+    private final @Nullable Value only;
+
+    /** Empty if {@link #only} is set. */
+    private final List<BigDecimal> numbers;
+
+    private final long write;
+    private final @Nullable DecimalSum sum;
+
     public OfNumber(List<BigDecimal> values, long write) {
       this(values, write, null);
+    }
+
+    /**
+     * Creates the node of a number.
+     *
+     * @param write the fingerprint of the op that set the first value, or 0 if there is no such op
+     *     or the op is unknown
+     * @param sum null unless the number includes decimal increments, in which case {@code values}
+     *     has only the exact sum of the base value and the decimal increments
+     */
+    OfNumber(List<BigDecimal> values, long write, @Nullable DecimalSum sum) {
+      only = sum == null && values.size() == 1 ? Numbers.toExactValue(values.get(0)) : null;
+      numbers = only == null ? values : List.of();
+      this.write = write;
+      this.sum = sum;
+    }
+
+    /**
+     * Returns the visible value, followed by the values that would result if another concurrent
+     * write had won.
+     */
+    public List<BigDecimal> values() {
+      return only == null ? numbers : List.of(Numbers.exact(only).orElseThrow());
+    }
+
+    @Override
+    public long write() {
+      return write;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof OfNumber that
+          && write == that.write
+          && Objects.equals(only, that.only)
+          && numbers.equals(that.numbers)
+          && Objects.equals(sum, that.sum);
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(write);
     }
 
     @Override
@@ -614,12 +672,15 @@ public sealed interface Node {
       if (sum != null) {
         return sum.results().get(0);
       }
-      return values.isEmpty() ? Value.of(0) : Numbers.toValue(values.get(0));
+      if (only != null) {
+        return only;
+      }
+      return numbers.isEmpty() ? Value.of(0) : Numbers.toValue(numbers.get(0));
     }
 
     @Override
     public List<Value> conflicts() {
-      return sum != null ? sum.results() : values.stream().map(Numbers::toValue).toList();
+      return sum != null ? sum.results() : values().stream().map(Numbers::toValue).toList();
     }
 
     @Override
@@ -627,18 +688,18 @@ public sealed interface Node {
       if (sum != null) {
         return new OfRegister(sum.results(), -1, Map.of()).losers();
       }
-      return values.stream().skip(1).map(one -> new OfNumber(List.of(one), -1)).toList();
+      return numbers.stream().skip(1).map(one -> new OfNumber(List.of(one), -1)).toList();
     }
 
     @Override
     public Value canonical() {
       if (sum != null) {
-        Value exact = Value.of(values.get(0).toString());
+        Value exact = Value.of(numbers.get(0).toString());
         List<Value> content =
             List.of(Value.of((long) type().number()), sum.base(), exact, Value.of(sum.results()));
         return Value.of(List.of(Value.of((long) DecimalIncrements.TYPE), Value.of(content)));
       }
-      return tagged(type(), Value.of(values.stream().map(Numbers::canonical).toList()));
+      return tagged(type(), Value.of(values().stream().map(Numbers::canonical).toList()));
     }
   }
 

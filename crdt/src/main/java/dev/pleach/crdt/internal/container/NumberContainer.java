@@ -38,6 +38,14 @@ final class NumberContainer extends Container {
     adds = new IncrementLog(causality);
   }
 
+  /** Restores a number from its {@link #soleWrite} and its node. */
+  NumberContainer(Container parent, long write, Node.OfNumber node) {
+    super(parent, node);
+    writes = new LiveWrites<>();
+    writes.append(write, node.values().get(0));
+    adds = new IncrementLog(causality);
+  }
+
   private NumberContainer(NumberContainer original, Causality causality) {
     super(original, causality);
     writes = original.writes.copy();
@@ -65,6 +73,13 @@ final class NumberContainer extends Container {
     } else if (run.kind() == OpKind.AT_LEAST || run.kind() == OpKind.AT_MOST) {
       writes.declareBound(first, run.kind());
     }
+  }
+
+  @Override
+  long soleWrite() {
+    boolean hasIncrements = adds.hasEntries() || adds.hasCancellations();
+    boolean isSole = writes.isOnePlainWrite() && !hasIncrements && !hasMakeOrKeep();
+    return isSole && isPresent(0) ? writes.op(0) : -1;
   }
 
   @Override

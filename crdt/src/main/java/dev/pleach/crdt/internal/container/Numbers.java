@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between values and exact decimal numbers. A floating-point sum depends on the order of
@@ -43,6 +44,16 @@ public final class Numbers {
       nearest = Math.copySign(Double.MAX_VALUE, nearest);
     }
     return normalize(Value.of(nearest));
+  }
+
+  /** Returns the value whose {@link #exact} form equals a number, or null if there is none. */
+  static @Nullable Value toExactValue(BigDecimal number) {
+    if (number.scale() == 0) {
+      BigInteger integer = number.toBigInteger();
+      return integer.bitLength() < 64 ? new Value.Int(integer) : null;
+    }
+    Value value = toValue(number);
+    return exact(value).orElseThrow().equals(number) ? value : null;
   }
 
   /** Returns a form with a stable encoding: an integer, or the exact decimal as a string. */

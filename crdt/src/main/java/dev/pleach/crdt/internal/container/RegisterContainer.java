@@ -90,6 +90,13 @@ public final class RegisterContainer extends Container {
     writes = new LiveWrites<>();
   }
 
+  /** Restores a register from its {@link #soleWrite} and its node. */
+  RegisterContainer(Container parent, long write, Node node) {
+    super(parent, node);
+    writes = new LiveWrites<>();
+    writes.append(write, new PlainValue(node.value()));
+  }
+
   private RegisterContainer(RegisterContainer original, Causality causality) {
     super(original, causality);
     if (!original.strings.isEmpty()) {
@@ -118,6 +125,12 @@ public final class RegisterContainer extends Container {
     } else if (run.kind() == OpKind.AT_LEAST || run.kind() == OpKind.AT_MOST) {
       writes.declareBound(first, run.kind());
     }
+  }
+
+  @Override
+  long soleWrite() {
+    boolean isSole = writes.isOnePlainWrite() && strings.isEmpty() && !hasMakeOrKeep();
+    return isSole && isComplete(0) ? writes.op(0) : -1;
   }
 
   private WriteContent contentOf(long op, Value value) {

@@ -7,6 +7,7 @@ import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
@@ -16,23 +17,79 @@ import org.jspecify.annotations.Nullable;
 /**
  * The containers under one map key or in one list element. A slot has at most one container of each
  * type, and usually only one container in total.
+ *
+ * <p>Most values are a register or a number with one write. The snapshot and the op of that write
+ * then determine the container, so {@link #node} discards the container, and the next change
+ * restores it. A caller must therefore not change a container after a call of {@link #node}.
  */
 public final class Slot {
-  private final List<Container> containers = new ArrayList<>(1);
+  /** Empty while the slot is compact. */
+  private List<Container> containers = List.of();
+
   private Node.@Nullable Slot cachedSnapshot;
+
+  /** The parent of the discarded container, or null if the slot is not compact. */
+  private @Nullable Container compactParent;
+
+  /** The op of the only write of a compact slot. */
+  private long compactWrite;
 
   /** Wraps a container that has no slot of its own: the root, or the fields of a tree node. */
   public static Slot of(Container only) {
     Slot slot = new Slot();
-    slot.containers.add(only);
+    slot.containers = List.of(only);
     return slot;
   }
 
   Slot copy(Causality newCausality, Container newParent) {
     Slot copy = new Slot();
-    containers.forEach(container -> copy.containers.add(container.copy(newCausality, newParent)));
+    containers.forEach(container -> copy.add(container.copy(newCausality, newParent)));
     copy.cachedSnapshot = cachedSnapshot;
+    copy.compactParent = isCompact() ? newParent : null;
+    copy.compactWrite = compactWrite;
     return copy;
+  }
+
+  private boolean isCompact() {
+    return compactParent != null;
+  }
+
+  private void compactIfPossible() {
+    long write = containers.size() == 1 ? containers.get(0).soleWrite() : -1;
+    if (write >= 0 && containers.get(0).parent() != null) {
+      compactParent = containers.get(0).parent();
+      compactWrite = write;
+      containers = List.of();
+    }
+  }
+
+  /** Returns the containers for reading. A compact slot stays compact. */
+  private List<Container> readContainers() {
+    if (compactParent == null) {
+      return containers;
+    }
+    Node node = Objects.requireNonNull(cachedSnapshot).visible();
+    return List.of(
+        node instanceof Node.OfNumber number
+            ? new NumberContainer(compactParent, compactWrite, number)
+            : new RegisterContainer(compactParent, compactWrite, node));
+  }
+
+  /** Returns the containers for a caller that may change them. */
+  private List<Container> expand() {
+    containers = readContainers();
+    compactParent = null;
+    return containers;
+  }
+
+  private void add(Container container) {
+    if (containers.isEmpty()) {
+      containers = List.of(container);
+    } else {
+      List<Container> all = new ArrayList<>(containers);
+      all.add(container);
+      containers = List.copyOf(all);
+    }
   }
 
   /** Returns true if this release knows the container type. */
@@ -41,7 +98,7 @@ public final class Slot {
   }
 
   Container child(int type, Container parent) {
-    for (Container container : containers) {
+    for (Container container : expand()) {
       if (container.typeNumber() == type) {
         return container;
       }
@@ -50,7 +107,7 @@ public final class Slot {
         type == DecimalIncrements.TYPE
             ? new DecimalIncrements(parent)
             : Container.create(ContainerType.of(type).orElseThrow(), parent.causality, parent);
-    containers.add(created);
+    add(created);
     return created;
   }
 
@@ -58,14 +115,20 @@ public final class Slot {
    * Removes everything that the op dominates, and discards the containers that have no state left.
    */
   void clear(long op) {
-    for (Container container : containers) {
+    List<Container> all = expand();
+    for (Container container : all) {
       container.clear(op);
     }
-    containers.removeIf(Container::isDiscardable);
+    containers = List.of();
+    for (Container container : all) {
+      if (!container.isDiscardable()) {
+        add(container);
+      }
+    }
   }
 
   void recordIneffectiveClear(long op) {
-    containers.forEach(container -> container.clear(op));
+    expand().forEach(container -> container.clear(op));
   }
 
   /**
@@ -73,10 +136,13 @@ public final class Slot {
    * is returned until the slot changes.
    */
   public Optional<Node.Slot> node(Causality causality) {
+    if (isCompact()) {
+      return cachedSnapshot();
+    }
     if (isNestedInElement() && containers.get(0).node().conflicts().equals(List.of(Value.NULL))) {
       List<Node> nodes = List.of(containers.get(1).node(), containers.get(0).node());
       if (cachedSnapshot == null || !cachedSnapshot.candidates().equals(nodes)) {
-        cachedSnapshot = new Node.Slot(nodes);
+        cachedSnapshot = Node.Slot.of(nodes);
       }
       return cachedSnapshot();
     }
@@ -89,11 +155,12 @@ public final class Slot {
         || (ranked.get(0) instanceof RegisterContainer register && register.writes().size() > 1)) {
       List<Node> nodes = nodesOf(ranked, increments);
       if (cachedSnapshot == null || !cachedSnapshot.candidates().equals(nodes)) {
-        cachedSnapshot = new Node.Slot(nodes);
+        cachedSnapshot = Node.Slot.of(nodes);
       }
     } else if (cachedSnapshot == null || !isSame(cachedSnapshot.candidates(), ranked)) {
-      cachedSnapshot = new Node.Slot(List.of(ranked.get(0).node()));
+      cachedSnapshot = new Node.Slot.Single(ranked.get(0).node());
     }
+    compactIfPossible();
     return cachedSnapshot();
   }
 
@@ -118,12 +185,12 @@ public final class Slot {
   }
 
   public Optional<Container> find(int type) {
-    return containers.stream().filter(container -> container.typeNumber() == type).findFirst();
+    return expand().stream().filter(container -> container.typeNumber() == type).findFirst();
   }
 
   /** Returns the live writes of the register and the number. */
   public LongStream writeOps() {
-    return containers.stream().flatMapToLong(Container::writeOps);
+    return readContainers().stream().flatMapToLong(Container::writeOps);
   }
 
   private Stream<IncrementLog> logs() {
@@ -150,7 +217,8 @@ public final class Slot {
   }
 
   public boolean hasCancelledDecimalIncrements() {
-    return find(DecimalIncrements.TYPE).stream()
+    return containers.stream()
+        .filter(DecimalIncrements.class::isInstance)
         .flatMap(one -> one.incrementLogs().stream())
         .anyMatch(IncrementLog::hasCancellations);
   }
@@ -185,12 +253,26 @@ public final class Slot {
    * Returns the op of the visible value that has the greatest order key, or -1 if there is none.
    */
   long greatestOfWinner(Causality causality) {
+    if (isCompact()) {
+      return compactWrite;
+    }
     Optional<Container> winner = first(causality);
     long greatest = winner.map(Container::greatest).orElse(-1L);
     DecimalIncrements increments = decimalIncrements();
     return increments != null && winner.orElseThrow().node().isNumber()
         ? increments.maxOp(greatest, increments.greatest())
         : greatest;
+  }
+
+  /** Returns the live op with the greatest order key, or -1 if there is none. */
+  long greatest() {
+    long greatest = isCompact() ? compactWrite : -1;
+    for (Container container : containers) {
+      if (container.isVisible()) {
+        greatest = container.maxOp(greatest, container.greatest());
+      }
+    }
+    return greatest;
   }
 
   /** Returns the most recently built snapshot of the slot. */
@@ -208,7 +290,7 @@ public final class Slot {
   }
 
   void collectLive(LiveContent live) {
-    containers.forEach(container -> container.collectLive(live));
+    readContainers().forEach(container -> container.collectLive(live));
     for (Container container : containers) {
       if (container.isVisible() && ReplacedText.isReplaced(container, containers)) {
         ReplacedText.characterOps((TextContainer) container)
@@ -222,7 +304,7 @@ public final class Slot {
   }
 
   boolean isEmpty() {
-    return containers.isEmpty();
+    return containers.isEmpty() && !isCompact();
   }
 
   boolean isVisible() {
@@ -231,7 +313,7 @@ public final class Slot {
         return true;
       }
     }
-    return false;
+    return isCompact();
   }
 
   /** Returns the container that wins among the visible containers. */
@@ -243,8 +325,8 @@ public final class Slot {
    * Returns the visible containers, by descending order key. Strings with purged characters are
    * last, preceded by decimal increments.
    */
-  List<Container> ranked(Causality causality) {
-    if (containers.size() == 1) {
+  private List<Container> ranked(Causality causality) {
+    if (expand().size() == 1) {
       return containers.get(0).isVisible() ? containers : List.of();
     }
     if (isNestedInElement()) {
@@ -302,10 +384,11 @@ public final class Slot {
   }
 
   Slot transfer(StateCodec codec, Container parent) {
-    int count = codec.transfer(containers.size());
+    List<Container> written = readContainers();
+    int count = codec.transfer(written.size());
     for (int i = 0; i < count; i++) {
-      child(codec.transfer(codec.isReading() ? 0 : containers.get(i).typeNumber()), parent)
-          .transfer(codec);
+      int type = codec.transfer(codec.isReading() ? 0 : written.get(i).typeNumber());
+      (codec.isReading() ? child(type, parent) : written.get(i)).transfer(codec);
     }
     return this;
   }

@@ -30,6 +30,8 @@ public final class Causality {
     assert Block.OPS_MAX <= NUMBER_MASK;
   }
 
+  private static final int INTERNED_KEYS_MAX = 256;
+
   private final DocumentDeletes deletes;
   private final SkipTracker skips;
   private final EventTimes times;
@@ -43,6 +45,9 @@ public final class Causality {
 
   private int recording;
   private long containersCreated;
+
+  /** The recent keys of maps. Null while the document is small. */
+  private @Nullable Map<String, String> keys;
 
   /** The event that may still get more ops and another CID, or -1. */
   private int openEvent = -1;
@@ -394,6 +399,21 @@ public final class Causality {
 
   public void onContainerCreated() {
     containersCreated++;
+  }
+
+  /**
+   * Returns an equal key that other maps of the document share, because the rows of a table repeat
+   * their keys. {@link String#intern} would retain the keys for ever in a page.
+   */
+  public String intern(String key) {
+    if (containersCreated < INTERNED_KEYS_MAX) {
+      return key;
+    }
+    if (keys == null || keys.size() == INTERNED_KEYS_MAX) {
+      keys = new HashMap<>();
+    }
+    String known = keys.putIfAbsent(key, key);
+    return known == null ? key : known;
   }
 
   public long containersCreated() {

@@ -13,7 +13,7 @@ import net.jqwik.api.Property;
 /** Tests {@link SlotMap} against a {@link TreeMap} with random changes. */
 class SlotMapTest {
   private static Node.Slot slot(int number) {
-    return new Node.Slot(List.of(new Node.OfRegister(List.of(Value.of(number)), -1, Map.of())));
+    return Node.Slot.of(List.of(new Node.OfRegister(List.of(Value.of(number)), -1, Map.of())));
   }
 
   @Property(tries = 40)
