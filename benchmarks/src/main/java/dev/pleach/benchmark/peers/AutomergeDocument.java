@@ -1,14 +1,19 @@
 package dev.pleach.benchmark.peers;
 
 import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.dag.Value;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.automerge.AmValue;
 import org.automerge.ChangeHash;
 import org.automerge.Document;
 import org.automerge.ExpandMark;
+import org.automerge.MapEntry;
 import org.automerge.Mark;
 import org.automerge.ObjectId;
 import org.automerge.ObjectType;
@@ -47,6 +52,11 @@ final class AutomergeDocument implements MeasuredDocument {
       change.accept(transaction);
       transaction.commit();
     }
+  }
+
+  @Override
+  public MeasuredDocument createEmpty() {
+    return create();
   }
 
   @Override
@@ -95,6 +105,56 @@ final class AutomergeDocument implements MeasuredDocument {
   @Override
   public void apply(byte[] updates) {
     document.applyEncodedChanges(updates);
+  }
+
+  /** Passes the concatenated changes in one call. */
+  @Override
+  public void applyAll(List<byte[]> updates) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    updates.forEach(all::writeBytes);
+    apply(all.toByteArray());
+  }
+
+  /** Supports only shapes, because the binding runs no other steps. */
+  @Override
+  public void change(Script.Step step) {
+    if (step.kind() != Script.Kind.SHAPE) {
+      throw new UnsupportedOperationException("this adapter cannot perform " + step);
+    }
+    commit(
+        transaction -> {
+          ObjectId shape = transaction.set(fields, "s" + step.index(), ObjectType.MAP);
+          ScriptGenerator.shape(step.a(), step.b())
+              .forEach(
+                  (key, value) -> {
+                    if (value instanceof Value.Int number) {
+                      transaction.set(shape, key, (int) number.int64());
+                    } else {
+                      transaction.set(shape, key, ((Value.Text) value).value());
+                    }
+                  });
+        });
+  }
+
+  /** Reads the text and the fields, because no step of this adapter edits the list. */
+  @Override
+  public Value read() {
+    return Value.of(Map.of("text", Value.of(text()), "fields", readMap(fields)));
+  }
+
+  private Value readMap(ObjectId map) {
+    Map<String, Value> entries = new HashMap<>();
+    for (MapEntry entry : document.mapEntries(map).orElseThrow()) {
+      AmValue value = entry.getValue();
+      if (value instanceof AmValue.Map inner) {
+        entries.put(entry.getKey(), readMap(inner.getId()));
+      } else if (value instanceof AmValue.Int number) {
+        entries.put(entry.getKey(), Value.of(number.getValue()));
+      } else {
+        entries.put(entry.getKey(), Value.of(string(value)));
+      }
+    }
+    return Value.of(entries);
   }
 
   @Override

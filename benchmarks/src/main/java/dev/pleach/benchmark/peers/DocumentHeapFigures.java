@@ -43,7 +43,7 @@ public final class DocumentHeapFigures {
     for (History.Transaction transaction : history.transactions()) {
       document.edit(transaction.patches());
       if (isStreamed) {
-        Supplier<byte[]> unused = document.trackUpdates();
+        document.endBlock();
       }
     }
     return document.save();
@@ -64,7 +64,7 @@ public final class DocumentHeapFigures {
     Reference.reachabilityFence(loaded);
   }
 
-  private static long liveBytes() {
+  static long liveBytes() {
     // The serial collector compacts completely only in every fourth collection.
     long least = Long.MAX_VALUE;
     for (int i = 0; i < 4; i++) {

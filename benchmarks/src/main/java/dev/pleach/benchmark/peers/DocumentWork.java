@@ -2,6 +2,10 @@ package dev.pleach.benchmark.peers;
 
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.history.DocumentUpdates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +26,7 @@ import java.util.stream.IntStream;
 final class DocumentWork implements Work {
   private static final List<Patch> INSERT_CHARACTER = List.of(new Patch(0, 0, "x"));
   private static final List<Patch> DELETE_CHARACTER = List.of(new Patch(0, 1, ""));
+  private static final Outcome NO_OUTCOME = new Outcome(List.of(), () -> "");
 
   /** The bytes that a run wrote or read, and an untimed function that returns the run's content. */
   private record Outcome(List<byte[]> bytes, Supplier<String> content) {}
@@ -42,7 +47,7 @@ final class DocumentWork implements Work {
   /** The number of leading {@link #openDocuments} that all runs share. */
   private final int sharedCount;
 
-  private Outcome outcome = new Outcome(List.of(), () -> "");
+  private Outcome outcome = NO_OUTCOME;
   private Supplier<Outcome> timedWork = () -> outcome;
 
   /**
@@ -68,9 +73,15 @@ final class DocumentWork implements Work {
           commitAndSave(
               empty, transactions, MeasuredDocument::edit, saved -> load(cache(saved)).text());
       case UPDATE -> encodeUpdates();
-      case SAVE -> save(load(savedDocument()), MeasuredDocument::save);
+      case SAVE, EXPORT -> save(load(savedDocument()), MeasuredDocument::save);
       case AUTOSAVE -> save(load(savedDocument()), MeasuredDocument::saveOwn);
-      case OPEN, RECEIVE -> open(savedDocument());
+      case OPEN, RECEIVE, IMPORT -> open(savedDocument());
+      case VERIFY -> open(load(savedDocument()).saveOwn());
+      case HASH -> hashBlocks(savedDocument());
+      case BATCH -> applyBatch(HistoryUpdates.replay(empty, transactions).single());
+      case OPEN_MANY -> openMany();
+      case MOVE -> applyLateMoves(Script.replay(empty, transactions, this::fork));
+      case MEMORY -> keepOpen();
       case RESUME -> resume(savedDocument(), empty::load);
       case REOPEN -> resume(load(savedDocument()).saveOwn(), empty::loadOwn);
       case FORK -> forkAndRead(load(savedDocument()));
@@ -192,6 +203,97 @@ final class DocumentWork implements Work {
     };
   }
 
+  private Setup applyBatch(List<byte[]> updates) {
+    return () -> {
+      MeasuredDocument document = fork(empty);
+      return () -> {
+        document.applyAll(updates);
+        String text = document.text();
+        return new Outcome(updates, () -> text);
+      };
+    };
+  }
+
+  /** The content is the saved text if every digest equals the id of its block. */
+  private Setup hashBlocks(byte[] saved) {
+    String text = load(saved).text();
+    List<SignedBlock> blocks = DocumentUpdates.decode(saved).orThrow().blocks();
+    List<byte[]> encoded = blocks.stream().map(one -> one.block().bytes()).toList();
+    List<Digest> ids = blocks.stream().map(one -> one.block().cid().digest()).toList();
+    return () ->
+        () -> {
+          List<Digest> digests = encoded.stream().map(Digest::sha256).toList();
+          return new Outcome(encoded, () -> digests.equals(ids) ? text : "a digest differs");
+        };
+  }
+
+  private Setup openMany() {
+    List<byte[]> files = new ArrayList<>();
+    for (int i = 0; i < transactions.size(); i++) {
+      try (MeasuredDocument document = empty.createEmpty()) {
+        document.change(new Script.Step(Script.Kind.SHAPE, 0, i, i));
+        document.edit(transactions.get(i).patches());
+        files.add(document.saveOwn());
+      }
+    }
+    return () ->
+        () -> {
+          List<Value> values = new ArrayList<>();
+          for (byte[] file : files) {
+            try (MeasuredDocument document = empty.loadOwn(file)) {
+              values.add(document.read());
+            }
+          }
+          return new Outcome(
+              files,
+              () -> values.stream().map(ScriptGenerator::describe).collect(Collectors.joining()));
+        };
+  }
+
+  /**
+   * Newer moves override the late moves, so the tree cannot show that the late moves have arrived.
+   * The check therefore applies a further edit, which depends on all late moves. The receiver must
+   * also have the tree that the sender gets by merging in the opposite direction.
+   */
+  private Setup applyLateMoves(List<Script.Writer> writers) {
+    MeasuredDocument sender = writers.get(2).document();
+    List<byte[]> moves = List.copyOf(writers.get(2).sent());
+    String sentTree = sender.parents();
+    byte[] lastEdit = editAndEncode(sender, INSERT_CHARACTER);
+    sender.apply(writers.get(0).allUpdates().get());
+    String merged = sender.text() + sender.parents();
+    return () -> {
+      MeasuredDocument receiver = fork(writers.get(0).document());
+      Value unused = receiver.read();
+      receiver.observe();
+      return () -> {
+        moves.forEach(receiver::apply);
+        return new Outcome(
+            moves,
+            () -> {
+              receiver.apply(lastEdit);
+              boolean isEqual = merged.equals(receiver.text() + receiver.parents());
+              return isEqual ? sentTree : "the replicas differ";
+            });
+      };
+    };
+  }
+
+  private Setup keepOpen() {
+    byte[] saved = Script.replay(empty, transactions, this::fork).get(0).document().saveOwn();
+    return () ->
+        () -> {
+          for (int i = 0; i < Task.MEMORY_COPIES; i++) {
+            // The bytes are copied, so that the memory counts if a document retains its file.
+            MeasuredDocument document = closeLater(empty.loadOwn(saved.clone()));
+            Value unused = document.read();
+            document.edit(INSERT_CHARACTER);
+          }
+          MeasuredDocument last = openDocuments.get(openDocuments.size() - 1);
+          return new Outcome(List.of(saved), () -> ScriptGenerator.describe(last.read()));
+        };
+  }
+
   /** Expects the common transactions, the branches of writers 0 and 1, and one last transaction. */
   private Setup mergeBranch() {
     int last = transactions.size() - 1;
@@ -235,7 +337,10 @@ final class DocumentWork implements Work {
         return Files.readAllBytes(savedFile);
       }
       if (isStreamed) {
-        transactions.forEach(transaction -> editAndEncode(document, transaction.patches()));
+        for (Transaction transaction : transactions) {
+          document.edit(transaction.patches());
+          document.endBlock();
+        }
       } else {
         type(document, transactions);
       }
@@ -276,6 +381,7 @@ final class DocumentWork implements Work {
   @Override
   public void prepare() {
     closeAllBut(sharedCount);
+    outcome = NO_OUTCOME;
     timedWork = setup.prepare();
   }
 

@@ -24,6 +24,7 @@ import java.util.Locale;
  *
  * <p>{@code ms} is the processor time of the working threads, and {@code all} is the processor time
  * of the process. {@code bytes} and {@code text} are {@link Work#bytes} and {@link Work#result}.
+ * For {@link Task#MEMORY}, {@code ms} is the retained memory of one document in KB.
  */
 public final class JavaPeer {
   private JavaPeer() {}
@@ -42,12 +43,17 @@ public final class JavaPeer {
       printLine(out, Document.EMPTY);
       while (in.readLine() != null) {
         work.prepare();
+        long before = task == Task.MEMORY ? DocumentHeapFigures.liveBytes() : 0;
         CpuClock.start();
         work.run();
         CpuClock.Reading time = CpuClock.stop();
+        double figure =
+            task == Task.MEMORY
+                ? (DocumentHeapFigures.liveBytes() - before) / 1e3 / Task.MEMORY_COPIES
+                : time.threadNanos() / 1e6;
         printLine(
             out,
-            Document.of("ms", time.threadNanos() / 1e6)
+            Document.of("ms", figure)
                 .with("all", time.processNanos() / 1e6)
                 .with("bytes", work.bytes())
                 .with("text", work.result()));

@@ -20,13 +20,11 @@ enum PeerLibrary {
       "",
       "hash-linked, signed and verified; nodes force their writes to disk",
       Set.of(Task.values())),
-  AUTOMERGE_JAVA("", "native code; hash-linked, no signatures", documentTasksExcept()),
+  AUTOMERGE_JAVA(
+      "", "native code; hash-linked, no signatures", coreTasksExcept(Task.MOVE, Task.MEMORY)),
   AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", documentTasksExcept()),
-  LORO(
-      "loro-crdt",
-      "no hashes or signatures; decodes a saved history lazily",
-      documentTasksExcept()),
-  YJS("yjs", "no hashes or signatures; discards deleted content", documentTasksExcept()),
+  LORO("loro-crdt", "no hashes or signatures; decodes a saved history lazily", coreTasksExcept()),
+  YJS("yjs", "no hashes or signatures; discards deleted content", coreTasksExcept(Task.MOVE)),
   JSON_JOY(
       "json-joy",
       "no hashes or signatures; discards deleted content; sends one patch per commit",
@@ -54,8 +52,15 @@ enum PeerLibrary {
   }
 
   private static Set<Task> documentTasksExcept(Task... unsupported) {
-    Set<Task> tasks = EnumSet.allOf(Task.class);
-    tasks.removeIf(task -> task.usesNodes() || List.of(unsupported).contains(task));
+    Set<Task> tasks = coreTasksExcept(unsupported);
+    tasks.removeAll(EnumSet.range(Task.BATCH, Task.MEMORY));
+    return tasks;
+  }
+
+  /** Returns the tasks of a library whose adapter also implements the core rows. */
+  private static Set<Task> coreTasksExcept(Task... unsupported) {
+    Set<Task> tasks = EnumSet.complementOf(EnumSet.of(Task.FILL, Task.FOLLOW, Task.HASH));
+    tasks.removeAll(List.of(unsupported));
     return tasks;
   }
 
@@ -122,7 +127,12 @@ enum PeerLibrary {
     List<String> command = new ArrayList<>();
     if (this == PLEACH || this == AUTOMERGE_JAVA) {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      command.addAll(List.of(java, "-cp", classPath(), JavaPeer.class.getName(), name()));
+      command.add(java);
+      if (task == Task.MEMORY) {
+        // With these options, the used heap after a collection contains only live objects.
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:-UseTLAB"));
+      }
+      command.addAll(List.of("-cp", classPath(), JavaPeer.class.getName(), name()));
     } else if (this == DIAMOND_TYPES_NATIVE) {
       command.add(folder.resolve(NATIVE_EXECUTABLE).toString());
     } else {

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The result of one library on one workload.
  *
- * @param millis the processor time of the working thread in each round; empty if the run failed
+ * @param millis the processor time of the working thread in each round, or the KB of {@link
+ *     Task#MEMORY}; empty if the run failed
  * @param processMillis the processor time of the process in each round, including compilers and
  *     garbage collectors
  * @param bytes the result of {@link Work#bytes}

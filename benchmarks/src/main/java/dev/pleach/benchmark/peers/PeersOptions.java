@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,6 +17,7 @@ record PeersOptions(
     List<Workload> workloads,
     List<PeerLibrary> peers,
     List<Path> traces,
+    double scale,
     Duration warmup,
     int rounds,
     Duration limit,
@@ -27,9 +27,11 @@ record PeersOptions(
     boolean installs,
     boolean namesHashing) {
 
-  /** All rows except {@code repeated}, whose input takes minutes to create. */
+  /** All rows except the core rows and {@code repeated}, whose input takes minutes to create. */
   private static final Workload[] DEFAULT_ROWS =
-      EnumSet.complementOf(EnumSet.of(Workload.REPEATED)).toArray(Workload[]::new);
+      Arrays.stream(Workload.values())
+          .filter(row -> row != Workload.REPEATED && !Workload.CORE.contains(row))
+          .toArray(Workload[]::new);
 
   static Command.Builder declare() {
     return Command.named("peers", "Compares Pleach with other libraries through their public APIs.")
@@ -42,14 +44,19 @@ record PeersOptions(
             "--rows A,B",
             ids(DEFAULT_ROWS, Workload::id),
             "the rows; repeated runs only if named, because creating its 650,000 edits "
-                + "takes minutes")
+                + "takes minutes. The name core selects the core rows, which are listed below")
         .option("--peers A,B", ids(PeerLibrary.values(), PeerLibrary::id), "the libraries")
+        .option(
+            "--scale FACTOR",
+            "1",
+            "multiplies the size of the core rows, for example by 10 or 0.1. A recording is "
+                + "repeated, but never shortened. A factor above 1 also multiplies --limit")
         .option(
             "--trace FILE",
             "",
             "uses a recording from josephg/editing-traces instead of a generated history: a"
                 + " sequential history for typed, saved, opened, resumed, forked, reopened,"
-                + " autosaved, received, told and apart;"
+                + " autosaved, received, told, apart and the streamed core rows;"
                 + " a concurrent history for live, whole and repeated. May be given twice. FILE "
                 + "may also name a generated history, of which only the last is concurrent: "
                 + HistoryShape.ids())
@@ -71,7 +78,7 @@ record PeersOptions(
             "--budget SECONDS",
             "30",
             "the elapsed time per library and row after which no further round starts; the "
-                + "warm-up has the same budget. If the first run of typed takes longer, that run "
+                + "warm-up has the same budget. If the first run of typed or late takes longer, that run "
                 + "is the only round. Ignored by filled and followed")
         .option(
             "--out FILE", "", "writes the results as JSON, which the command compare can also read")
@@ -98,19 +105,45 @@ record PeersOptions(
           whole, repeated      apply all edits as one encoded update, and read the text
           apart                apply a branch as bytes to the other branch, and read the text
           filled, followed     sync two nodes: all documents at once, or single updates
+
+        The core rows run with pleach, automerge-java, loro and yjs:
+
+          batched, singly      apply 6,000 single updates with the batch import, or one by one,
+                               and read the text
+          small                open one's own files of 10,000 small documents, and read each
+          late                 apply 20 moves that are concurrent with 20,000 moves of 1,000 nodes
+          verified, imported   load a peer's streamed text from a checkpoint, or from the
+                               history, and read the text; Pleach verifies both files
+          hashed               compute only the SHA-256 digests of that history's blocks
+          exported             save that history after a change
+          sheet, board,        the retained KB of an opened, read and edited document with 20,000
+          numbers              cells, 2,000 shapes or 12,000 list elements
+
+        The rows verified, imported, hashed and exported are skipped unless --trace is given, or
+        the variable PLEACH_TRACES names a folder with automerge-paper.json.gz.
         """);
   }
 
   static PeersOptions of(Arguments given) {
-    List<String> rows = given.commaSeparated("--rows");
+    List<String> rows = new ArrayList<>(given.commaSeparated("--rows"));
+    if (rows.removeIf("core"::equals)) {
+      Workload.CORE.forEach(row -> rows.add(row.id()));
+    }
+    List<Workload> workloads =
+        inDeclaredOrder(given.choose("--rows", rows, Workload.values(), Workload::id));
+    double scale = given.decimal("--scale");
+    if (scale == 0 || (scale != 1 && !Workload.CORE.containsAll(workloads))) {
+      throw given.error("--scale must be above 0, and applies only to the rows of --rows core");
+    }
     List<String> peers = new ArrayList<>(given.commaSeparated("--peers"));
     // Commands for earlier versions may name two columns that timed internal steps.
     Collections.replaceAll(peers, "pleach-from-bytes", PeerLibrary.PLEACH.id());
     boolean namesHashing = peers.removeIf("hashing"::equals);
     return new PeersOptions(
-        inDeclaredOrder(given.choose("--rows", rows, Workload.values(), Workload::id)),
+        workloads,
         inDeclaredOrder(given.choose("--peers", peers, PeerLibrary.values(), PeerLibrary::id)),
         given.texts("--trace").stream().map(Path::of).toList(),
+        scale,
         Duration.ofSeconds(given.has("--warmup") ? given.count("--warmup") : 0),
         given.count("--rounds"),
         Duration.ofSeconds(given.count("--limit")),

@@ -25,6 +25,8 @@ public final class PeersRun {
   public static final Command COMMAND =
       PeersOptions.declare().build(arguments -> run(arguments, System.out, System.err));
 
+  private static final String RECORDING = "automerge-paper.json.gz";
+
   private final PeersOptions options;
   private final PrintStream out;
   private final PrintStream progress;
@@ -58,13 +60,17 @@ public final class PeersRun {
       PeerInstaller.install(folder, options.peers());
     }
     Map<PeerLibrary, String> versions = installed(folder);
+    List<History> recording = findRecording(traces);
     RoundRunner rounds = new RoundRunner(folder, options, progress);
     List<PeerResult> figures = new ArrayList<>();
     double loadBefore = load();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
       for (Workload workload : options.workloads()) {
-        figures.addAll(
-            rounds.measure(workload, traces, List.copyOf(versions.keySet()), scratch.path()));
+        if (!workload.needsRecording() || !recording.isEmpty()) {
+          List<History> inputs = workload.needsRecording() ? recording : traces;
+          figures.addAll(
+              rounds.measure(workload, inputs, List.copyOf(versions.keySet()), scratch.path()));
+        }
       }
     }
     Report report = new Report(figures);
@@ -76,8 +82,29 @@ public final class PeersRun {
       Files.writeString(options.out().get(), report.json(setup));
     }
     if (options.plot().isPresent()) {
-      Files.writeString(options.plot().get(), new PeersPlot(report).toSvg());
+      Files.writeString(options.plot().get(), new PeersPlot(report.onlyTimes()).toSvg());
     }
+  }
+
+  /**
+   * Returns the recording for the selected rows that need one: a sequential trace of the command
+   * line, or else the default recording. Names those rows and returns an empty list if there is no
+   * recording.
+   */
+  private List<History> findRecording(List<History> traces) {
+    List<String> rows =
+        options.workloads().stream().filter(Workload::needsRecording).map(Workload::id).toList();
+    if (rows.isEmpty() || traces.stream().anyMatch(Workload.VERIFIED::accepts)) {
+      return traces;
+    }
+    String folder = System.getProperty("pleach.traces", System.getenv("PLEACH_TRACES"));
+    if (folder != null && Files.exists(Path.of(folder, RECORDING))) {
+      return List.of(History.read(Path.of(folder, RECORDING)));
+    }
+    progress.printf(
+        "skipped because PLEACH_TRACES names no folder with %s of josephg/editing-traces: %s%n",
+        RECORDING, String.join(", ", rows));
+    return List.of();
   }
 
   private void reportUnusedTraces(List<History> traces) {
@@ -148,6 +175,9 @@ public final class PeersRun {
             System.getProperty("os.arch"),
             System.getProperty("java.version"),
             PeerInstaller.nodeVersion().map(version -> ", Node " + version).orElse("")));
+    if (options.scale() != 1) {
+      setup.put("scale", options.scale() + " times the sizes that the rows state");
+    }
     if (!options.traces().isEmpty()) {
       setup.put("traces", options.traces().toString());
     }

@@ -4,12 +4,14 @@ import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.LocalDocument;
 import dev.pleach.crdt.Path;
+import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Measures Pleach through {@link LocalDocument}, which signs and verifies commits. */
@@ -18,6 +20,8 @@ final class PleachDocument implements MeasuredDocument {
   private static final Path TEXT = Path.of("text");
   private static final Path FIELDS = Path.of("fields");
   private static final Path LIST = Path.of("list");
+  private static final Path TREE = Path.of("tree");
+  private static final Value.MapValue EMPTY = (Value.MapValue) Value.of(Map.of());
 
   private final LocalDocument document;
 
@@ -29,6 +33,11 @@ final class PleachDocument implements MeasuredDocument {
     LocalDocument document = LocalDocument.create("measured", RANDOM::nextBytes);
     document.edit(editor -> editor.make(TEXT, ContainerType.TEXT));
     return new PleachDocument(document);
+  }
+
+  @Override
+  public MeasuredDocument createEmpty() {
+    return create();
   }
 
   @Override
@@ -78,8 +87,66 @@ final class PleachDocument implements MeasuredDocument {
   }
 
   @Override
+  public void endBlock() {
+    byte[] unused = document.heads();
+  }
+
+  @Override
+  public void change(Script.Step step) {
+    int index = step.index();
+    Path shape = FIELDS.key("s" + index);
+    Value a = Value.of(step.a());
+    Value b = Value.of(step.b());
+    TreePlace place = step.a() < 0 ? TreePlace.top() : TreePlace.into("n" + step.a());
+    document.edit(
+        editor -> {
+          switch (step.kind()) {
+            case SHAPE -> editor.set(shape, Value.of(ScriptGenerator.shape(step.a(), step.b())));
+            case DRAG -> editor.set(shape.key("x"), a).set(shape.key("y"), b);
+            case NUMBER -> editor.insertAt(LIST, index, List.of(a));
+            case ROW -> editor.insertAt(LIST, index, List.of(EMPTY));
+            case CELL -> editor.set(LIST.key(Integer.toString(index)).key("c" + step.a()), b);
+            case NODE -> editor.addNode(TREE, "n" + index, EMPTY, place);
+            case MOVE -> editor.moveNode(TREE, "n" + index, place);
+            default -> throw new IllegalArgumentException(step + " is not an edit");
+          }
+        });
+  }
+
+  @Override
+  public void observe() {
+    Runnable unused = document.observe(patches -> {});
+  }
+
+  @Override
+  public String parents() {
+    Map<Integer, Integer> parents = new TreeMap<>();
+    collectParents(document.read().get(TREE).orElseThrow(), -1, parents);
+    return ScriptGenerator.describeParents(parents.values().stream().mapToInt(Integer::intValue));
+  }
+
+  private static void collectParents(Value children, int parent, Map<Integer, Integer> parents) {
+    for (Value child : ((Value.ListValue) children).values()) {
+      Map<String, Value> fields = ((Value.MapValue) child).entries();
+      int node = Integer.parseInt(string(Objects.requireNonNull(fields.get("_id"))).substring(1));
+      parents.put(node, parent);
+      collectParents(Objects.requireNonNull(fields.get("children")), node, parents);
+    }
+  }
+
+  @Override
+  public Value read() {
+    return document.read().toValue();
+  }
+
+  @Override
   public void apply(byte[] updates) {
     document.apply(updates);
+  }
+
+  @Override
+  public void applyAll(List<byte[]> updates) {
+    document.applyAll(updates);
   }
 
   @Override

@@ -26,6 +26,12 @@ final class Report {
     this.workloads = figures.stream().map(PeerResult::workload).distinct().toList();
   }
 
+  /** Returns the report without the rows that measure memory. */
+  Report onlyTimes() {
+    return new Report(
+        figures.stream().filter(figure -> figure.workload().task() != Task.MEMORY).toList());
+  }
+
   List<PeerLibrary> peers() {
     return peers;
   }
@@ -34,12 +40,16 @@ final class Report {
     return workloads;
   }
 
-  /** Returns the table of times and the table of sizes. */
+  /** Returns the table of times, and the table of sizes unless all rows are core rows. */
   String tables() {
-    return "Milliseconds, median ± half the interquartile range (number of rounds):\n\n"
-        + times()
-        + "\nBytes that a run writes or reads; for two nodes, the size of the store:\n\n"
-        + sizes();
+    String times =
+        "Milliseconds unless a row states KB, median ± half the interquartile range (number of rounds):\n\n"
+            + times();
+    return Workload.CORE.containsAll(workloads)
+        ? times
+        : times
+            + "\nBytes that a run writes or reads; for two nodes, the size of the store:\n\n"
+            + sizes();
   }
 
   private String times() {
@@ -156,17 +166,17 @@ final class Report {
                 .with("params", Map.of("peer", figure.peer().id()))
                 .with("made", new TreeMap<>(setup))
                 .with("storedBytes", figure.bytes())
-                .with("primaryMetric", metric(figure.millis()))
-                .with("secondaryMetrics", Map.of("cpu.all", metric(figure.processMillis())))
+                .with("primaryMetric", metric(figure.millis(), figure.workload().unit()))
+                .with("secondaryMetrics", Map.of("cpu.all", metric(figure.processMillis(), "ms")))
                 .toValue());
       }
     }
     return Json.write(Value.of(results)) + "\n";
   }
 
-  private static Document metric(List<Double> millis) {
-    return Document.of("score", new Samples("ms/op", millis).median())
-        .with("scoreUnit", "ms/op")
-        .with("rawData", List.of(millis));
+  private static Document metric(List<Double> values, String unit) {
+    return Document.of("score", new Samples(unit, values).median())
+        .with("scoreUnit", unit + "/op")
+        .with("rawData", List.of(values));
   }
 }

@@ -41,6 +41,7 @@ final class RoundRunner {
   private final Path folder;
   private final Duration extraWarmup;
   private final int count;
+  private final double scale;
   private final Duration limit;
   private final Duration budget;
   private final PrintStream progress;
@@ -50,7 +51,8 @@ final class RoundRunner {
     this.folder = folder;
     this.extraWarmup = options.warmup();
     this.count = options.rounds();
-    this.limit = options.limit();
+    this.scale = options.scale();
+    this.limit = options.limit().multipliedBy((long) Math.ceil(scale));
     this.budget = options.budget();
     this.progress = progress;
   }
@@ -59,7 +61,7 @@ final class RoundRunner {
   List<PeerResult> measure(
       Workload workload, List<History> traces, List<PeerLibrary> peers, Path scratch)
       throws IOException {
-    History history = workload.history(traces);
+    History history = workload.history(traces, scale);
     Path file =
         historyFiles.computeIfAbsent(history, any -> scratch.resolve(workload.id() + ".json"));
     Predicate<String> isCorrect = verifier(history.text(), workload.allowsAnyOrder(traces));
@@ -151,13 +153,14 @@ final class RoundRunner {
     }
 
     /**
-     * Warms the library up. If typing the long text once exceeds the budget, that run is the only
-     * round, because compilation is a small part of such a run.
+     * Warms the library up. If typing the long text or applying the late moves once exceeds the
+     * budget, that run is the only round, because compilation is a small part of such a run.
      */
     void warmUp() {
       double warm = workload.task().usesNodes() ? WARM_NODES_MILLIS : WARM_MILLIS;
       double spent = 0;
-      for (int i = 0; i < WARMUPS_MAX && spent < warm && hasTimeLeft(); i++) {
+      int runsMax = workload.task() == Task.MEMORY ? 1 : WARMUPS_MAX;
+      for (int i = 0; i < runsMax && spent < warm && hasTimeLeft(); i++) {
         spent += run();
       }
       long start = System.nanoTime();
@@ -167,7 +170,8 @@ final class RoundRunner {
       if (workload.task() == Task.EDIT && figure().isOverLimit()) {
         slowReplays.add(new Replay(peer, file));
       }
-      if (workload.task() != Task.EDIT || millis.size() > 1 || spent < budget.toMillis()) {
+      boolean mayRunOnce = workload.task() == Task.EDIT || workload.task() == Task.MOVE;
+      if (!mayRunOnce || millis.size() > 1 || spent < budget.toMillis()) {
         millis.clear();
         processMillis.clear();
         elapsed = Duration.ZERO;
@@ -177,7 +181,7 @@ final class RoundRunner {
     /** Runs one timed round, unless the earlier rounds together have used the budget. */
     void round() {
       if (millis.size() < count && hasTimeLeft()) {
-        progress.printf("%s: %s %.1f ms%n", workload.id(), peer.id(), run());
+        progress.printf("%s: %s %.1f %s%n", workload.id(), peer.id(), run(), workload.unit());
       }
     }
 

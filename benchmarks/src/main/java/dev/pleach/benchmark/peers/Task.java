@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.peers;
 
+import java.util.EnumSet;
+
 /**
  * The timed work that a library performs on a history, through its public API. Each transaction is
  * one commit. A task ends with encoded bytes or with reading the content, so the time includes the
@@ -51,7 +53,32 @@ enum Task {
   /**
    * Updates a document once per transaction, and waits each time until another node is notified.
    */
-  FOLLOW;
+  FOLLOW,
+  /** Like {@link #STREAM}, but passes all updates to the library's batch import. */
+  BATCH,
+  /** Opens the device's own file of one small document per transaction, and reads each document. */
+  OPEN_MANY,
+  /** Applies old moves one by one to a tree with a listener. The history is a {@link Script}. */
+  MOVE,
+  /** Like {@link #RECEIVE}, with the file of {@link #REOPEN}, which Pleach then verifies. */
+  VERIFY,
+  /** Like {@link #RECEIVE}, with the file of {@link #EXPORT}. */
+  IMPORT,
+  /** Computes only the SHA-256 digest of each block in Pleach's file of {@link #EXPORT}. */
+  HASH,
+  /**
+   * Like {@link #AUTOSAVE}, but writes the history without the merged state, if the library has
+   * such a format.
+   */
+  EXPORT,
+  /**
+   * Opens the device's own file of a {@link Script} {@link #MEMORY_COPIES} times, reads each copy,
+   * and inserts a character. The result is the retained memory of one copy instead of a time.
+   */
+  MEMORY;
+
+  /** The number of documents that one run of {@link #MEMORY} opens. */
+  static final int MEMORY_COPIES = 2;
 
   /** Returns true if complete nodes are started and stopped around each run. */
   boolean usesNodes() {
@@ -65,6 +92,6 @@ enum Task {
 
   /** Returns true if each commit of the saved document was encoded for peers. */
   boolean isStreamed() {
-    return this == REOPEN || this == AUTOSAVE || this == RECEIVE;
+    return EnumSet.of(REOPEN, AUTOSAVE, RECEIVE, VERIFY, IMPORT, HASH, EXPORT).contains(this);
   }
 }

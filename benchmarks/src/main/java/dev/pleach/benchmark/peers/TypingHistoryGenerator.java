@@ -68,6 +68,20 @@ final class TypingHistoryGenerator {
     return generator.syncAndFinish();
   }
 
+  /** Returns a history in which one person inserts each character at a random position. */
+  static History scattered(int edits) {
+    Random random = new Random(SEED);
+    List<Transaction> all = new ArrayList<>();
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < edits; i++) {
+      Patch patch =
+          new Patch(random.nextInt(i + 1), 0, Character.toString('a' + random.nextInt(13)));
+      all.add(new Transaction(0, i == 0 ? List.of() : List.of(i - 1), List.of(patch)));
+      text.insert(patch.position(), patch.inserted());
+    }
+    return new History(all, text.toString());
+  }
+
   /** Returns a history in which many people concurrently insert a word at the same position. */
   static History crowd(int people) {
     List<Transaction> all = new ArrayList<>();

@@ -1,6 +1,7 @@
 // Adapts the public API of each JavaScript library to the calls of MeasuredDocument.java. Each
 // function returns an empty document. Updates are arrays of encoded messages. A library has
-// editAndEncode if it can encode a single commit faster than trackUpdates does.
+// editAndEncode if it can encode a single commit faster than trackUpdates does. Only Yjs and Loro
+// have the methods of the core rows, which follow the method close.
 import { createRequire } from 'node:module';
 
 const require = createRequire(process.cwd() + '/');
@@ -10,9 +11,31 @@ let authorCount = 0;
 const markedText = delta =>
   delta.map(({ insert, attributes }) => (attributes?.bold ? insert.toUpperCase() : insert)).join('');
 
+function fillShape(map, x, y) {
+  for (const [key, value] of Object.entries({ x, y, w: 80, h: 40, kind: 'box', fill: 'red' })) {
+    map.set(key, value);
+  }
+}
+
+// The steps of Script.java that have the same calls in Yjs and Loro.
+const commonSteps = {
+  DRAG({ fields }, index, x, y) {
+    const shape = fields.get('s' + index);
+    shape.set('x', x);
+    shape.set('y', y);
+  },
+  CELL: ({ elements }, index, column, value) => elements.get(index).set('c' + column, value),
+};
+
 export const libraries = {
   yjs() {
     const Y = require('yjs');
+    const steps = {
+      ...commonSteps,
+      SHAPE: ({ fields }, index, x, y) => fillShape(fields.set('s' + index, new Y.Map()), x, y),
+      NUMBER: ({ elements }, index, value) => elements.insert(index, [value]),
+      ROW: ({ elements }, index) => elements.insert(index, [new Y.Map()]),
+    };
     class Document {
       doc = new Y.Doc();
       content = this.doc.getText('text');
@@ -32,13 +55,7 @@ export const libraries = {
           }
         });
       }
-      editAndEncode(patches) {
-        const updates = [];
-        const listener = this.doc.on('update', update => updates.push(update));
-        this.edit(patches);
-        this.doc.off('update', listener);
-        return updates;
-      }
+      editAndEncode(patches) { return this.encode(() => this.edit(patches)); }
       markBold(position, length) { this.content.format(position, length, { bold: true }); }
       set(field, value) { this.fields.set(field, value); }
       push(value) { this.elements.push([value]); }
@@ -53,12 +70,32 @@ export const libraries = {
       map() { return this.fields.toJSON(); }
       list() { return this.elements.toArray(); }
       close() { this.doc.destroy(); }
+      createEmpty() { return new Document(); }
+      change(kind, ...values) { this.doc.transact(() => steps[kind](this, ...values)); }
+      encode(commit) {
+        const updates = [];
+        const listener = this.doc.on('update', update => updates.push(update));
+        commit();
+        this.doc.off('update', listener);
+        return updates;
+      }
+      applyAll(updates) { this.doc.transact(() => this.apply(updates)); }
+      read() { return this.doc.toJSON(); }
     }
     return new Document();
   },
 
   loro() {
-    const { LoroDoc } = require('loro-crdt');
+    const { LoroDoc, LoroMap } = require('loro-crdt');
+    const nodeIds = [];
+    const steps = {
+      ...commonSteps,
+      SHAPE: ({ fields }, index, x, y) => fillShape(fields.setContainer('s' + index, new LoroMap()), x, y),
+      NUMBER: ({ elements }, index, value) => elements.insert(index, value),
+      ROW: ({ elements }, index) => elements.insertContainer(index, new LoroMap()),
+      NODE: ({ tree }, index, parent) => (nodeIds[index] = tree.createNode(nodeIds[parent]).id),
+      MOVE: ({ tree }, index, parent) => tree.move(nodeIds[index], nodeIds[parent]),
+    };
     class Document {
       constructor(doc) {
         this.doc = doc;
@@ -101,6 +138,30 @@ export const libraries = {
       map() { return this.fields.toJSON(); }
       list() { return this.elements.toArray(); }
       close() { [this.content, this.fields, this.elements, this.doc].forEach(one => one.free()); }
+      get tree() { return this.doc.getTree('tree'); }
+      createEmpty() { return new Document(new LoroDoc()); }
+      change(kind, ...values) {
+        steps[kind](this, ...values);
+        this.doc.commit();
+      }
+      encode(commit) {
+        const updates = this.trackUpdates();
+        commit();
+        return updates();
+      }
+      applyAll(updates) { this.doc.importBatch(updates); }
+      read() { return this.doc.toJSON(); }
+      observe() { this.unsubscribe = this.doc.subscribe(() => {}); }
+      parents() {
+        const { tree } = this;
+        return nodeIds.map(id => nodeIds.indexOf(tree.getNodeByID(id).parent()?.id)).join();
+      }
+      saveHistory() { return this.doc.export({ mode: 'update' }); }
+      loadHistory(saved) {
+        const loaded = this.createEmpty();
+        loaded.doc.import(saved);
+        return loaded;
+      }
     }
     return new Document(new LoroDoc());
   },

@@ -27,7 +27,7 @@ class DocumentWorkTest {
   @ParameterizedTest
   @EnumSource(
       mode = EXCLUDE,
-      names = {"FILL", "FOLLOW"})
+      names = {"FILL", "FOLLOW", "MOVE", "HASH", "MEMORY"})
   @Tag("integration")
   void run_automerge_producesTheExpectedContent(Task task) {
     assertResult(PeerLibrary.AUTOMERGE_JAVA, task, history(task));
@@ -39,6 +39,11 @@ class DocumentWorkTest {
         PeerLibrary.PLEACH,
         Task.BRANCH,
         RecordedBranches.of(HistoryShape.CODE.history(EDITS), EDITS));
+  }
+
+  @Test
+  void run_whiteboard_producesTheExpectedContent() {
+    assertResult(PeerLibrary.PLEACH, Task.MEMORY, ScriptGenerator.whiteboard(20));
   }
 
   @Test
@@ -66,6 +71,10 @@ class DocumentWorkTest {
     return switch (task) {
       case STREAM, MERGE -> TypingHistoryGenerator.liveCollaboration(EDITS);
       case BRANCH -> TypingHistoryGenerator.offlineBranches(EDITS);
+      case BATCH -> TypingHistoryGenerator.scattered(EDITS);
+      case OPEN_MANY -> ScriptGenerator.smallDocuments(3);
+      case MOVE -> ScriptGenerator.lateMoves(10);
+      case MEMORY -> ScriptGenerator.spreadsheet(20);
       case FIELDS -> TypingHistoryGenerator.fields(EDITS);
       case LIST -> TypingHistoryGenerator.list(EDITS);
       case MARKS -> TypingHistoryGenerator.marks(10, EDITS);

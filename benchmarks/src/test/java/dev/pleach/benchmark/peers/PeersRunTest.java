@@ -3,6 +3,7 @@ package dev.pleach.benchmark.peers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.pleach.benchmark.support.BadInputException;
 import java.io.ByteArrayOutputStream;
@@ -10,11 +11,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests the options, tables and plot of the {@code peers} command. */
 class PeersRunTest {
@@ -103,6 +108,61 @@ class PeersRunTest {
   }
 
   @Test
+  void options_core_selectsEveryCoreRowButIsNoDefault() {
+    assertThat(PeersOptions.of(PeersRun.COMMAND.parse(List.of("--rows", "core"))).workloads())
+        .containsExactlyElementsOf(Workload.CORE);
+    assertThat(PeersOptions.of(PeersRun.COMMAND.parse(List.of())).workloads())
+        .doesNotContainAnyElementsOf(Workload.CORE);
+  }
+
+  @Test
+  void history_scale_multipliesTheSizeAndRepeatsARecording() {
+    History recording = TypingHistoryGenerator.scattered(5);
+
+    assertThat(Workload.BATCHED.history(List.of(recording), 0.01).edits()).isEqualTo(60);
+    assertThat(Workload.VERIFIED.history(List.of(recording), 10).text())
+        .isEqualTo(recording.text().repeat(10));
+  }
+
+  @Test
+  @Tag("long")
+  void run_coreRowsAtATinyScale_printsOneTableOfCheckedResults() throws IOException {
+    Path trace = folder.resolve("trace.json");
+    TypingHistoryGenerator.singleWriter(20).write(trace);
+
+    String output = run("--rows", "verified,numbers", "--trace", trace.toString());
+
+    assertThat(output)
+        .containsPattern("verified: .* [\\d.,]+ \\(1\\)")
+        .containsPattern("numbers: memory of a list, KB .* [\\d.,]+ \\(1\\)")
+        .doesNotContain("Bytes that", "skipped");
+  }
+
+  @Test
+  @ResourceLock(Resources.SYSTEM_PROPERTIES)
+  void run_withoutRecording_namesTheSkippedRowsInOneLine() throws IOException {
+    Properties original = (Properties) System.getProperties().clone();
+    System.setProperty("pleach.traces", folder.toString());
+    try {
+      assertThat(run("--rows", "verified,hashed").lines().filter(line -> line.contains("hashed")))
+          .singleElement(STRING)
+          .contains("PLEACH_TRACES", "verified, hashed");
+    } finally {
+      System.setProperties(original);
+    }
+  }
+
+  /** Runs one round of Pleach at a tiny scale, and returns the progress and the tables. */
+  private static String run(String... arguments) throws IOException {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--peers", "pleach", "--rounds", "1", "--scale", "0.01"));
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(text, true, UTF_8);
+    PeersRun.run(PeersRun.COMMAND.parse(all), out, out);
+    return text.toString(UTF_8);
+  }
+
+  @Test
   void options_invalidArguments_reportTheRemedy() {
     Map.of(
             List.of("--rows", "typed,none"), "typed,saved",
@@ -111,6 +171,8 @@ class PeersRunTest {
             List.of("--out", "no/such/folder/x.json"), "an existing folder",
             List.of("--budget", "soon"), "a positive integer",
             List.of("--plot"), "needs a value",
+            List.of("--scale", "10"), "--rows core",
+            List.of("--rows", "core", "--scale", "0"), "above 0",
             List.of("--fast"), "--help")
         .forEach(
             (arguments, remedy) ->
