@@ -467,6 +467,8 @@ public final class DocumentExchangeManager {
   public void onStored(DeliveryResult result) {
     Optional<DocumentName> name = deliveries.nameOf(result.number());
     PendingDeliveries.PendingDelivery ended = deliveries.end(result.number());
+    // A pack that is stored after the refusal of an earlier pack does not complete the document.
+    boolean followsRefusal = ended.pack() >= 0 && refused.find(ended.document()).isPresent();
     if (result.isRefused()) {
       long bytes = ended.charge().bytes();
       SessionContext.tryRead(
@@ -487,7 +489,7 @@ public final class DocumentExchangeManager {
           () -> open.exchange.onStored(ended.xid(), ended.pack(), result, context.now()),
           Optional.empty());
       reportProgress(open.exchange);
-    } else if (!result.missing().isEmpty() || result.isRefused()) {
+    } else if (!result.missing().isEmpty() || result.isRefused() || followsRefusal) {
       schedule(ended.document());
     }
     if (ended.pack() < 0 && result.rejections().stream().anyMatch(r -> r.isSendersFault())) {
