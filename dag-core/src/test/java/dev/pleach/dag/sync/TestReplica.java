@@ -44,6 +44,7 @@ public final class TestReplica implements ReplicaView {
 
   boolean acceptsStubs;
   Optional<Flow> flow = Optional.empty();
+  Flow flowLimit = Flow.BOTH;
 
   /** Selects the deliveries that are refused. */
   Predicate<Delivery> refusal = delivery -> false;
@@ -104,6 +105,11 @@ public final class TestReplica implements ReplicaView {
   @Override
   public Optional<Flow> flow() {
     return flow;
+  }
+
+  @Override
+  public Flow flowLimit(ScopeId scope) {
+    return flowLimit;
   }
 
   Optional<TestDocument> find(DocumentId document) {
@@ -170,6 +176,9 @@ public final class TestReplica implements ReplicaView {
     if (scope == null || refusal.test(delivery)) {
       return DeliveryResult.refused(delivery.number());
     }
+    if (scope.erased.contains(delivery.document())) {
+      return DeliveryResult.stored(delivery.number(), 0);
+    }
     List<SignedBlock> blocks = new ArrayList<>();
     for (PackRecord record : delivery.records()) {
       Decoded<Block> block = record.block();
@@ -203,6 +212,7 @@ public final class TestReplica implements ReplicaView {
     private final Set<DocumentId> corrupted = new HashSet<>();
     private final Set<DocumentId> detected = new HashSet<>();
     private final Set<DocumentId> excluded = new HashSet<>();
+    private final Set<DocumentId> erased = new HashSet<>();
     private Optional<Sum128> forged = Optional.empty();
 
     public TestScope(ScopeSecret secret) {
@@ -307,6 +317,21 @@ public final class TestReplica implements ReplicaView {
     @Override
     public boolean isUnreadable(long doc8) {
       return excluded.stream().anyMatch(document -> document.prefix64() == doc8);
+    }
+
+    /** Removes a document. The replica accepts and drops later blocks of the document. */
+    void erase(DocumentId document) {
+      if (documents.containsKey(document)) {
+        digest = digest.minus(digests.of(stateOf(document)));
+      }
+      documents.remove(document);
+      onlyPending.remove(document);
+      erased.add(document);
+    }
+
+    @Override
+    public boolean isErased(long doc8) {
+      return erased.stream().anyMatch(document -> document.prefix64() == doc8);
     }
 
     /** Makes the scope report the given digest from now on, regardless of its documents. */
