@@ -259,6 +259,30 @@ class TreeTest {
     assertThat(read.toValue()).isEqualTo(newReplica.value());
   }
 
+  /** With few nodes, a late move often enables or prevents a move that was already applied. */
+  @Property(tries = 20)
+  void lateMoves_readAfterEachArrival_giveTheTreeOfAReplay(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<String> ids = List.of("a", "b", "c", "d");
+    Replica first = Replica.map(1);
+    ids.forEach(id -> add(first, id, TreePlace.top()));
+    Replica reader = Replica.map(9);
+    for (int author = 2; author < 6; author++) {
+      Replica offline = Replica.map(author);
+      offline.pull(first);
+      for (int i = 0; i < 5; i++) {
+        try {
+          move(offline, ids.get(random.nextInt(ids.size())), place(ids, random));
+        } catch (EditException e) {
+          assertThat(e).hasMessageContaining("itself");
+        }
+        reader.pull(offline);
+        assertThat(reader.snapshot().canonicalBytes())
+            .isEqualTo(reader.replayed().canonicalBytes());
+      }
+    }
+  }
+
   private static TreePlace place(List<String> ids, Random random) {
     if (ids.isEmpty() || random.nextInt(4) == 0) {
       return TreePlace.top();

@@ -47,6 +47,10 @@ final class PlacementLog {
       }
     }
 
+    private boolean isCurrent() {
+      return node.placement == this;
+    }
+
     private void undo() {
       if (isEffective) {
         node.placement = previous;
@@ -118,8 +122,8 @@ final class PlacementLog {
   }
 
   /**
-   * Merges the pending placements into the log, and returns all nodes whose position may have
-   * changed.
+   * Merges the pending placements into the log, and returns their nodes and the other nodes whose
+   * placement has changed. Most placements that are applied again have the same effect as before.
    */
   List<TreeNode> applyPending() {
     if (pending.isEmpty()) {
@@ -128,29 +132,38 @@ final class PlacementLog {
     pending.sort((left, right) -> causality.compare(left.op, right.op));
     int from = firstAfter(pending.get(0));
     List<Placement> undone = new ArrayList<>(log.subList(from, log.size()));
+    boolean[] wasCurrent = new boolean[undone.size()];
+    for (int i = 0; i < undone.size(); i++) {
+      wasCurrent[i] = undone.get(i).isCurrent();
+    }
     for (int i = undone.size() - 1; i >= 0; i--) {
       undone.get(i).undo();
     }
     log.subList(from, log.size()).clear();
-    List<TreeNode> nodes = new ArrayList<>(undone.size() + pending.size());
+    List<TreeNode> nodes = new ArrayList<>(pending.size());
     int next = 0;
     for (Placement one : pending) {
       while (next < undone.size() && causality.compare(undone.get(next).op, one.op) < 0) {
-        apply(undone.get(next++), nodes);
+        apply(undone.get(next++));
       }
-      apply(one, nodes);
+      apply(one);
+      nodes.add(one.node);
     }
     while (next < undone.size()) {
-      apply(undone.get(next++), nodes);
+      apply(undone.get(next++));
+    }
+    for (int i = 0; i < undone.size(); i++) {
+      if (undone.get(i).isCurrent() != wasCurrent[i]) {
+        nodes.add(undone.get(i).node);
+      }
     }
     pending.clear();
     return nodes;
   }
 
-  private void apply(Placement placement, List<TreeNode> nodes) {
+  private void apply(Placement placement) {
     placement.apply();
     log.add(placement);
-    nodes.add(placement.node);
   }
 
   private int firstAfter(Placement placement) {
