@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -157,6 +158,7 @@ final class TextInverse {
     value.ops().runsOn(ContainerType.TEXT).stream()
         .filter(run -> run.first() > value.replacedAt())
         .forEach(run -> pieces.apply(run.op()));
+    int lengthAfter = pieces.pieces().stream().mapToInt(TextPieces.Piece::length).sum();
     int indexBefore = 0;
     int indexAfter = 0;
     int afterKept = 0;
@@ -168,7 +170,7 @@ final class TextInverse {
             .forEach(deletions::add);
       } else {
         planInsertion(indexBefore, piece.source(), afterKept);
-        planMarks(piece, indexAfter);
+        planMarks(piece, indexAfter, lengthAfter);
         indexBefore = piece.source() + piece.length();
         afterKept = indexAfter + piece.length();
       }
@@ -212,22 +214,60 @@ final class TextInverse {
   }
 
   /** Restores the marks that the step has changed, unless others have changed them again. */
-  private void planMarks(TextPieces.Piece piece, int indexAfter) {
+  private void planMarks(TextPieces.Piece piece, int indexAfter, int lengthAfter) {
     for (int i = 0; i < piece.length() && !piece.marks().isEmpty(); i++) {
       int index = positions.currentIndex(indexAfter + i);
-      if (index >= 0) {
-        Map<String, Value> old =
-            before.marks().ofCharacter(positions.sourceOfKept(piece.source() + i, indexAfter + i));
-        piece
-            .marks()
-            .forEach(
-                (name, written) -> {
-                  if (written.equals(draft.marksAt(index).getOrDefault(name, Value.NULL))) {
-                    planMark(index, name, old);
-                  }
-                });
+      if (index < 0) {
+        continue;
+      }
+      Map<String, Value> old = marksBefore(piece, indexAfter, i);
+      int next = nextCurrentIndex(indexAfter + i + 1, lengthAfter);
+      for (Map.Entry<String, Value> written : piece.marks().entrySet()) {
+        String name = written.getKey();
+        if (!hasMark(index, written)) {
+          continue;
+        }
+        planMark(index, name, old);
+        // Characters that were typed after this character have inherited the step's mark. They get
+        // the mark that they would have inherited before the step.
+        if (Span.expands(name)) {
+          planInheritedMarks(index + 1, next, written, old);
+        } else if (!Span.appliesToLine(name) && i + 1 < piece.length()) {
+          boolean wasInside =
+              Objects.equals(old.get(name), marksBefore(piece, indexAfter, i + 1).get(name));
+          planInheritedMarks(index + 1, next, written, wasInside ? old : Map.of());
+        }
       }
     }
+  }
+
+  private Map<String, Value> marksBefore(TextPieces.Piece piece, int indexAfter, int offset) {
+    return before
+        .marks()
+        .ofCharacter(positions.sourceOfKept(piece.source() + offset, indexAfter + offset));
+  }
+
+  /** Returns the current index of the first remaining character in a range after the step. */
+  private int nextCurrentIndex(int from, int to) {
+    for (int indexAfter = from; indexAfter < to; indexAfter++) {
+      int index = positions.currentIndex(indexAfter);
+      if (index >= 0) {
+        return index;
+      }
+    }
+    return draft.length();
+  }
+
+  /** Stops at the first character with another value, because later marks are not inherited. */
+  private void planInheritedMarks(
+      int from, int to, Map.Entry<String, Value> written, Map<String, Value> wanted) {
+    for (int index = from; index < to && hasMark(index, written); index++) {
+      planMark(index, written.getKey(), wanted);
+    }
+  }
+
+  private boolean hasMark(int index, Map.Entry<String, Value> mark) {
+    return mark.getValue().equals(draft.marksAt(index).getOrDefault(mark.getKey(), Value.NULL));
   }
 
   private void planMark(int index, String name, Map<String, Value> wanted) {
