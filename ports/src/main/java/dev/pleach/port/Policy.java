@@ -8,8 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which authors may write in a scope. A policy must be a pure function, so that every
- * replica reaches the same result. Thread-safe.
+ * Identifies who may write in a scope. Thread-safe.
+ *
+ * <p><b>Implementing this interface is deprecated.</b> A replica refuses to join a scope with any
+ * policy other than {@link #open} and those of private databases. To restrict writes, use a private
+ * database with roles, and a write rule for further conditions: see {@code
+ * dev.pleach.docdb.WriteRule} and the guide "Rules for writes". The interface has no deprecation
+ * annotation, because the predefined policies remain supported.
  */
 public interface Policy {
   /**
@@ -20,7 +25,7 @@ public interface Policy {
 
   /**
    * Returns true if the author may write a block at the given frontier of the authority log. The
-   * frontier is empty for a static policy.
+   * frontier is empty for a static policy. A replica never calls this method.
    */
   boolean mayWrite(AuthorId author, List<Cid> authority);
 

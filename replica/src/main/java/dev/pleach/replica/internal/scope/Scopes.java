@@ -169,7 +169,7 @@ public final class Scopes {
     if (ScopeMembership.of(membership.secret(), policy).isEmpty()) {
       throw new IllegalArgumentException(
           "cannot join with this policy: this release supports only Policy.open() and the"
-              + " members of a private database");
+              + " members of a private database; restrict writes with roles or a write rule");
     }
     byte[] value =
         CborWriter.write(
