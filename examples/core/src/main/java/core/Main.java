@@ -6,7 +6,7 @@ import dev.pleach.crdt.TextUnit;
 import dev.pleach.crdt.UndoHistory;
 import java.security.SecureRandom;
 
-/** Keeps the text models of two replicas equal through patches, and undoes an edit. */
+/** Keeps the text models of two replicas equal through patches, undoes an edit, and saves. */
 public final class Main {
   private Main() {}
 
@@ -30,8 +30,15 @@ public final class Main {
     bob.apply(ann.updatesSince(bob.version()));
     System.out.println(bobView); // hedgerow
 
+    byte[] autosave = ann.saveCheckpoint(); // faster than save() for repeated saves
+    LocalDocument reopened = LocalDocument.loadTrusted(autosave, new SecureRandom()::nextBytes);
+    System.out.println(reopened.read().string(text).orElseThrow()); // hedgerow
+
     if (!"hedgerow".contentEquals(annView) || !"hedgerow".contentEquals(bobView)) {
       throw new IllegalStateException("the models are " + annView + " and " + bobView);
+    }
+    if (!reopened.read().toValue().equals(ann.read().toValue())) {
+      throw new IllegalStateException("the checkpoint contains " + reopened.read().toValue());
     }
   }
 }

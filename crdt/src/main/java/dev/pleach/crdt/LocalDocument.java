@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * bob.edit(doc -> doc.insertText(text, 5, "row"));
  * ann.apply(bob.updatesSince(ann.version()));
  * Value merged = ann.read().get(text).orElseThrow(); // "green hedgerow"
+ * byte[] autosave = ann.saveCheckpoint(); // faster than save() for repeated saves
  * }</pre>
  *
  * <p><b>Main methods by task.</b>
@@ -223,7 +224,7 @@ public final class LocalDocument {
   }
 
   /**
-   * Calls a listener with the bytes of each new local commit, for {@link #apply} on other replicas.
+   * Calls a listener with the bytes of new local commits, for {@link #apply} on other replicas.
    * Each edit, undo or redo that writes something causes one call. Saving or forking a new, empty
    * document also causes a call, because the document then writes its id. Applied updates and
    * earlier commits are not reported; exchange those with {@link #updatesSince}.

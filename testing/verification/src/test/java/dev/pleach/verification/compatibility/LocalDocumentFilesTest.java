@@ -7,6 +7,9 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +55,23 @@ class LocalDocumentFilesTest {
   }
 
   @Test
+  void saveAndUpdates_afterApplyAll_areReadByAnEarlierBuild() throws Exception {
+    Random random = new Random(1);
+    LocalDocument typed = LocalDocument.create("note", random::nextBytes);
+    List<byte[]> log = new ArrayList<>();
+    typed.observeLocalUpdates(log::add);
+    for (int i = 0; i < 1_100; i++) {
+      typed.edit(editor -> editor.insertText(TEXT, 0, "x"));
+    }
+    Collections.shuffle(log, random);
+    LocalDocument document = LocalDocument.create("note", random::nextBytes);
+
+    assertThat(document.applyAll(log)).isTrue();
+
+    assertExchange(Build.EARLIER, document, 1_100, "-Xmx256m");
+  }
+
+  @Test
   @Tag("long")
   @Tag("extended")
   void load_longStreamedText_fitsInto48Megabytes() throws Exception {
@@ -59,7 +79,6 @@ class LocalDocumentFilesTest {
   }
 
   private void assertExchange(Build build, int keystrokes, String heap) throws Exception {
-    String classPath = build.classPath();
     Random random = new Random(1);
     LocalDocument typed = LocalDocument.create("note", random::nextBytes);
     for (int i = 0; i < keystrokes; i++) {
@@ -68,6 +87,12 @@ class LocalDocumentFilesTest {
       typed.heads();
     }
     LocalDocument document = LocalDocument.loadTrusted(typed.saveCheckpoint(), random::nextBytes);
+    assertExchange(build, document, keystrokes, heap);
+  }
+
+  private void assertExchange(Build build, LocalDocument document, int keystrokes, String heap)
+      throws Exception {
+    String classPath = build.classPath();
     Files.write(folder.resolve("saved"), document.save());
     byte[] sent = document.heads();
     document.edit(editor -> editor.insertText(TEXT, 0, "y"));
