@@ -21,10 +21,15 @@ enum PeerLibrary {
       "hash-linked, signed and verified; nodes force their writes to disk",
       Set.of(Task.values())),
   AUTOMERGE_JAVA(
-      "", "native code; hash-linked, no signatures", coreTasksExcept(Task.MOVE, Task.MEMORY)),
+      "",
+      "native code; hash-linked, no signatures",
+      coreTasksExcept(Task.MOVE, Task.VERIFY, Task.MEMORY)),
   AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", documentTasksExcept()),
   LORO("loro-crdt", "no hashes or signatures; decodes a saved history lazily", coreTasksExcept()),
-  YJS("yjs", "no hashes or signatures; discards deleted content", coreTasksExcept(Task.MOVE)),
+  YJS(
+      "yjs",
+      "no hashes or signatures; discards deleted content",
+      coreTasksExcept(Task.MOVE, Task.VERIFY)),
   JSON_JOY(
       "json-joy",
       "no hashes or signatures; discards deleted content; sends one patch per commit",

@@ -74,6 +74,8 @@ final class RoundRunner {
       for (Candidate candidate : candidates) {
         candidate.start();
       }
+      // The processes create their inputs in parallel, because that work is not timed.
+      candidates.forEach(Candidate::awaitInput);
       for (Candidate candidate : candidates) {
         candidate.warmUp();
       }
@@ -137,6 +139,12 @@ final class RoundRunner {
           Optional.of(
               PeerProcess.start(
                   peer.command(folder, workload.task(), file), peer.home(folder), log.toFile()));
+    }
+
+    void awaitInput() {
+      if (process.isEmpty()) {
+        return;
+      }
       awaitResponse(limit.multipliedBy(workload.setupLimitFactor()));
       if (figure().isOverLimit()) {
         fault = PeerResult.NO_INPUT;

@@ -60,7 +60,10 @@ enum Task {
   OPEN_MANY,
   /** Applies old moves one by one to a tree with a listener. The history is a {@link Script}. */
   MOVE,
-  /** Like {@link #RECEIVE}, with the file of {@link #REOPEN}, which Pleach then verifies. */
+  /**
+   * Like {@link #RECEIVE}, with the file of {@link #REOPEN}, which Pleach then verifies. Libraries
+   * with only one file format run only {@link #IMPORT}.
+   */
   VERIFY,
   /** Like {@link #RECEIVE}, with the file of {@link #EXPORT}. */
   IMPORT,

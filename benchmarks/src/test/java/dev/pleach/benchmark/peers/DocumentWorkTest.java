@@ -27,7 +27,7 @@ class DocumentWorkTest {
   @ParameterizedTest
   @EnumSource(
       mode = EXCLUDE,
-      names = {"FILL", "FOLLOW", "MOVE", "HASH", "MEMORY"})
+      names = {"FILL", "FOLLOW", "MOVE", "VERIFY", "HASH", "MEMORY"})
   @Tag("integration")
   void run_automerge_producesTheExpectedContent(Task task) {
     assertResult(PeerLibrary.AUTOMERGE_JAVA, task, history(task));
