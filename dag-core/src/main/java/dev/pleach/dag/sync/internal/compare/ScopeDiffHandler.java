@@ -136,8 +136,7 @@ final class ScopeDiffHandler {
     for (SharedScope scope : scopes) {
       if (scope.view().filter(view -> view.addIfStored(doc8)).isPresent()) {
         caughtUp.remove(scope);
-        scope.markChanged(); // The next comparison finds any difference in the added document.
-        return;
+        return; // The next comparison finds any difference in the added document.
       }
     }
     if (scopes.stream().noneMatch(SharedScope::receives)) {

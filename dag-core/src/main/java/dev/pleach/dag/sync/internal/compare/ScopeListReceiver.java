@@ -29,7 +29,6 @@ final class ScopeListReceiver extends ScopeComparison {
     super(context, xid, List.of(scope));
     this.diffHandler = diffHandler;
     this.scope = scope;
-    extendDeadline();
   }
 
   /** Returns true if this is the next expected part. Any other part is a duplicate or is early. */

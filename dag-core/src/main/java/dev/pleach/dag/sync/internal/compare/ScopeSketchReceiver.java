@@ -55,7 +55,6 @@ final class ScopeSketchReceiver extends ScopeComparison {
     this.claimed = claimed;
     this.requested = unrequestedMax;
     this.decoder = newDecoder();
-    extendDeadline();
   }
 
   private SketchDecoder newDecoder() {
@@ -124,8 +123,7 @@ final class ScopeSketchReceiver extends ScopeComparison {
    * if the range arrives in several messages.
    */
   private Symbols localSymbols(Symbols theirs) {
-    boolean isCached = theirs.from() >= cachedSymbols.from() && theirs.end() <= cachedSymbols.end();
-    if (!isCached) {
+    if (theirs.end() > cachedSymbols.end()) {
       int count = Math.max(theirs.end(), hasRequested ? requested : 0) - theirs.from();
       cachedSymbols = ScopeSketchSender.sum(scopes, freshKey, theirs.from(), count);
     }
@@ -158,7 +156,6 @@ final class ScopeSketchReceiver extends ScopeComparison {
   void setRequested(int total) {
     requested = total;
     hasRequested = true;
-    extendDeadline();
   }
 
   long documents() {
@@ -174,11 +171,10 @@ final class ScopeSketchReceiver extends ScopeComparison {
     return decoder.differences().size();
   }
 
-  /** Returns the number of differing items in each scope. */
+  /** Returns the number of differing items in each scope that differs. */
   Map<SharedScope, Long> countByScope() {
     Map<SharedScope, Long> counts = new LinkedHashMap<>();
     if (freshKey.isEmpty() && localSets.size() == scopes.size()) {
-      scopes.forEach(scope -> counts.put(scope, 0L));
       decoder
           .differences()
           .forEach(difference -> counts.merge(scopes.get(difference.set()), 1L, Long::sum));

@@ -19,7 +19,6 @@ import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -214,7 +213,6 @@ public final class ScopeSketchReconciler {
         new ScopeSketchReceiver(
             context, sketch.xid(), resolved.get(), sketch.key(), sketch.documents(), symbolsMax);
     comparisons.begin(receiver);
-    resolved.get().forEach(SharedScope::stopAwaitingSketch);
     return Optional.of(receiver);
   }
 
@@ -253,7 +251,8 @@ public final class ScopeSketchReconciler {
 
   /**
    * Returns true if the peer's comparison may start. If both sides have initiated one, the
-   * comparison of the side with the smaller peer key continues.
+   * comparison of the side with the smaller peer key continues. A late sketch does not replace a
+   * list of the peer.
    */
   private boolean mayBegin(long xid, List<SharedScope> resolved) {
     if (resolved.stream().anyMatch(comparisons::isLocallyInitiated) && context.isSelfSmaller()) {
@@ -262,9 +261,7 @@ public final class ScopeSketchReconciler {
     }
     return resolved.stream()
         .flatMap(scope -> scope.comparison().stream())
-        .noneMatch(
-            comparison ->
-                comparison instanceof ScopeListSender || comparison instanceof ScopeListReceiver);
+        .noneMatch(comparison -> comparison instanceof ScopeListReceiver);
   }
 
   private void advance(ScopeSketchReceiver receiver) {
@@ -276,13 +273,9 @@ public final class ScopeSketchReconciler {
   }
 
   private void finish(ScopeSketchReceiver receiver) {
-    Map<SharedScope, Long> counts = receiver.countByScope();
-    counts.forEach(
-        (scope, count) -> {
-          if (count > 0) {
-            estimator.recordDifferences(scope.id(), count);
-          }
-        });
+    receiver
+        .countByScope()
+        .forEach((scope, count) -> estimator.recordDifferences(scope.id(), count));
     ScopeDiffHandler diffHandler = new ScopeDiffHandler(context, documents, receiver.scopes());
     receiver.reportDifferences(diffHandler);
     diffHandler.setDifferenceCount(receiver.differenceCount());

@@ -88,7 +88,6 @@ final class ScopeSketchSender extends ScopeComparison implements BulkSource {
       if (!digestsOf(scopes).equals(digests)) {
         begin(requested);
       }
-      release();
       int capacity = Math.max(BUFFERED_MIN, BUFFERED_MAX - context.bufferedSymbols());
       buffered = sum(scopes, freshKey, sent, Math.min(capacity, requested - sent));
       context.addBufferedSymbols(buffered.count());
@@ -134,12 +133,12 @@ final class ScopeSketchSender extends ScopeComparison implements BulkSource {
 
   /**
    * Handles the peer's request for a range of symbols. Returns false if the range exceeds the
-   * limit.
+   * limit. The message reader has rejected negative numbers.
    */
   boolean acceptRequest(long from, long count) {
     long claimed = scopes.stream().mapToLong(scope -> scope.peerClaim().documents()).sum();
     int symbolsMax = SketchSizing.symbolsMax(documents, Math.max(0, claimed));
-    if (from < 0 || count < 0 || from > symbolsMax || count > symbolsMax - from) {
+    if (count > symbolsMax - from) {
       return false;
     }
     requested = (int) (from + count);

@@ -375,10 +375,6 @@ public final class SharedScope {
     awaitsSketchUntil = until;
   }
 
-  public void stopAwaitingSketch() {
-    awaitsSketchUntil = Long.MIN_VALUE;
-  }
-
   public boolean awaitsSketch(long now) {
     return awaitsSketchUntil > now;
   }
