@@ -310,7 +310,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
    */
   public List<ExchangeEffect> onStored(long ofXid, long pack, DeliveryResult result, long now) {
     if (!state.isOpen()) {
-      return state.drain();
+      return List.of();
     }
     if (result.added() > 0) {
       completion.recordProgress();
@@ -357,8 +357,10 @@ public final class DocumentExchange implements Exchange, BulkSource {
   }
 
   private boolean isOnlySending() {
-    boolean isTransferring = state.phase == Phase.TRANSFER || state.phase == Phase.REPAIR;
-    return isTransferring && state.in.isSatisfied() && !state.out.isPaused() && !state.out.isDone();
+    return state.phase == Phase.TRANSFER
+        && state.in.isSatisfied()
+        && !state.out.isPaused()
+        && !state.out.isDone();
   }
 
   // ---- bulk messages, pulled by the session ----

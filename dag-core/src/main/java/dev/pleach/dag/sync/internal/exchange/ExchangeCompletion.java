@@ -96,8 +96,7 @@ final class ExchangeCompletion {
 
   /** Ends the exchange, requests missing blocks, or does nothing if work is still in progress. */
   void advance() {
-    boolean isTransferring = state.phase == Phase.TRANSFER || state.phase == Phase.REPAIR;
-    if (!isTransferring && !(state.phase == Phase.OPENED && isDoneReceived)) {
+    if (state.phase != Phase.TRANSFER && !(state.phase == Phase.OPENED && isDoneReceived)) {
       return;
     }
     // A side that accepts no blocks never sends DONE, which would mean that it has the peer's
@@ -110,9 +109,6 @@ final class ExchangeCompletion {
     }
     if (isDoneReceived) {
       state.out.markPeerDone();
-    }
-    if (isDoneReceived && state.phase == Phase.OPENED) {
-      state.in.stopExpecting();
     }
     if (!state.in.isSatisfied() || state.out.isPaused()) {
       return;
@@ -176,14 +172,14 @@ final class ExchangeCompletion {
       return;
     }
     // A peer that sent DONE but no packs has closed the exchange.
-    boolean hasPeerClosed = isDoneReceived && !state.in.hasArrived();
+    boolean hasPeerClosed = isDoneReceived && !state.in.hasDurablePack();
     if (hasPeerClosed || failedNeeds == FAILED_NEEDS_MAX) {
       state.fail(ErrorCode.LIMIT, true, "announced blocks but did not send them");
       return;
     }
     failedNeeds++;
     state.in.clearMissing();
-    state.phase = Phase.REPAIR;
+    state.phase = Phase.TRANSFER;
     PackedItems digests = PackedItems.ofDigests(missing.stream().map(Cid::digest).toList());
     sendNeed(
         NeedResponse.need(state.xid, digests, PackedItems.none(PackedItems.TIP_BYTES), List.of()));

@@ -22,7 +22,6 @@ final class ExchangeState {
     OPENED,
     COLLECTING,
     TRANSFER,
-    REPAIR,
     CLOSED
   }
 
@@ -114,7 +113,6 @@ final class ExchangeState {
     reportIfInSync();
     phase = Phase.CLOSED;
     tipReader.clear();
-    out.close();
     effects.add(effect);
   }
 

@@ -66,7 +66,7 @@ final class ForkSketches {
   static Outcome read(long author8, OpenBody.Sketched sketch, List<TipItem> local) {
     Optional<Symbols> symbols =
         Symbols.parse(SketchKind.TIPS, 0, sketch.count(), sketch.symbols())
-            .filter(parsed -> parsed.count() > 0 && parsed.count() <= SYMBOLS_MAX);
+            .filter(parsed -> parsed.count() <= SYMBOLS_MAX);
     if (symbols.isEmpty()) {
       return new Outcome.Undecodable();
     }

@@ -35,11 +35,6 @@ final class InboundPacks {
     expectedAnswers++;
   }
 
-  /** Stops expecting further packs. */
-  void stopExpecting() {
-    expectedAnswers = 0;
-  }
-
   boolean isKnown(long index) {
     return isDurable(index) || inFlight.contains(index);
   }
@@ -118,9 +113,9 @@ final class InboundPacks {
     return durableBelow - acked;
   }
 
-  /** Returns true if any pack of the exchange has arrived. */
-  boolean hasArrived() {
-    return durableBelow > 0 || !durableAhead.isEmpty() || !inFlight.isEmpty();
+  /** Returns true if any pack of the exchange is durable. */
+  boolean hasDurablePack() {
+    return durableBelow > 0 || !durableAhead.isEmpty();
   }
 
   /** Marks all durable packs as acknowledged and returns their number. */

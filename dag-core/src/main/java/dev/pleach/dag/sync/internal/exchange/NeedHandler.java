@@ -46,7 +46,7 @@ public final class NeedHandler {
   }
 
   void onNeed(Message.Need need) {
-    if (state.phase != Phase.TRANSFER && state.phase != Phase.REPAIR) {
+    if (state.phase != Phase.TRANSFER) {
       return;
     }
     if (need.forked().stream().anyMatch(forked -> forked.form() > Message.FORM_SKETCH)) {
@@ -62,7 +62,6 @@ public final class NeedHandler {
       return; // empty answers would fail the exchange, as this side's fault, before all blocks
       // arrive
     }
-    state.phase = Phase.REPAIR;
     completion.revokePeerDone();
     NeedResponse response = NeedResponse.of(state.local.view(), limitComparisons(need));
     response.counterRequest(state.xid).ifPresent(completion::sendNeed);

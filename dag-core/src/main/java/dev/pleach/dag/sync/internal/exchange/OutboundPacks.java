@@ -22,7 +22,6 @@ final class OutboundPacks {
   private boolean isPaused;
   private long nextIndex;
   private long ackedBelow;
-  private boolean isClosed;
 
   /** True if every request is answered with an empty pack. */
   private boolean isWithholding;
@@ -104,13 +103,6 @@ final class OutboundPacks {
     ackedBelow = nextIndex;
   }
 
-  /** Stops sending because the peer accepts no more packs. */
-  void close() {
-    isClosed = true;
-    isPaused = false;
-    pendingAnswers = 0;
-  }
-
   /**
    * Returns true if the plan includes or included a signed descendant from outside the local
    * document.
@@ -120,7 +112,7 @@ final class OutboundPacks {
   }
 
   boolean hasPack() {
-    return pendingAnswers > 0 && !isPaused && !isClosed;
+    return pendingAnswers > 0 && !isPaused;
   }
 
   /** Returns true if packs remain to be built. */

@@ -147,7 +147,6 @@ public final class TipAdvertiser {
   void restart() {
     stream = Optional.empty();
     listed = 0;
-    rounds++;
   }
 
   /**
@@ -171,9 +170,7 @@ public final class TipAdvertiser {
     return listed < tips.size() || (stream.isPresent() && stream.get().end() < symbolsRequested);
   }
 
-  /**
-   * Returns the next part of the requested data. For an empty list, returns the final, empty part.
-   */
+  /** Returns the next part of the requested data. */
   Message next(long xid) {
     if (stream.isEmpty()) {
       PackedItems items = take(Message.TIPS_MAX);

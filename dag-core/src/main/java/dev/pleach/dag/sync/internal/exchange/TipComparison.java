@@ -122,9 +122,6 @@ final class TipComparison {
       return;
     }
     advertiser.restart();
-    if (!advertiser.hasMore()) {
-      state.send(advertiser.next(state.xid));
-    }
   }
 
   void onDocSymbols(Message.DocSymbols symbols) {
@@ -184,7 +181,7 @@ final class TipComparison {
     }
     completion.markPacksAnnounced();
     List<Long> forked = difference.forks();
-    state.phase = forked.isEmpty() ? Phase.TRANSFER : Phase.REPAIR;
+    state.phase = Phase.TRANSFER;
     boolean isSending = !difference.sends().isEmpty() || !forked.isEmpty();
     Heads mine = state.offerHeads(view);
     DocDeltaHandler.messages(state.xid, mine, view.blockCount(), difference, isSending)
@@ -263,7 +260,6 @@ final class TipComparison {
       state.out.send(view, segments);
     }
     if (!deltas.forks().isEmpty()) {
-      state.phase = Phase.REPAIR;
       state.out.pause();
       needs.advertise(
           deltas.forks().stream()

@@ -58,15 +58,14 @@ public final class TipListBuffer {
     return true;
   }
 
-  /** Returns the received tips, sorted and without duplicates, and clears the buffer. */
-  List<TipItem> takeAll() {
+  /** Returns the received tips, sorted and without duplicates. */
+  List<TipItem> sortedTips() {
     TreeSet<TipItem> all = new TreeSet<>();
     for (PackedItems part : parts) {
       for (int i = 0; i < part.size(); i++) {
         all.add(part.tip(i));
       }
     }
-    clear();
     return List.copyOf(all);
   }
 

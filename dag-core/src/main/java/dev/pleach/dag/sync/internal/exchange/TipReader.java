@@ -83,9 +83,8 @@ public final class TipReader {
     return decoding.map(done -> (long) done.decoder.differences().size());
   }
 
-  /** Reads the body of a DOC_OPEN. */
+  /** Reads the body of a DOC_OPEN. The reader must be new or cleared. */
   Outcome readOpen(DocumentView view, OpenBody body) {
-    clear();
     if (body instanceof OpenBody.Listed listed) {
       return readList(listed.tips(), listed.last());
     } else if (body instanceof OpenBody.Sketched sketched) {
@@ -99,7 +98,7 @@ public final class TipReader {
     if (!collected.add(tips)) {
       return new Outcome.OverQuota();
     }
-    return isLast ? new Outcome.Success(collected.takeAll()) : new Outcome.Waiting();
+    return isLast ? new Outcome.Success(collected.sortedTips()) : new Outcome.Waiting();
   }
 
   private static TreeSet<TipItem> itemsOf(List<Tip> tips) {
@@ -109,9 +108,7 @@ public final class TipReader {
   }
 
   private Outcome readSketch(DocumentView view, OpenBody.Sketched body) {
-    Optional<Symbols> symbols =
-        Symbols.parse(SketchKind.TIPS, 0, body.count(), body.symbols())
-            .filter(read -> read.count() > 0);
+    Optional<Symbols> symbols = Symbols.parse(SketchKind.TIPS, 0, body.count(), body.symbols());
     SketchDecoding begun = new SketchDecoding(view, body);
     if (symbols.isEmpty() || !begun.begin()) {
       return new Outcome.Undecodable(body.count());
