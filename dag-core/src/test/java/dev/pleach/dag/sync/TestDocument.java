@@ -34,7 +34,7 @@ public final class TestDocument implements DocumentView {
   /** The number of block reads. */
   int reads;
 
-  TestDocument(DocumentName name) {
+  public TestDocument(DocumentName name) {
     this.name = name;
     this.id = name.documentId();
   }
@@ -102,12 +102,12 @@ public final class TestDocument implements DocumentView {
     return descendants;
   }
 
-  Set<Cid> cids() {
+  public Set<Cid> cids() {
     return blocks.keySet();
   }
 
   /** Replaces a block with its stub. */
-  void purge(Cid cid) {
+  public void purge(Cid cid) {
     blocks.put(cid, MessageSamples.stubOf(blocks.get(cid)));
   }
 
@@ -115,7 +115,7 @@ public final class TestDocument implements DocumentView {
     return pending.size();
   }
 
-  void add(SignedBlock signed) {
+  public void add(SignedBlock signed) {
     Block block = signed.block();
     if (!block.links().stream().allMatch(blocks::containsKey)) {
       throw new IllegalStateException("the block depends on a missing block");

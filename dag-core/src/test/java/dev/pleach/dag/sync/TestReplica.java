@@ -320,7 +320,7 @@ public final class TestReplica implements ReplicaView {
     }
 
     /** Removes a document. The replica accepts and drops later blocks of the document. */
-    void erase(DocumentId document) {
+    public void erase(DocumentId document) {
       if (documents.containsKey(document)) {
         digest = digest.minus(digests.of(stateOf(document)));
       }

@@ -5,23 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.history.internal.bytes.Column;
 import dev.pleach.dag.sketch.SketchKey;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.SymbolStream;
-import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.MessageSamples;
 import dev.pleach.dag.sync.OpenBody;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.TipItem;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
@@ -113,43 +106,5 @@ class TipReaderTest {
         .map(digest -> new Tip(AuthorId.of(digest.bytes()), 1, Cid.ofBlock(digest)))
         .sorted()
         .toList();
-  }
-
-  /** A stub document that has only tips. */
-  private record TipsOnlyDocument(List<Tip> tips) implements DocumentView {
-    @Override
-    public DocumentId id() {
-      return MessageSamples.DOC;
-    }
-
-    @Override
-    public DocumentName name() {
-      return MessageSamples.NAME;
-    }
-
-    @Override
-    public Frontier heads() {
-      return Frontier.of(List.of(tips.get(0).cid()));
-    }
-
-    @Override
-    public long blockCount() {
-      return tips.size();
-    }
-
-    @Override
-    public boolean known(Cid cid) {
-      return false;
-    }
-
-    @Override
-    public List<Cid> at(AuthorId author, long seq) {
-      return List.of();
-    }
-
-    @Override
-    public Optional<SignedBlock> block(Cid cid) {
-      return Optional.empty();
-    }
   }
 }

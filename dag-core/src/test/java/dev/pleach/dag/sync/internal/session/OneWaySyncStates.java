@@ -1,0 +1,15 @@
+package dev.pleach.dag.sync.internal.session;
+
+import dev.pleach.dag.sync.Flow;
+import dev.pleach.dag.sync.ScopeMemory;
+import java.util.function.Supplier;
+
+/** Creates the one-way sync state of a scope for the tests of other packages. */
+public final class OneWaySyncStates {
+  private OneWaySyncStates() {}
+
+  /** Returns the state for a peer that does not support one-way sync. */
+  public static OneWaySyncState of(Supplier<Flow> flow, ScopeMemory memory) {
+    return new OneWaySyncState(flow, () -> false, memory);
+  }
+}
