@@ -1,0 +1,1 @@
+"""Reads saved Pleach documents. The package follows docs/spec, and shares no code with Pleach."""
