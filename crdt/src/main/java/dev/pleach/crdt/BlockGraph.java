@@ -9,6 +9,7 @@ import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.dag.history.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,6 +42,9 @@ final class BlockGraph {
   private final ChainTips tips;
   private final RecentSnapshots snapshots = new RecentSnapshots();
 
+  /** The number of events from a trusted checkpoint, most of whose CIDs are not in memory. */
+  private int restoredCount;
+
   BlockGraph(DocumentName name) {
     this(name, BlockHistory::new);
   }
@@ -64,6 +68,7 @@ final class BlockGraph {
     signatures = original.signatures.copy();
     proofs.addAll(original.proofs);
     tips = original.tips.copy();
+    restoredCount = original.restoredCount;
     state.advance(events, events.size());
   }
 
@@ -77,6 +82,7 @@ final class BlockGraph {
     transfer(
         StateCodec.reader(pages.read(pages.pages.size() - 1L), StatePages.PAGE_LENGTH, pages),
         file.segments());
+    restoredCount = events.size();
   }
 
   /**
@@ -154,6 +160,10 @@ final class BlockGraph {
   void advance() {
     state.advance(events, state.eventCount());
     events.releaseOps();
+  }
+
+  void reusePack(HistorySegment stored) {
+    history.reusePack(stored);
   }
 
   /** Releases the old blocks that were decoded for links. */
@@ -288,13 +298,26 @@ final class BlockGraph {
     return events.outsidePastOf(known, tips.heads().stream().map(ChainTips.End::event).toList());
   }
 
-  DocumentUpdates all() {
-    return since(0);
-  }
-
   /** Returns the blocks of an event and of all later events. */
   DocumentUpdates since(int firstEvent) {
     return updatesOf(IntStream.range(firstEvent, events.size()).toArray());
+  }
+
+  /** Returns the encoding of {@link #all}. Blocks whose CIDs are in memory are not hashed again. */
+  byte[] encodeAll() {
+    if (!proofs.isEmpty()) {
+      return all().encode();
+    }
+    BlockColumns.Writer writer = new BlockColumns.Writer(documentId);
+    for (HistorySegment segment : history.segments()) {
+      segment.writeTo(
+          writer, segment.firstEvent < restoredCount ? null : events::id, signatures::of);
+    }
+    return DocumentUpdates.encode(name, writer);
+  }
+
+  private DocumentUpdates all() {
+    return since(0);
   }
 
   private DocumentUpdates updatesOf(int[] selected) {

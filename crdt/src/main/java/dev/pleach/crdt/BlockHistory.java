@@ -71,6 +71,13 @@ final class BlockHistory {
     recentBytes += block.length();
   }
 
+  /** Offers a {@linkplain HistorySegment#reusePack pack} to the last complete segment. */
+  void reusePack(HistorySegment stored) {
+    if (!segments.isEmpty()) {
+      segments.get(segments.size() - 1).reusePack(stored);
+    }
+  }
+
   Block get(int event) {
     if (event >= firstRecent) {
       return recent.get(event - firstRecent);

@@ -9,9 +9,12 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.dag.history.DocumentUpdates;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies and merges a whole history block by block, so that its blocks are never all in memory.
@@ -30,19 +33,30 @@ final class HistoryLoader implements BlockColumns.Receiver {
 
   private final List<Block> proofs = new ArrayList<>();
 
-  private HistoryLoader(DocumentUpdates.Header header) {
+  /** The segments of a checkpoint whose packs have not yet been offered to the graph. */
+  private final Queue<HistorySegment> stored;
+
+  private @Nullable Block previous;
+
+  private HistoryLoader(DocumentUpdates.Header header, List<HistorySegment> segments) {
     if (header.blockCount() == 0 || header.name().rootType() != ContainerType.MAP.number()) {
       throw incomplete();
     }
     graph = new BlockGraph(header.name());
     blockCount = header.blockCount();
+    stored = new ArrayDeque<>(segments);
   }
 
   /** Implements {@link LocalDocument#load}. */
   static BlockGraph load(byte[] saved) {
     HistoryLoader[] loader = new HistoryLoader[1];
     try {
-      UpdateValidator.read(saved, header -> loader[0] = new HistoryLoader(header));
+      if (CheckpointFile.isEncoded(saved)) {
+        CheckpointFile file = CheckpointFile.decode(saved);
+        file.readHistory(header -> loader[0] = new HistoryLoader(header, file.segments()));
+      } else {
+        UpdateValidator.read(saved, header -> loader[0] = new HistoryLoader(header, List.of()));
+      }
       loader[0].verifier.finish();
     } catch (MalformedException e) {
       throw UpdateValidator.invalid(String.valueOf(e.getMessage()));
@@ -78,9 +92,7 @@ final class HistoryLoader implements BlockColumns.Receiver {
       graph.addProof(signed);
       return;
     }
-    Optional<Rejection> rejection =
-        BlockStructure.check(
-            signed.block(), link -> graph.find(link).orElseThrow(HistoryLoader::incomplete));
+    Optional<Rejection> rejection = BlockStructure.check(signed.block(), this::linkedBlock);
     if (rejection.isPresent()) {
       throw UpdateValidator.invalid(rejection.get().reason());
     }
@@ -90,7 +102,27 @@ final class HistoryLoader implements BlockColumns.Receiver {
     } else if (events.size() % BATCH_EVENTS == 0) {
       graph.advance();
     }
-    events.add(graph.append(signed));
+    int event = graph.append(signed);
+    // After a repeated block, the events differ from the positions in the file.
+    if (event == events.size()) {
+      offerPackBefore(event);
+    }
+    events.add(event);
+    previous = signed.block();
+  }
+
+  private Block linkedBlock(Cid link) {
+    return previous != null && previous.cid().equals(link)
+        ? previous
+        : graph.find(link).orElseThrow(HistoryLoader::incomplete);
+  }
+
+  /** The graph completes a segment when the first block of the next segment arrives. */
+  private void offerPackBefore(int event) {
+    HistorySegment next = stored.peek();
+    if (next != null && next.firstEvent + next.count <= event) {
+      graph.reusePack(stored.remove());
+    }
   }
 
   @Override

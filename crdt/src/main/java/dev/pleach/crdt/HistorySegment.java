@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.history.BlockColumns;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,43 @@ final class HistorySegment {
       pack = bytes;
     }
     return bytes;
+  }
+
+  /**
+   * Takes the pack of a segment from a file, so that the blocks need not be encoded again. Does
+   * nothing if that segment has another range, or if its pack has signatures, which nobody has
+   * verified.
+   *
+   * @param stored a segment whose decoded blocks became the events of its range
+   */
+  void reusePack(HistorySegment stored) {
+    if (stored.firstEvent == firstEvent
+        && stored.count == count
+        && !BlockColumns.hasSignatures(stored.pack())) {
+      pack = stored.pack();
+    }
+  }
+
+  /**
+   * Appends the blocks to a writer.
+   *
+   * @param cids returns the CID of an event; null if the CIDs must be computed
+   */
+  void writeTo(
+      BlockColumns.Writer writer,
+      @Nullable IntFunction<Cid> cids,
+      IntFunction<Optional<Signature>> signatures) {
+    List<Block> retained = blocks;
+    if (retained == null) {
+      writer.addAll(
+          pack(),
+          cids == null ? null : i -> cids.apply(firstEvent + i),
+          i -> signatures.apply(firstEvent + i));
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      writer.add(new SignedBlock(retained.get(i), signatures.apply(firstEvent + i)));
+    }
   }
 
   /** Keeps only the pack in memory. */

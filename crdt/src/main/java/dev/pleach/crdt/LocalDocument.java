@@ -398,7 +398,7 @@ public final class LocalDocument {
    * saves.
    */
   public byte[] save() {
-    return exportedGraph().all().encode();
+    return exportedGraph().encodeAll();
   }
 
   /**

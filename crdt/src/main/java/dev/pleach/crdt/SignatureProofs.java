@@ -49,6 +49,10 @@ final class SignatureProofs {
     return selected.subList(retained.size(), selected.size());
   }
 
+  boolean isEmpty() {
+    return proofs.isEmpty();
+  }
+
   void addAll(SignatureProofs other) {
     proofs.putAll(other.proofs);
   }

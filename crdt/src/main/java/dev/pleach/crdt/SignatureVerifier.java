@@ -29,19 +29,43 @@ final class SignatureVerifier {
   private final Map<Cid, Waiting> waiting = new HashMap<>();
 
   /**
+   * Unsigned blocks that each continue the chain of the block before. Most blocks of a long history
+   * only pass through this list, which needs no lookups. The list is empty unless {@link #waiting}
+   * is empty.
+   */
+  private final List<Block> run = new ArrayList<>();
+
+  /**
    * Receives the next block. Each signature is verified, because each may be passed on to a peer.
    */
   void add(SignedBlock signed) {
     DocumentUpdates.requirePlain(signed.block());
-    if (signed.signature().isEmpty()) {
-      waiting.put(signed.block().cid(), new Waiting(signed.block()));
-      return;
+    Block block = signed.block();
+    if (!run.isEmpty()
+        && (run.size() > SignedBlock.UNSIGNED_MAX || !follows(block, run.get(run.size() - 1)))) {
+      endRun();
     }
-    if (!signed.isVerified()) {
-      throw unsigned(signed.block());
+    if (signed.signature().isPresent()) {
+      if (!signed.isVerified()) {
+        throw unsigned(block);
+      }
+      run.clear();
+      authenticateBefore(block);
+    } else if (waiting.isEmpty()) {
+      run.add(block);
+    } else {
+      waiting.put(block.cid(), new Waiting(block));
     }
+  }
+
+  private void endRun() {
+    run.forEach(block -> waiting.put(block.cid(), new Waiting(block)));
+    run.clear();
+  }
+
+  private void authenticateBefore(Block signed) {
     List<Waiting> covered = new ArrayList<>();
-    Waiting previous = predecessorOf(signed.block());
+    Waiting previous = predecessorOf(signed);
     while (previous != null && covered.size() < SignedBlock.UNSIGNED_MAX) {
       previous.isAuthenticated = true;
       covered.add(previous);
@@ -55,15 +79,18 @@ final class SignatureVerifier {
 
   private @Nullable Waiting predecessorOf(Block block) {
     Waiting back = block.back().isEmpty() ? null : waiting.get(block.back().get());
-    return back != null
-            && back.block.author().equals(block.author())
-            && back.block.seq() == block.seq() - 1
-        ? back
-        : null;
+    return back != null && follows(block, back.block) ? back : null;
+  }
+
+  private static boolean follows(Block block, Block earlier) {
+    return earlier.seq() == block.seq() - 1
+        && earlier.cid().equals(block.back().orElse(null))
+        && earlier.author().equals(block.author());
   }
 
   /** Must be called after the last block. */
   void finish() {
+    endRun();
     for (Waiting one : waiting.values()) {
       if (!one.isAuthenticated) {
         throw unsigned(one.block);

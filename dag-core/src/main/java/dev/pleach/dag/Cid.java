@@ -140,7 +140,7 @@ public final class Cid implements Comparable<Cid>, JsonConvertible {
 
   @Override
   public int compareTo(Cid other) {
-    return Backports.compareUnsigned(bytes, other.bytes);
+    return bytes == other.bytes ? 0 : Backports.compareUnsigned(bytes, other.bytes);
   }
 
   @Override

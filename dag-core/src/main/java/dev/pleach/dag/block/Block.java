@@ -4,6 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import java.util.ArrayList;
@@ -229,6 +230,17 @@ public final class Block {
           "a block of " + bytes.length + " bytes; at most " + BYTES_MAX + " are allowed");
     }
     return new Block(fields, bytes);
+  }
+
+  /**
+   * Rebuilds a block without hashing it. The caller must have computed the CID from the same
+   * fields, so neither may come from untrusted input.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static Block withKnownCid(BlockFields fields, Cid cid) {
+    return new Block(fields, cid, BlockCodec.length(fields), false);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.history.internal.bytes.Column;
 import dev.pleach.dag.history.internal.bytes.RawDeflate;
 import dev.pleach.dag.history.internal.bytes.RepeatCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the blocks of one document in a compact columnar format. Fields of the same kind are
@@ -54,6 +56,9 @@ public final class BlockColumns {
   /** The marker that precedes the length if long repeats were removed from the columns. */
   private static final int WITHOUT_REPEATS = -1;
 
+  /** The encoding of an empty list does not depend on the document. */
+  private static final DocumentId ANY_DOCUMENT = DocumentId.of(new byte[32]);
+
   private BlockColumns() {}
 
   /**
@@ -76,26 +81,97 @@ public final class BlockColumns {
   }
 
   private static byte[] write(List<SignedBlock> blocks, boolean isQuick) {
-    byte[] columns = ColumnsWriter.write(blocks.stream().map(SignedBlock::block).toList());
-    if (columns.length > RAW_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "blocks of "
-              + columns.length
-              + " bytes, at most "
-              + RAW_BYTES_MAX
-              + " can be encoded together");
+    Writer writer = new Writer(blocks.isEmpty() ? ANY_DOCUMENT : blocks.get(0).block().document());
+    blocks.forEach(writer::add);
+    return writer.finish(isQuick);
+  }
+
+  /**
+   * Encodes the blocks of one document step by step, with the result of {@link #write}. Not
+   * thread-safe.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static final class Writer {
+    private final ColumnsWriter columns;
+    private final MessageDigest hash = newHash();
+    private final Column signatures = new Column();
+    private int count;
+
+    /** Creates a writer without blocks. */
+    public Writer(DocumentId document) {
+      columns = new ColumnsWriter(document);
     }
-    byte[] deflated = deflate(columns, blocks.size(), isQuick);
-    int signed = (int) blocks.stream().filter(block -> block.signature().isPresent()).count();
-    int length = CHECKSUM_BYTES + 4 + signed * SIGNATURE_ENTRY_BYTES + deflated.length;
-    ByteBuffer out = ByteBuffer.allocate(length).put(checksum(blocks)).putInt(signed);
-    for (int i = 0; i < blocks.size(); i++) {
-      Optional<Signature> signature = blocks.get(i).signature();
-      if (signature.isPresent()) {
-        out.putInt(i).put(signature.get().bytes());
+
+    /** Appends a block. */
+    public void add(SignedBlock signed) {
+      columns.add(signed.block());
+      addSignature(signed);
+    }
+
+    /**
+     * Appends encoded blocks, which is faster than decoding them and adding each block.
+     *
+     * @param encoded an earlier result of this class, whose signatures are ignored
+     * @param cids returns the CID of a block by its index in {@code encoded}. The CIDs are trusted,
+     *     and no block may be a stub. If null, the blocks are hashed and the checksum is verified.
+     * @param signatureOf returns the signature of a block by its index in {@code encoded}
+     * @throws MalformedException if the bytes are corrupt
+     */
+    public void addAll(
+        byte[] encoded,
+        @Nullable IntFunction<Cid> cids,
+        IntFunction<Optional<Signature>> signatureOf) {
+      Parts parts = Parts.of(encoded);
+      List<Block> blocks = columns.addAll(parts.columns(), cids);
+      if (cids == null) {
+        MessageDigest stored = newHash();
+        blocks.forEach(
+            withSignatures(Receiver.into(new ArrayList<>()), parts.signatures(), stored)::add);
+        parts.verify(stored);
+      }
+      for (int i = 0; i < blocks.size(); i++) {
+        addSignature(new SignedBlock(blocks.get(i), signatureOf.apply(i)));
       }
     }
-    return out.put(deflated).array();
+
+    private void addSignature(SignedBlock signed) {
+      update(hash, signed);
+      if (signed.signature().isPresent()) {
+        signatures.put(
+            ByteBuffer.allocate(SIGNATURE_ENTRY_BYTES)
+                .putInt(count)
+                .put(signed.signature().get().bytes())
+                .array());
+      }
+      count++;
+    }
+
+    /** Returns the encoded blocks. The writer must not be used afterwards. */
+    byte[] finish(boolean isQuick) {
+      byte[] raw = columns.toBytes();
+      if (raw.length > RAW_BYTES_MAX) {
+        throw new IllegalArgumentException(
+            "blocks of "
+                + raw.length
+                + " bytes, at most "
+                + RAW_BYTES_MAX
+                + " can be encoded together");
+      }
+      byte[] deflated = deflate(raw, count, isQuick);
+      return ByteBuffer.allocate(CHECKSUM_BYTES + 4 + signatures.remaining() + deflated.length)
+          .put(hash.digest(), 0, CHECKSUM_BYTES)
+          .putInt(signatures.remaining() / SIGNATURE_ENTRY_BYTES)
+          .put(signatures.toBytes())
+          .put(deflated)
+          .array();
+    }
+  }
+
+  /** Returns true if well-formed encoded blocks contain a signature. */
+  public static boolean hasSignatures(byte[] encoded) {
+    return ByteBuffer.wrap(encoded).getInt(CHECKSUM_BYTES) != 0;
   }
 
   /** Returns the deflated columns, preceded by their inflated length. */
@@ -178,19 +254,34 @@ public final class BlockColumns {
 
   /** Decodes like {@link #read(DocumentId, byte[])}. The function gets the number of blocks. */
   static void read(DocumentId document, byte[] columns, IntFunction<Receiver> receiver) {
-    ByteBuffer in = ByteBuffer.wrap(columns);
-    byte[] storedChecksum = readBytes(in, CHECKSUM_BYTES);
-    int signed = readInt(in, (in.remaining() - 4) / SIGNATURE_ENTRY_BYTES);
-    ByteBuffer signatures = ByteBuffer.wrap(readBytes(in, signed * SIGNATURE_ENTRY_BYTES));
-    byte[] raw = inflate(in);
+    Parts parts = Parts.of(columns);
     MessageDigest hash = newHash();
     ColumnsReader.read(
-        document, raw, count -> withSignatures(receiver.apply(count), signatures, hash));
-    if (signatures.hasRemaining()) {
-      throw new MalformedException("a signature of block " + signatures.getInt() + " is misplaced");
+        document,
+        parts.columns(),
+        count -> withSignatures(receiver.apply(count), parts.signatures(), hash));
+    parts.verify(hash);
+  }
+
+  /** The parts of encoded blocks, with the columns inflated. */
+  private record Parts(byte[] checksum, ByteBuffer signatures, byte[] columns) {
+    static Parts of(byte[] encoded) {
+      ByteBuffer in = ByteBuffer.wrap(encoded);
+      byte[] checksum = readBytes(in, CHECKSUM_BYTES);
+      int signed = readInt(in, (in.remaining() - 4) / SIGNATURE_ENTRY_BYTES);
+      ByteBuffer signatures = ByteBuffer.wrap(readBytes(in, signed * SIGNATURE_ENTRY_BYTES));
+      return new Parts(checksum, signatures, inflate(in));
     }
-    if (!Arrays.equals(storedChecksum, Arrays.copyOf(hash.digest(), CHECKSUM_BYTES))) {
-      throw new MalformedException("the blocks are not those that were written");
+
+    /** Must be called after all blocks have taken their signatures and have updated the hash. */
+    void verify(MessageDigest hash) {
+      if (signatures.hasRemaining()) {
+        throw new MalformedException(
+            "a signature of block " + signatures.getInt() + " is misplaced");
+      }
+      if (!Arrays.equals(checksum, Arrays.copyOf(hash.digest(), CHECKSUM_BYTES))) {
+        throw new MalformedException("the blocks are not those that were written");
+      }
     }
   }
 
@@ -242,12 +333,6 @@ public final class BlockColumns {
         return receiver.cid(index);
       }
     };
-  }
-
-  private static byte[] checksum(List<SignedBlock> blocks) {
-    MessageDigest hash = newHash();
-    blocks.forEach(signed -> update(hash, signed));
-    return Arrays.copyOf(hash.digest(), CHECKSUM_BYTES);
   }
 
   private static void update(

@@ -54,20 +54,30 @@ public record DocumentUpdates(
     return new DocumentUpdates(name, blocks).encode();
   }
 
+  /** Encodes the blocks of a writer as updates without proofs. */
+  public static byte[] encode(DocumentName name, BlockColumns.Writer blocks) {
+    return encode(new Envelope(name, blocks.finish(false), 0));
+  }
+
   /** Encodes these updates. */
   public byte[] encode() {
-    byte[] columns = BlockColumns.write(withProofs());
+    return encode(new Envelope(name, BlockColumns.write(withProofs()), proofs.size()));
+  }
+
+  private static byte[] encode(Envelope envelope) {
+    DocumentName name = envelope.name();
+    byte[] columns = envelope.columns();
     return CborWriter.write(
         columns.length + 128,
         out -> {
-          out.startList(proofs.isEmpty() ? 5 : 6)
+          out.startList(envelope.proofCount() == 0 ? 5 : 6)
               .text(FORMAT)
               .bytes(name.scope().bytes())
               .bytes(name.idHash().bytes())
               .int64(name.rootType())
               .bytes(columns);
-          if (!proofs.isEmpty()) {
-            out.int64(proofs.size());
+          if (envelope.proofCount() > 0) {
+            out.int64(envelope.proofCount());
           }
           out.endList();
         });

@@ -119,6 +119,58 @@ class BlockColumnsTest {
         .hasMessageContaining(other.cid().toString());
   }
 
+  // ---- appending encoded blocks ----
+
+  @Property(tries = 500)
+  void addAll_anyDivisionOfASequence_equalsWrite(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<SignedBlock> all = withPayloadLinks(RandomBlockSequences.generate(random), random);
+    BlockColumns.Writer writer = new BlockColumns.Writer(RandomBlockSequences.DOCUMENT);
+    for (int from = 0; from < all.size(); ) {
+      List<SignedBlock> part = all.subList(from, from + random.nextInt(all.size() - from + 1));
+      switch (random.nextInt(3)) {
+        case 0 -> part.forEach(writer::add);
+        case 1 -> writer.addAll(BlockColumns.write(part), null, i -> part.get(i).signature());
+        default ->
+            writer.addAll(
+                BlockColumns.writeQuickly(part),
+                i -> part.get(i).block().cid(),
+                i -> part.get(i).signature());
+      }
+      from += part.size();
+    }
+    assertThat(writer.finish(false)).isEqualTo(BlockColumns.write(all));
+  }
+
+  /** Appends blocks whose payloads end with the digest of an earlier block. */
+  private static List<SignedBlock> withPayloadLinks(List<SignedBlock> start, Random random) {
+    List<SignedBlock> all = new ArrayList<>(start);
+    for (int i = start.isEmpty() ? 0 : random.nextInt(8); i > 0; i--) {
+      Block back = all.get(all.size() - 1).block();
+      if (back.height() < Block.COUNT_MAX && back.nextLamport() <= Block.COUNT_MAX) {
+        String linked = all.get(random.nextInt(all.size())).block().cid().digest().hex();
+        byte[] payload =
+            HexFormat.of()
+                .parseHex("00010202340202010000040105000002418000070064747265650c20" + linked);
+        all.add(
+            new SignedBlock(
+                Block.append(
+                    back.author(), back.document(), Optional.of(back), List.of(), 1, payload),
+                Optional.empty()));
+      }
+    }
+    return all;
+  }
+
+  @Test
+  void addAll_withoutCids_verifiesTheChecksum() {
+    BlockColumns.Writer writer = new BlockColumns.Writer(RandomBlockSequences.document(2));
+    assertThatThrownBy(
+            () -> writer.addAll(BlockColumns.write(chain(3)), null, i -> Optional.empty()))
+        .isInstanceOf(MalformedException.class)
+        .hasMessageContaining("not those that were written");
+  }
+
   // ---- corruption ----
 
   @Test

@@ -70,8 +70,8 @@ final class CidList {
     for (; compactedEnd + PAGE_LENGTH < size(); compactedEnd += PAGE_LENGTH) {
       byte[] page = new byte[PAGE_LENGTH * DIGEST_BYTES];
       for (int i = 0; i < PAGE_LENGTH; i++) {
-        byte[] digest = objects.get(compactedEnd + i).digest().bytes();
-        System.arraycopy(digest, 0, page, i * DIGEST_BYTES, DIGEST_BYTES);
+        byte[] cid = objects.get(compactedEnd + i).bytes();
+        System.arraycopy(cid, Cid.BLOCK_BYTES - DIGEST_BYTES, page, i * DIGEST_BYTES, DIGEST_BYTES);
       }
       objects.releasePage(digestPages.size());
       digestPages.add(page);

@@ -13,6 +13,9 @@ import java.util.Arrays;
 public final class Column {
   private static final int UVARINT_BYTES_MAX = 9;
 
+  /** A loop copies this many bytes faster than {@link System#arraycopy}. */
+  private static final int SHORT_BYTES = 8;
+
   /** Cached single-character ASCII strings, because most text is typed one character at a time. */
   private static final String[] ASCII_STRINGS = new String[128];
 
@@ -71,6 +74,24 @@ public final class Column {
     ensureCapacity(more.remaining());
     System.arraycopy(more.bytes, more.position, bytes, end, more.remaining());
     end += more.remaining();
+  }
+
+  /** Appends the number of unread bytes of another column, followed by these bytes. */
+  public void putSized(Column more) {
+    int length = more.remaining();
+    if (length > SHORT_BYTES) {
+      putNumber(length);
+      put(more);
+      return;
+    }
+    ensureCapacity(1 + length);
+    byte[] target = bytes;
+    int at = end;
+    target[at++] = (byte) length;
+    for (int i = more.position; i < more.end; i++) {
+      target[at++] = more.bytes[i];
+    }
+    end = at;
   }
 
   /** Appends a uvarint. The value must not be negative. */
@@ -134,6 +155,11 @@ public final class Column {
 
   public boolean isFullyRead() {
     return position == end;
+  }
+
+  /** Treats all written bytes as read. */
+  public void skipAll() {
+    position = end;
   }
 
   public int next() {

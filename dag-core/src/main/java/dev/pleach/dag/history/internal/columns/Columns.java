@@ -104,6 +104,13 @@ final class Columns {
     }
   }
 
+  /** Treats all written bytes as read. */
+  void skipAll() {
+    for (Column column : all) {
+      column.skipAll();
+    }
+  }
+
   boolean isFullyRead() {
     for (Column column : all) {
       if (!column.isFullyRead()) {

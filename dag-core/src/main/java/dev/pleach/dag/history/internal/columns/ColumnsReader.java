@@ -70,6 +70,7 @@ public final class ColumnsReader {
   private long position;
   private long height;
   private long lamport;
+  private boolean isVerbatim;
 
   ColumnsReader(
       DocumentId document, Columns columns, LinkCodec links, @Nullable PayloadColumns payloads) {
@@ -122,15 +123,20 @@ public final class ColumnsReader {
   }
 
   void readAll(int blocksMax) {
-    while (!columns.flags.isFullyRead()) {
+    while (hasNext()) {
       if (links.size() == blocksMax) {
         throw new MalformedException("more than " + blocksMax + " records");
       }
       accept(read(null));
     }
-    if (!columns.isFullyRead()) {
+  }
+
+  /** Returns true if a block follows. Throws if only other bytes follow. */
+  boolean hasNext() {
+    if (columns.flags.isFullyRead() && !columns.isFullyRead()) {
       throw new MalformedException("unread bytes in the columns after the last block");
     }
+    return !columns.flags.isFullyRead();
   }
 
   /**
@@ -140,7 +146,20 @@ public final class ColumnsReader {
    * @param expected a block that is returned without hashing if it has the decoded fields
    */
   Block read(@Nullable Block expected) {
+    BlockFields fields = readFields();
+    try {
+      return expected != null && hasFields(expected, fields)
+          ? expected
+          : Block.of(fields).resolveStub();
+    } catch (IllegalArgumentException e) {
+      throw invalid(e);
+    }
+  }
+
+  /** Works like {@link #read}, but returns only the fields of the block. */
+  BlockFields readFields() {
     int flags = columns.flags.next();
+    isVerbatim = (flags & VERBATIM) != 0;
     if (columns.isRowLayout && flags > FLAGS_IN_ROW) {
       throw new MalformedException("flags " + flags);
     }
@@ -162,13 +181,19 @@ public final class ColumnsReader {
     }
     List<Cid> parents = (flags & PARENTS) != 0 ? readLinks(this::readParent) : List.of();
     try {
-      BlockFields fields = readFields(flags, blockAuthor, seq, back, parents);
-      return expected != null && hasFields(expected, fields)
-          ? expected
-          : Block.of(fields).resolveStub();
+      return readRest(flags, blockAuthor, seq, back, parents);
     } catch (IllegalArgumentException e) {
-      throw new MalformedException("invalid block: " + e.getMessage());
+      throw invalid(e);
     }
+  }
+
+  private static MalformedException invalid(IllegalArgumentException cause) {
+    return new MalformedException("invalid block: " + cause.getMessage());
+  }
+
+  /** Returns true if the payload of the block that was just read is not split into columns. */
+  boolean isVerbatim() {
+    return isVerbatim;
   }
 
   private static boolean hasFields(Block block, BlockFields fields) {
@@ -192,12 +217,16 @@ public final class ColumnsReader {
    * state of its author.
    */
   AuthorState accept(Block block) {
-    AuthorState blockAuthor = Objects.requireNonNull(author);
+    return accept(block, Objects.requireNonNull(author), position);
+  }
+
+  /** Accepts a block that the writer has not read back. */
+  AuthorState accept(Block block, AuthorState blockAuthor, long nextPosition) {
     if (blockAuthor.row == authors.size()) {
       authors.add(blockAuthor);
     }
     blockAuthor.latestBlock = block;
-    blockAuthor.position = position;
+    blockAuthor.position = nextPosition;
     lastAuthor = blockAuthor;
     links.add(block);
     return blockAuthor;
@@ -216,7 +245,7 @@ public final class ColumnsReader {
         : new AuthorState(AuthorId.of(columns.ids.take(LinkCodec.DIGEST_BYTES)), row);
   }
 
-  private BlockFields readFields(
+  private BlockFields readRest(
       int flags, AuthorState blockAuthor, long seq, Optional<Cid> back, List<Cid> parents) {
     List<Cid> authority =
         (flags & AUTHORITY) == 0
@@ -229,7 +258,7 @@ public final class ColumnsReader {
       lamport = columns.numbers.number(Block.COUNT_MAX);
     }
     byte[] payload;
-    if (payloads == null || (flags & VERBATIM) != 0) {
+    if (payloads == null || isVerbatim) {
       payload = columns.payloads.take(columns.sizes.count(Block.PAYLOAD_BYTES_MAX));
       position = blockAuthor.position;
     } else {

@@ -92,6 +92,10 @@ final class OpRuns {
     RunLengthCodec.read(parts[3], false, lengths, lengthCount);
   }
 
+  boolean hasPosition() {
+    return positionCount > 0;
+  }
+
   void write(Columns out, long predictedPosition) {
     out.runs.putNumber(count);
     for (int i = 0; i < count; i++) {

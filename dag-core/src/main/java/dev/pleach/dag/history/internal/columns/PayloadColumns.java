@@ -26,6 +26,12 @@ final class PayloadColumns {
   private final Column blocks = new Column();
   private final Column[] runColumns = {new Column(), new Column(), new Column(), new Column()};
 
+  /** The parts of the payload that was last read, which start with the run columns. */
+  private final Column[] readParts = Arrays.copyOf(runColumns, COUNT);
+
+  /** The predicted position after the payload that was last read. */
+  private long nextPosition;
+
   PayloadColumns(Columns columns, LinkCodec links) {
     this.columns = columns;
     this.links = links;
@@ -63,6 +69,29 @@ final class PayloadColumns {
     }
     runs.readPayload(count, parts);
     runs.write(columns, predictedPosition);
+    writeParts(parts);
+  }
+
+  /**
+   * Writes the payload that another instance has just read, with the result of {@link #write}.
+   *
+   * @return the predicted position of the first op of the next payload
+   */
+  long copy(PayloadColumns source, long predictedPosition) {
+    if (source.runs.count() == 0) {
+      columns.runs.putNumber(0);
+      return predictedPosition;
+    }
+    source.runs.write(columns, predictedPosition);
+    if (source.runs.shortForm() != 0) {
+      columns.text.put(source.readParts[TEXT]);
+    } else {
+      writeParts(source.readParts);
+    }
+    return source.runs.hasPosition() ? source.nextPosition : predictedPosition;
+  }
+
+  private void writeParts(Column[] parts) {
     writeSized(parts[REFERENCES], columns.references);
     writeSized(parts[VALUES], columns.values);
     writeSized(parts[CONTAINERS], columns.tables);
@@ -86,20 +115,21 @@ final class PayloadColumns {
    * @return the predicted position of the first op of the next payload
    */
   long read(int ops, long predictedPosition) {
-    long next = runs.read(columns, ops, predictedPosition);
+    nextPosition = runs.read(columns, ops, predictedPosition);
     payload.clear();
     if (runs.count() == 0) {
-      return next;
+      return nextPosition;
     }
+    readParts[TEXT] = columns.text.characters(runs.characters());
     int form = runs.shortForm();
     payload.put(form);
     if (form != 0) {
       payload.putNumber(runs.firstPosition());
-      payload.put(columns.text.characters(runs.characters()));
+      payload.put(readParts[TEXT]);
     } else {
       readColumns();
     }
-    return next;
+    return nextPosition;
   }
 
   byte[] payload() {
@@ -108,7 +138,7 @@ final class PayloadColumns {
 
   private void readColumns() {
     payload.putNumber(runs.count());
-    Column[] parts = Arrays.copyOf(runColumns, COUNT);
+    Column[] parts = readParts;
     for (Column part : runColumns) {
       part.clear();
     }
@@ -116,15 +146,13 @@ final class PayloadColumns {
     parts[REFERENCES] = columns.references.slice(columns.sizes.count(Integer.MAX_VALUE));
     parts[VALUES] = columns.values.slice(columns.sizes.count(Integer.MAX_VALUE));
     parts[CONTAINERS] = columns.tables.slice(columns.sizes.count(Integer.MAX_VALUE));
-    parts[TEXT] = columns.text.characters(runs.characters());
     parts[BLOCKS] = readBlocks(columns.sizes.count(Integer.MAX_VALUE));
     int used = COUNT;
     while (parts[used - 1].isFullyRead()) {
       used--;
     }
     for (int i = 0; i < used; i++) {
-      payload.putNumber(parts[i].remaining());
-      payload.put(parts[i]);
+      payload.putSized(parts[i]);
     }
   }
 
