@@ -24,7 +24,7 @@ def hidden_blocks(commits: Commits) -> Commits:
     """Returns the blocks that are treated as skipped (data.md, "Incarnations")."""
     with_ops = frozenset(commit for commit in commits if commit.ops)
     deletes = {commit for commit in with_ops if commit.is_delete}
-    if not any(commit.has_current_rules for commit in with_ops):
+    if not deletes or not any(commit.has_current_rules for commit in with_ops):
         return frozenset()
     overridden = overridden_deletes(commits)
     deleted = frozenset[Commit]().union(*(delete.past for delete in deletes))

@@ -185,5 +185,7 @@ def _sum(terms: list[Value]) -> Decimal:
 
 def displayed(terms: list[Value]) -> Value:
     total = _sum(terms)
-    is_int64 = all(map(is_integer, terms)) and -(2**63) <= total < 2**63
-    return int(total) if is_int64 else float(total)
+    if is_integer(exact := canonical_number(total)):
+        return exact
+    rounded = float(total)
+    return int(rounded) if rounded.is_integer() and abs(rounded) < 2**63 else rounded

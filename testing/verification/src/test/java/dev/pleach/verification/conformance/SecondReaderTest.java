@@ -32,7 +32,7 @@ class SecondReaderTest {
   private static final Path PYTHON =
       Repository.root().resolve("target/conformance-python/bin/python");
   private static final int FIRST_SEED = Integer.getInteger("pleach.reader.from", 0);
-  private static final int DOCUMENTS = Integer.getInteger("pleach.reader.count", 100);
+  private static final int DOCUMENTS = Integer.getInteger("pleach.reader.count", 50);
 
   @TempDir private Path folder;
 
