@@ -33,6 +33,46 @@ record PeersOptions(
           .filter(row -> row != Workload.REPEATED && !Workload.CORE.contains(row))
           .toArray(Workload[]::new);
 
+  private static final String DETAILS =
+      """
+        With a sequential --trace, apart replays two consecutive parts of at most 25,000
+        transactions as concurrent branches in two sections of one text. The concurrency is
+        therefore artificial, and the branches never edit the same position.
+
+        The rows time this work:
+
+          typed, fields, list  commit each edit to an empty document, and save
+          marks                commit each edit to 50,000 characters with 1,000 bold words,
+                               and save
+          told                 commit and encode each edit, starting with an empty document
+          saved                save the whole loaded text, changed since the last save
+          opened, resumed      load saved bytes, and read the text; resumed inserts a
+                               character before reading
+          forked               fork the loaded text, and read the text
+          reopened, autosaved  resumed and saved, with one's own file of a text with streamed edits
+          received             opened, with a peer's file of that text
+          live, crowd          apply one encoded update per edit, and read the text once
+          whole, repeated      apply all edits as one encoded update, and read the text
+          apart                apply a branch as bytes to the other branch, and read the text
+          filled, followed     sync two nodes: all documents at once, or single updates
+
+        The core rows run with pleach, automerge-java, loro and yjs:
+
+          batched, singly      apply 6,000 single updates with the batch import, or one by one,
+                               and read the text
+          small                open one's own files of 10,000 small documents, and read each
+          late                 apply 20 moves that are concurrent with 20,000 moves of 1,000 nodes
+          verified, imported   load a peer's streamed text from a checkpoint, or from the
+                               history, and read the text; Pleach verifies both files
+          hashed               compute only the SHA-256 digests of that history's blocks
+          exported             save that history after a change
+          sheet, board,        the retained KB of an opened, read and edited document with 20,000
+          numbers              cells, 2,000 shapes or 12,000 list elements
+
+        The rows verified, imported, hashed and exported are skipped unless --trace is given, or
+        the variable PLEACH_TRACES names a folder with automerge-paper.json.gz.
+        """;
+
   static Command.Builder declare() {
     return Command.named("peers", "Compares Pleach with other libraries through their public APIs.")
         .flag(
@@ -83,45 +123,7 @@ record PeersOptions(
         .option(
             "--out FILE", "", "writes the results as JSON, which the command compare can also read")
         .option("--plot FILE", "", "draws the results as SVG")
-        .details(
-            """
-        With a sequential --trace, apart replays two consecutive parts of at most 25,000
-        transactions as concurrent branches in two sections of one text. The concurrency is
-        therefore artificial, and the branches never edit the same position.
-
-        The rows time this work:
-
-          typed, fields, list  commit each edit to an empty document, and save
-          marks                commit each edit to 50,000 characters with 1,000 bold words,
-                               and save
-          told                 commit and encode each edit, starting with an empty document
-          saved                save the whole loaded text, changed since the last save
-          opened, resumed      load saved bytes, and read the text; resumed inserts a
-                               character before reading
-          forked               fork the loaded text, and read the text
-          reopened, autosaved  resumed and saved, with one's own file of a text with streamed edits
-          received             opened, with a peer's file of that text
-          live, crowd          apply one encoded update per edit, and read the text once
-          whole, repeated      apply all edits as one encoded update, and read the text
-          apart                apply a branch as bytes to the other branch, and read the text
-          filled, followed     sync two nodes: all documents at once, or single updates
-
-        The core rows run with pleach, automerge-java, loro and yjs:
-
-          batched, singly      apply 6,000 single updates with the batch import, or one by one,
-                               and read the text
-          small                open one's own files of 10,000 small documents, and read each
-          late                 apply 20 moves that are concurrent with 20,000 moves of 1,000 nodes
-          verified, imported   load a peer's streamed text from a checkpoint, or from the
-                               history, and read the text; Pleach verifies both files
-          hashed               compute only the SHA-256 digests of that history's blocks
-          exported             save that history after a change
-          sheet, board,        the retained KB of an opened, read and edited document with 20,000
-          numbers              cells, 2,000 shapes or 12,000 list elements
-
-        The rows verified, imported, hashed and exported are skipped unless --trace is given, or
-        the variable PLEACH_TRACES names a folder with automerge-paper.json.gz.
-        """);
+        .details(DETAILS);
   }
 
   static PeersOptions of(Arguments given) {
