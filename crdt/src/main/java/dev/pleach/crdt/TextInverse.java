@@ -7,8 +7,10 @@ import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.RegisterContainer;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.IntList;
+import dev.pleach.crdt.internal.sequence.Marks;
 import dev.pleach.crdt.internal.sequence.Rope;
 import dev.pleach.crdt.internal.sequence.Span;
+import dev.pleach.crdt.internal.sequence.TextIds;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +32,7 @@ final class TextInverse {
   private final Node.OfText before;
   private final Draft.OfText draft;
   private final TextPositions positions;
+  private final Optional<TextContainer> container;
   private final List<Insertion> insertions = new ArrayList<>();
   private final IntList deletions = new IntList();
 
@@ -44,12 +47,18 @@ final class TextInverse {
   private int lastGap;
 
   private TextInverse(
-      Inverse inverse, Target text, Node.OfText before, Node.OfText now, TextPositions positions) {
+      Inverse inverse,
+      Target text,
+      Node.OfText before,
+      Node.OfText now,
+      TextPositions positions,
+      Optional<TextContainer> container) {
     this.inverse = inverse;
     this.text = text;
     this.before = before;
     this.draft = new Draft.OfText(ContainerRef.ROOT, now);
     this.positions = positions;
+    this.container = container;
   }
 
   /** Reverts the step in the text container of a location. */
@@ -124,7 +133,12 @@ final class TextInverse {
     }
     TextInverse writer =
         new TextInverse(
-            inverse, text, textOf(value.before()).orElse(Node.OfText.EMPTY), now, positions);
+            inverse,
+            text,
+            textOf(value.before()).orElse(Node.OfText.EMPTY),
+            now,
+            positions,
+            container);
     writer.plan(value);
     writer.write();
   }
@@ -258,12 +272,36 @@ final class TextInverse {
     return draft.length();
   }
 
-  /** Stops at the first character with another value, because later marks are not inherited. */
+  /**
+   * Undoes a mark on the characters of a range that have inherited the mark. A character has not
+   * inherited a mark that another edit has set on that character, or that a revert has restored.
+   */
   private void planInheritedMarks(
       int from, int to, Map.Entry<String, Value> written, Map<String, Value> wanted) {
-    for (int index = from; index < to && hasMark(index, written); index++) {
-      planMark(index, written.getKey(), wanted);
+    Optional<Marks> currentMarks = container.flatMap(TextContainer::findMarks);
+    if (from >= to || currentMarks.isEmpty()) {
+      return;
     }
+    String name = written.getKey();
+    Map<Integer, Value> own =
+        currentMarks.get().beginningIn(from, to, name, inverse.others::isPreserved);
+    for (int index = from; index < to; index++) {
+      Value value = own.get(index);
+      if (isRestored(index)) {
+        continue;
+      }
+      if (hasMark(index, written)) {
+        planMark(index, name, value == null ? wanted : Map.of(name, value));
+      } else if (value == null) {
+        return;
+      }
+    }
+  }
+
+  private boolean isRestored(int index) {
+    TextIds ids = container.orElseThrow().ids();
+    int id = ids.idAt(index);
+    return id >= ids.startLength() && inverse.others.isRevert(ids.opOf(id));
   }
 
   private boolean hasMark(int index, Map.Entry<String, Value> mark) {

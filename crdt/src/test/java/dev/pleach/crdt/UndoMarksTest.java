@@ -107,6 +107,42 @@ class UndoMarksTest {
     assertThat(merged()).isEqualTo("a hedge rows of [oak]");
   }
 
+  @ParameterizedTest
+  @CsvSource({"11, 8, a hedge row[s of oak]", "13, 2, a hedge rows [of] oak"})
+  void undo_colleagueMarkedTheirOwnLettersOffline_keepsThatMark(
+      int index, int count, String expected) {
+    bob.edit(e -> e.insertText(TEXT, 11, "s of oak").markText(TEXT, index, count, "bold", ON));
+    edit(ann, e -> e.markText(TEXT, 8, 3, "bold", ON));
+
+    history.undo();
+
+    assertThat(merged()).isEqualTo(expected);
+  }
+
+  @Test
+  void undo_colleagueUnmarkedOneInheritedWord_unmarksTheOtherWords() {
+    edit(ann, e -> e.markText(TEXT, 8, 3, "bold", ON));
+    edit(bob, e -> e.insertText(TEXT, 11, "s of oak").markText(TEXT, 13, 2, "bold", Value.NULL));
+
+    history.undo();
+
+    assertThat(merged()).isEqualTo("a hedge rows of oak");
+  }
+
+  @Test
+  void undo_colleagueRestoredLettersWithAnOlderMark_keepsThatMark() {
+    edit(bob, e -> e.markText(TEXT, 7, 4, "bold", ON));
+    UndoHistory bobHistory = bob.enableUndo(10);
+    edit(bob, e -> e.deleteText(TEXT, 7, 4));
+    edit(ann, e -> e.markText(TEXT, 2, 5, "bold", ON));
+    bobHistory.undo();
+    sync();
+
+    history.undo();
+
+    assertThat(merged()).isEqualTo("a hedge[ row]");
+  }
+
   @Test
   void undo_colleagueAddedTheSameLinkAfterTheRange_keepsThatLink() {
     edit(ann, e -> e.markText(TEXT, 2, 5, "link", ON));

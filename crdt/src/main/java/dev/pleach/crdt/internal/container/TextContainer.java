@@ -15,6 +15,7 @@ import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.crdt.internal.sequence.SpanList;
 import dev.pleach.crdt.internal.sequence.TextIds;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -192,6 +193,11 @@ public final class TextContainer extends SequenceContainer {
     return all != null
         && !touches.isEmpty()
         && IntStream.range(0, all.size()).anyMatch(i -> !ReplacedText.isSeen(this, all.op(i)));
+  }
+
+  /** Returns the marks, or an empty optional if the text never had a mark. */
+  public Optional<Marks> findMarks() {
+    return Optional.ofNullable(marks);
   }
 
   private Marks marks() {

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Merges the marks of a text, such as bold, links and comments (Litt, Lim, Kleppmann, van
@@ -224,6 +225,24 @@ public final class Marks implements SequenceWalker.Effect {
         }
       }
     }
+  }
+
+  /**
+   * Returns, by index, the values that matching marks give to a range of visible characters. Only
+   * the marks that begin in the range count.
+   */
+  public Map<Integer, Value> beginningIn(int from, int to, String name, LongPredicate ops) {
+    Map<Integer, Value> values = new HashMap<>();
+    marks.sort((left, right) -> causality.compare(left.op, right.op));
+    for (Mark mark : marks) {
+      if (mark.name.equals(name) && ops.test(mark.op) && start(mark, false) >= 2 * from) {
+        int end = Math.min(to, (end(mark, false) + 1) / 2);
+        for (int index = start(mark, false) / 2; index < end; index++) {
+          values.put(index, mark.value);
+        }
+      }
+    }
+    return values;
   }
 
   /** Returns true if a mark whose value is purged wins on some character. */
