@@ -136,31 +136,52 @@ public sealed interface Node {
    * The visible containers under one map key or list element. The containers have different types
    * and are sorted by descending order key.
    */
-  sealed interface Slot {
-    static Slot of(List<Node> candidates) {
+  abstract sealed class Slot {
+    public static Slot of(List<Node> candidates) {
       return candidates.size() == 1
           ? new Single(candidates.get(0))
           : new Several(List.copyOf(candidates));
     }
 
-    List<Node> candidates();
+    public abstract List<Node> candidates();
 
-    default Node visible() {
+    public Node visible() {
       return candidates().get(0);
     }
 
-    default Value canonical() {
+    public Value canonical() {
       return Value.of(candidates().stream().map(Node::canonical).toList());
     }
 
-    default List<Value> conflicts() {
+    public List<Value> conflicts() {
       List<Value> all = new ArrayList<>();
       candidates().forEach(node -> all.addAll(node.conflicts()));
       return all;
     }
 
+    @Override
+    public final boolean equals(@Nullable Object other) {
+      return other instanceof Slot that && candidates().equals(that.candidates());
+    }
+
+    @Override
+    public final int hashCode() {
+      return candidates().hashCode();
+    }
+
     /** The usual slot, which needs no list. */
-    record Single(Node visible) implements Slot {
+    static final class Single extends Slot {
+      private final Node visible;
+
+      Single(Node visible) {
+        this.visible = visible;
+      }
+
+      @Override
+      public Node visible() {
+        return visible;
+      }
+
       @Override
       public List<Node> candidates() {
         return List.of(visible);
@@ -168,7 +189,18 @@ public sealed interface Node {
     }
 
     /** A slot without a container, or with several containers. */
-    record Several(List<Node> candidates) implements Slot {}
+    private static final class Several extends Slot {
+      private final List<Node> candidates;
+
+      Several(List<Node> candidates) {
+        this.candidates = candidates;
+      }
+
+      @Override
+      public List<Node> candidates() {
+        return candidates;
+      }
+    }
   }
 
   /** The snapshot of a map. */
