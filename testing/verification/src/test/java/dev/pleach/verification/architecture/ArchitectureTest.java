@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the production classes satisfy the architecture rules. */
+@Tag("long")
 class ArchitectureTest {
   /** Matches the build tools and the relocated classes of RE2/J. */
   private static final Pattern EXCLUDED_CLASSES = Pattern.compile(".*/dev/pleach/(build|re2j)/.*");
@@ -86,7 +87,6 @@ class ArchitectureTest {
   }
 
   @Test
-  @Tag("long")
   @Tag("extended")
   void testClasses_doNotSleep() {
     List<Path> tests =
