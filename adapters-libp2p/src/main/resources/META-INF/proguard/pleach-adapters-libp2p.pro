@@ -3,7 +3,7 @@
 # Netty finds fields, methods, constructors and type arguments of its classes by reflection.
 -keepnames class io.netty.**
 -keepclassmembers class io.netty.** { *; }
--keep class io.netty.channel.socket.nio.NioSocketChannel, io.netty.channel.socket.nio.NioServerSocketChannel
+-keep class io.netty.channel.socket.nio.NioSocketChannel
 -keepnames class dev.pleach.adapter.libp2p.** extends io.netty.channel.ChannelHandlerAdapter
 -keepattributes Signature, InnerClasses, EnclosingMethod, RuntimeVisibleAnnotations
 

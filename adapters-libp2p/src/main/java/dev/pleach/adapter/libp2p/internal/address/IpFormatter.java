@@ -1,13 +1,13 @@
-package dev.pleach.browser.instead.io.netty.util;
+package dev.pleach.adapter.libp2p.internal.address;
 
-/** Formats IP addresses as strings. */
-public final class NetUtil {
+/** Formats IP addresses. Netty has such a method, but pages lack Netty, and a start avoids it. */
+final class IpFormatter {
   private static final int GROUPS = 8;
 
-  private NetUtil() {}
+  private IpFormatter() {}
 
   /** Formats an address of 4 or 16 bytes. An IPv6 address is formatted as RFC 5952 specifies. */
-  public static String bytesToIpAddress(byte[] bytes) {
+  static String format(byte[] bytes) {
     if (bytes.length == 4) {
       return (bytes[0] & 0xff)
           + "."

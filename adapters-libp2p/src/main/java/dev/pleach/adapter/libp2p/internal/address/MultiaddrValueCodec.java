@@ -1,7 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.address;
 
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -52,7 +51,7 @@ final class MultiaddrValueCodec {
     return switch (kind.value) {
       case NONE -> "";
       case PORT -> String.valueOf((value[0] & 0xff) << 8 | value[1] & 0xff);
-      case IP4, IP6 -> NetUtil.bytesToIpAddress(value);
+      case IP4, IP6 -> IpFormatter.format(value);
       case PEER -> PeerIds.printMultihash(value);
       case TEXT -> new String(value, StandardCharsets.UTF_8);
       case PERCENT ->

@@ -5,6 +5,7 @@ import dev.pleach.adapter.libp2p.internal.address.ReusePort;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.port.support.JoinableThreads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -12,11 +13,9 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.proxy.ProxyHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -45,17 +45,20 @@ final class NettyDialer {
   /** Selects proxies. A slow name server must not delay the dial of an IP address. */
   private final ThreadPoolExecutor proxyExecutor = newExecutor("pleach-libp2p-proxies");
 
-  private final EventLoopGroup group;
+  private final EventLoops loops;
+  private final ScheduledExecutorService timers;
   private final int connectMillisMax;
   private final PipelineConfigurer pipelineConfigurer;
   private final NameResolver resolver;
 
   NettyDialer(
-      EventLoopGroup group,
+      EventLoops loops,
+      ScheduledExecutorService timers,
       int connectMillisMax,
       PipelineConfigurer pipelineConfigurer,
       NameResolver resolver) {
-    this.group = group;
+    this.loops = loops;
+    this.timers = timers;
     this.connectMillisMax = connectMillisMax;
     this.pipelineConfigurer = pipelineConfigurer;
     this.resolver = resolver;
@@ -69,7 +72,7 @@ final class NettyDialer {
             5,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(QUEUED_LOOKUPS_MAX),
-            new DefaultThreadFactory(name, true));
+            new JoinableThreads(name));
     executor.allowCoreThreadTimeOut(true);
     return executor;
   }
@@ -209,7 +212,6 @@ final class NettyDialer {
       Consumer<String> failed) {
     Bootstrap bootstrap =
         new Bootstrap()
-            .group(group)
             .channel(NioSocketChannel.class)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.SO_KEEPALIVE, true)
@@ -220,6 +222,7 @@ final class NettyDialer {
     try {
       ChannelFuture unused =
           bootstrap
+              .group(loops.start())
               .connect(socket, local.orElse(null))
               .addListener(
                   (Future<Void> done) -> {
@@ -227,16 +230,16 @@ final class NettyDialer {
                       failed.accept(String.valueOf(done.cause().getMessage()));
                     }
                   });
-    } catch (IllegalStateException | RejectedExecutionException e) {
+    } catch (IllegalStateException e) {
+      failed.accept(String.valueOf(e.getMessage()));
+    } catch (RejectedExecutionException e) {
       failed.accept("the transport is closed");
     }
   }
 
   void schedule(long millis, Runnable task) {
     try {
-      // With one event loop for all timers, a timer that restarts itself wakes no second thread.
-
-      var unused = group.iterator().next().schedule(task, millis, TimeUnit.MILLISECONDS);
+      var unused = timers.schedule(task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
       // The transport is closed, so the task is no longer needed.
     }

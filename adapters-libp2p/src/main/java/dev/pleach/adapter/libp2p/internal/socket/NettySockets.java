@@ -9,27 +9,17 @@ import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.TransportException;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
+import dev.pleach.port.support.JoinableThreads;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -37,20 +27,13 @@ import java.util.function.Function;
  * Implements {@link Sockets} with Netty, and owns the threads that serve the sockets. Thread-safe.
  */
 public final class NettySockets implements Sockets {
-  private static final int THREADS_MAX = 4;
-  private static final int CLOSE_MILLIS_MAX = 2_000;
-  private final List<Thread> threads = new CopyOnWriteArrayList<>();
-  private final ThreadFactory threadFactory = new DefaultThreadFactory("pleach-libp2p-io", true);
+  private static final int CLOSE_SECONDS_MAX = 2;
 
-  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 uses, lacks the replacement.
-  private final EventLoopGroup group =
-      NettyThreadLocals.callAndRemove(
-          () ->
-              new NioEventLoopGroup(
-                  Math.min(THREADS_MAX, Math.max(2, Runtime.getRuntime().availableProcessors())),
-                  (ThreadFactory) this::thread));
-
-  private final List<Channel> servers = new CopyOnWriteArrayList<>();
+  private final EventLoops loops = new EventLoops();
+  private final JoinableThreads timerThread = new JoinableThreads("pleach-libp2p-timer");
+  private final ScheduledThreadPoolExecutor timers =
+      new ScheduledThreadPoolExecutor(1, timerThread);
+  private final List<SocketAcceptor> acceptors = new CopyOnWriteArrayList<>();
 
   /** The bound addresses, with the actual ports. A wildcard address represents every interface. */
   private final List<Multiaddr> bound = new CopyOnWriteArrayList<>();
@@ -59,23 +42,19 @@ public final class NettySockets implements Sockets {
   private final NettyDialer dialer;
 
   public NettySockets(Libp2pOptions options, NameResolver resolver) {
-
+    timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     this.pipelineConfigurer = new PipelineConfigurer(options.tls(), options.origins());
     this.dialer =
         new NettyDialer(
-            group, options.limit(Limit.DIAL_ADDRESS_MILLIS_MAX), pipelineConfigurer, resolver);
+            loops,
+            timers,
+            options.limit(Limit.DIAL_ADDRESS_MILLIS_MAX),
+            pipelineConfigurer,
+            resolver);
   }
 
   @Override
   public void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted) {
-    NettyThreadLocals.runAndRemove(() -> bindAll(addresses, accepted));
-  }
-
-  private void bindAll(List<Multiaddr> addresses, Function<Carrier, Link> accepted) {
-    for (EventExecutor loop : group) {
-      // An event loop of Netty 4.2 that has no timer wakes every second.
-      var unused = loop.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.DAYS);
-    }
     try {
       for (Multiaddr address : addresses) {
         InetSocketAddress socket =
@@ -152,37 +131,17 @@ public final class NettySockets implements Sockets {
                             + address
                             + ": the address must be /ip…/tcp/…, optionally with /ws"));
     Consumer<ChannelPipeline> initializer = inboundInitializer(address, target);
-    ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .group(group)
-            .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, SocketCarrier.WATER_MARK)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    if (channel.remoteAddress() instanceof InetSocketAddress) {
-                      initializer.accept(channel.pipeline());
-                      channel.pipeline().addLast(new SocketCarrier(channel, accepted));
-                    } else { // The socket is already closed.
-                      ChannelFuture unused = channel.close();
-                    }
-                  }
-                });
-    ChannelFuture bound =
-        bootstrap.bind(new InetSocketAddress(target.host(), target.port())).awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw new TransportException(
-          "cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
+    try {
+      SocketAcceptor acceptor =
+          SocketAcceptor.start(
+              new InetSocketAddress(target.host(), target.port()),
+              socket -> InboundInitializer.register(socket, loops, initializer, accepted));
+      acceptors.add(acceptor);
+      // The socket would report every wildcard address as "::", even one for IPv4 only.
+      return new InetSocketAddress(target.host(), acceptor.port());
+    } catch (IOException | SecurityException e) {
+      throw new TransportException("cannot listen on " + address + ": " + e.getMessage(), e);
     }
-    servers.add(bound.channel());
-    int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-    // Do not use the channel's address. The channel reports every wildcard address as "::", even
-    // one for IPv4 only.
-    return new InetSocketAddress(target.host(), port);
   }
 
   private Consumer<ChannelPipeline> inboundInitializer(Multiaddr address, TcpTarget target) {
@@ -203,7 +162,7 @@ public final class NettySockets implements Sockets {
     }
     int length = bound.getAddress().getAddress().length;
     return LocalInterfaces.addresses()
-        .orElse(List.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6))
+        .orElseGet(() -> List.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6))
         .stream()
         .filter(ip -> ip.getAddress().length == length && !ip.isLinkLocalAddress())
         .map(ip -> new InetSocketAddress(ip, bound.getPort()))
@@ -232,24 +191,6 @@ public final class NettySockets implements Sockets {
         () -> dialer.connectDirectly(Optional.of(local), target, connected, failed));
   }
 
-  private Thread thread(Runnable task) {
-    Thread thread = threadFactory.newThread(task);
-    threads.add(thread);
-    return thread;
-  }
-
-  /**
-   * Waits for a thread to end. The event loop group reports termination shortly before its last
-   * thread has ended.
-   */
-  private static void join(Thread thread) {
-    try {
-      thread.join(CLOSE_MILLIS_MAX);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   @Override
   public void schedule(long millis, Runnable task) {
     dialer.schedule(millis, task);
@@ -257,29 +198,21 @@ public final class NettySockets implements Sockets {
 
   @Override
   public void stopListening() {
-    for (Channel server : servers) {
-      ChannelFuture closed = server.close();
-      if (!isOwnThread()) {
-        closed.awaitUninterruptibly(CLOSE_MILLIS_MAX);
-      }
-    }
-    servers.clear();
+    acceptors.forEach(SocketAcceptor::close);
+    acceptors.clear();
   }
 
-  private boolean isOwnThread() {
-    return threads.contains(Thread.currentThread());
-  }
-
-  /**
-   * Closes the sockets and stops the threads. Does not wait if called from one of those threads.
-   */
+  /** Closes the sockets and stops the threads. Does not wait if called from an event loop. */
   @Override
   public void close() {
+    stopListening();
     dialer.close();
-    Future<?> ended = group.shutdownGracefully(50, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-    if (!isOwnThread()) {
-      ended.awaitUninterruptibly(2L * CLOSE_MILLIS_MAX);
-      threads.forEach(NettySockets::join);
+    timers.getQueue().clear();
+    timers.shutdown();
+    loops.close();
+    if (!loops.ownsCurrentThread()) {
+      loops.join();
+      timerThread.join(CLOSE_SECONDS_MAX);
     }
   }
 }

@@ -86,7 +86,9 @@ final class PipelineConfigurer {
       return pipeline -> {};
     }
     Optional<SslContext> tls =
-        target.webSocket().get().secure() ? Optional.of(serverContext()) : Optional.empty();
+        target.webSocket().get().secure()
+            ? Optional.of(NettyThreadLocals.callAndRemove(this::serverContext))
+            : Optional.empty();
     return pipeline -> {
       tls.ifPresent(context -> pipeline.addLast(context.newHandler(pipeline.channel().alloc())));
       pipeline.addLast(
