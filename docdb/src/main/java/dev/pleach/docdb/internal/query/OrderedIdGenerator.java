@@ -24,8 +24,15 @@ public final class OrderedIdGenerator {
   private static final int DIGITS = 2 * Long.BYTES;
   private static final int COUNTER_BITS = 12;
   private static final int FRESH_IDS_MAX = 1_024;
-  private static final Filter HAS_ORDERED_ID =
-      Filter.regex(Document.ID, "^t-[0-9a-f]{16}-[0-9a-f]{16}$");
+
+  /** Delays the loading of the regular expressions, which opening a collection does not need. */
+  private static final class OrderedIds {
+    static final Filter RANGE =
+        Filter.and(
+            Filter.gt(Document.ID, PREFIX),
+            Filter.lt(Document.ID, PREFIX + "1"),
+            Filter.regex(Document.ID, "^t-[0-9a-f]{16}-[0-9a-f]{16}$"));
+  }
 
   /**
    * A time in the year 10889. Ids after this time do not advance the clock, so that no writer can
@@ -82,10 +89,7 @@ public final class OrderedIdGenerator {
   }
 
   private long greatestStoredClock() {
-    Filter range =
-        Filter.and(
-            Filter.gt(Document.ID, PREFIX), Filter.lt(Document.ID, PREFIX + "1"), HAS_ORDERED_ID);
-    return PlannedQuery.create(scope, indexes, range, Sort.descending(Document.ID), 1)
+    return PlannedQuery.create(scope, indexes, OrderedIds.RANGE, Sort.descending(Document.ID), 1)
         .run()
         .map(document -> ((Value.Text) document.id().orElseThrow()).value())
         .map(id -> Long.parseLong(id.substring(PREFIX.length(), PREFIX.length() + DIGITS), 16))

@@ -56,22 +56,29 @@ public final class PackStore {
   /** A rebuilt summary that is not stored yet. */
   private record Rebuilt(PackSummary summary, PackLookup lookup) {}
 
+  private static final class Caches {
+    final Cache<PackKey, Pack> packs =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(PACK_CACHE_BYTES_MAX)
+            .weigher((PackKey packKey, Pack pack) -> pack.weight())
+            .build();
+    final Cache<DocumentId, PackIndex> indexes =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(INDEX_CACHE_BYTES_MAX)
+            .weigher((DocumentId document, PackIndex packIndex) -> packIndex.weight())
+            .build();
+  }
+
   private final LogicalStore store;
   private final IndexStore index;
   private final PackSummaryRows summaryRows;
   private final SmallDocumentReader small;
-  private final Cache<PackKey, Pack> packs =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(PACK_CACHE_BYTES_MAX)
-          .weigher((PackKey packKey, Pack pack) -> pack.weight())
-          .build();
-  private final Cache<DocumentId, PackIndex> packIndexes =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(INDEX_CACHE_BYTES_MAX)
-          .weigher((DocumentId document, PackIndex packIndex) -> packIndex.weight())
-          .build();
+
+  /** Null until the first use, because most stores have no packs, and Guava's cache is large. */
+  private @Nullable Caches caches;
+
   private final PackIndex emptyIndex =
       new PackIndex(new Loader(DocumentId.of(new byte[ID_BYTES])), true);
 
@@ -103,6 +110,13 @@ public final class PackStore {
           mayHavePacks = true;
           return false;
         });
+  }
+
+  private Caches caches() {
+    if (caches == null) {
+      caches = new Caches();
+    }
+    return caches;
   }
 
   /**
@@ -154,13 +168,13 @@ public final class PackStore {
       inDoubt.remove(document);
       invalidate(document);
     }
-    PackIndex cached = packIndexes.getIfPresent(document);
+    PackIndex cached = caches().indexes.getIfPresent(document);
     if (cached != null && (cached.isChecked() || !mustCheck)) {
       return cached;
     }
     PackIndex read =
         mustCheck || damaged.contains(document) ? decodeIndex(document) : readIndex(document);
-    packIndexes.put(document, read);
+    caches().indexes.put(document, read);
     return read;
   }
 
@@ -214,7 +228,7 @@ public final class PackStore {
 
   private void cache(DocumentId document, NewPack pack) {
     long firstOrdinal = pack.row.firstOrdinal();
-    packs.put(new PackKey(document, firstOrdinal), new Pack(firstOrdinal, pack.blocks));
+    caches().packs.put(new PackKey(document, firstOrdinal), new Pack(firstOrdinal, pack.blocks));
   }
 
   /** Returns the stored pack that a summary describes, or empty if the pack's bytes differ. */
@@ -235,18 +249,18 @@ public final class PackStore {
     public Pack pack(PackSummary summary) {
       PackKey packKey = new PackKey(document, summary.firstOrdinal());
       lastUsed = packKey;
-      Pack cached = packs.getIfPresent(packKey);
+      Pack cached = caches().packs.getIfPresent(packKey);
       if (cached != null) {
         return cached;
       }
       try {
         byte[] columns = findRow(document, summary).map(Row::columns).orElse(new byte[0]);
         Pack read = new Pack(summary.firstOrdinal(), BlockColumns.read(document, columns));
-        packs.put(packKey, read);
+        caches().packs.put(packKey, read);
         return read;
       } catch (MalformedException | CorruptDataException e) {
         damaged.add(document);
-        packIndexes.invalidate(document);
+        caches().indexes.invalidate(document);
         throw new CorruptDataException(
             "a pack of document " + document + " is corrupt; run verify", e);
       }
@@ -268,7 +282,7 @@ public final class PackStore {
   Optional<SignedBlock> findInLastUsed(DocumentId document, Cid cid) {
     Pack pack =
         lastUsed != null && lastUsed.document().equals(document)
-            ? packs.getIfPresent(lastUsed)
+            ? caches().packs.getIfPresent(lastUsed)
             : null;
     return pack == null ? Optional.empty() : pack.get(cid);
   }
@@ -400,11 +414,11 @@ public final class PackStore {
   /** Invalidates the cached data of a document whose packs have changed. */
   public void invalidate(DocumentId document) {
     mayHavePacks = true;
-    packIndexes.invalidate(document);
+    caches().indexes.invalidate(document);
     // In a web page, the map is only a copy of the cache.
-    packs.asMap().keySet().stream()
+    caches().packs.asMap().keySet().stream()
         .filter(packKey -> packKey.document().equals(document))
-        .forEach(packs::invalidate);
+        .forEach(caches().packs::invalidate);
   }
 
   /**
@@ -415,20 +429,21 @@ public final class PackStore {
    */
   public void onReplaced(DocumentId document, List<Long> removed, List<NewPack> added) {
     mayHavePacks = true;
-    PackIndex cached = packIndexes.getIfPresent(document);
-    removed.forEach(firstOrdinal -> packs.invalidate(new PackKey(document, firstOrdinal)));
-    added.forEach(pack -> packs.invalidate(new PackKey(document, pack.row.firstOrdinal())));
+    PackIndex cached = caches().indexes.getIfPresent(document);
+    removed.forEach(firstOrdinal -> caches().packs.invalidate(new PackKey(document, firstOrdinal)));
+    added.forEach(
+        pack -> caches().packs.invalidate(new PackKey(document, pack.row.firstOrdinal())));
     if (cached != null) {
       removed.forEach(cached::remove);
       added.forEach(cached::add);
-      packIndexes.put(document, cached); // Updates the weight.
+      caches().indexes.put(document, cached); // Updates the weight.
     }
   }
 
   /** Adds packs of new blocks to the cached data. The next blocks will link to the last pack. */
   void onAppended(DocumentId document, List<NewPack> added) {
     onReplaced(document, List.of(), added);
-    lastAppended.ifPresent(packs::invalidate); // A long fetch must not fill the cache.
+    lastAppended.ifPresent(caches().packs::invalidate); // A long fetch must not fill the cache.
     NewPack last = added.get(added.size() - 1);
     cache(document, last);
     lastAppended = Optional.of(new PackKey(document, last.row.firstOrdinal()));

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the purge records of each document, and caches the decoded records. Must be used only on
@@ -98,12 +99,9 @@ public final class PurgeIndex {
   private final Store store;
   private final DocumentRows rows;
   private final CorruptionTracker corruption;
-  private final Cache<DocumentId, PurgeRecord> cache =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(CACHE_BYTES_MAX)
-          .weigher((DocumentId id, PurgeRecord record) -> record.weight())
-          .build();
+
+  /** Null until the first use, because most stores have no purges, and Guava's cache is large. */
+  private @Nullable Cache<DocumentId, PurgeRecord> cache;
 
   public PurgeIndex(Store store, DocumentRows rows, CorruptionTracker corruption) {
     this.corruption = corruption;
@@ -218,14 +216,26 @@ public final class PurgeIndex {
     if (entry.state() == State.DELETED) {
       return Optional.empty();
     }
-    PurgeRecord cached = cache.getIfPresent(entry.id());
+    PurgeRecord cached = cache().getIfPresent(entry.id());
     if (cached != null) {
       return Optional.of(cached);
     }
     Optional<PurgeRecord> read =
         rows.entry(entry.id()).flatMap(stored -> PurgeRecord.of(stored.name(), blockOf(entry)));
-    read.ifPresent(record -> cache.put(entry.id(), record));
+    read.ifPresent(record -> cache().put(entry.id(), record));
     return read;
+  }
+
+  private Cache<DocumentId, PurgeRecord> cache() {
+    if (cache == null) {
+      cache =
+          CacheBuilder.newBuilder()
+              .concurrencyLevel(1)
+              .maximumWeight(CACHE_BYTES_MAX)
+              .weigher((DocumentId id, PurgeRecord record) -> record.weight())
+              .build();
+    }
+    return cache;
   }
 
   private Block blockOf(Entry entry) {
@@ -260,7 +270,7 @@ public final class PurgeIndex {
 
   /** Evicts a record that has left the store. */
   public void evict(DocumentId record) {
-    cache.invalidate(record);
+    cache().invalidate(record);
   }
 
   /**
