@@ -301,7 +301,13 @@ final class TextInverse {
   private boolean isRestored(int index) {
     TextIds ids = container.orElseThrow().ids();
     int id = ids.idAt(index);
-    return id >= ids.startLength() && inverse.others.isRevert(ids.opOf(id));
+    if (id < ids.startLength()) {
+      return false;
+    }
+    // An undo of a delete that followed the step, or a redo, restores only the inherited mark.
+    long op = ids.opOf(id);
+    OtherEdits others = inverse.others;
+    return others.isRewrite(op) || (others.isRevert(op) && others.isPreserved(op));
   }
 
   private boolean hasMark(int index, Map.Entry<String, Value> mark) {

@@ -143,6 +143,26 @@ class UndoMarksTest {
     assertThat(merged()).isEqualTo("a hedge[ row]");
   }
 
+  @ParameterizedTest
+  @CsvSource({"bold, true", "bold, false", "comment:1, true", "comment:1, false"})
+  void undo_colleagueRestoredInheritingLetters_unmarksTheLetters(String name, boolean isRedo) {
+    UndoHistory bobHistory = bob.enableUndo(10);
+    edit(ann, e -> e.markText(TEXT, 2, 5, name, ON));
+    edit(bob, e -> e.insertText(TEXT, 4, "XYZ"));
+    if (isRedo) {
+      bobHistory.undo();
+      bobHistory.redo();
+    } else {
+      edit(bob, e -> e.deleteText(TEXT, 5, 1));
+      bobHistory.undo();
+    }
+    assertThat(merged()).isEqualTo("a [heXYZdge] row");
+
+    history.undo();
+
+    assertThat(merged()).isEqualTo("a heXYZdge row");
+  }
+
   @Test
   void undo_colleagueAddedTheSameLinkAfterTheRange_keepsThatLink() {
     edit(ann, e -> e.markText(TEXT, 2, 5, "link", ON));
