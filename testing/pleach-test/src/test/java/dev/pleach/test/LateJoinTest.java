@@ -8,6 +8,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.SyncResult;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -204,6 +205,24 @@ class LateJoinTest extends HostFixture {
     assertRefused(guest);
   }
 
+  @Test
+  void awaitInSync_twoUnconfirmedDevicesShareAnotherDatabase_returns() {
+    Invite second = invite("other", Role.WRITE);
+    TestDevice guest = startJoinOffline("guest", invite("guest", Role.WRITE), Path.DIRECT);
+    guest.stop();
+    owner.start();
+    TestDevice other = startJoinOffline("other", second, Path.DIRECT);
+    guest.start();
+    other.pleach().join(guest.pleach().createDatabase().invite());
+    network.heal();
+    network.pass(Duration.ofSeconds(40));
+
+    var inSync = guest.pleach().replica().awaitInSync().toCompletableFuture();
+    network.pass(Duration.ofSeconds(5));
+
+    assertThat(inSync).isCompleted();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void unconfirmedJoin_meetsAnotherNewDevice_isNeitherSentNorConfirmed(boolean hasOtherJoin) {
@@ -233,6 +252,10 @@ class LateJoinTest extends HostFixture {
     assertThat(activeDevices(other)).doesNotContain("guest");
     assertThat(members(guest).joinFailure()).isPresent();
     assertThat(members(other).joinFailure()).isPresent();
+    for (TestDevice device : List.of(guest, other)) {
+      assertThat(device.pleach().sync(Duration.ofSeconds(10)).outcome())
+          .isEqualTo(SyncResult.Outcome.PARTIAL);
+    }
 
     owner.start();
     network.disconnectAll();

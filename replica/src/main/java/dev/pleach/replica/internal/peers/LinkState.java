@@ -220,9 +220,19 @@ final class LinkState implements ConnectionState {
     return session.isIdle() && !subscriptions.isEmpty();
   }
 
+  /** Ignores a member log that this device withholds, because that log never becomes equal. */
   boolean hasNothingToTransfer() {
     Set<ScopeId> shared = session.sharedScopesView();
-    return session.isIdle() && inSync.size() >= shared.size() && inSync.containsAll(shared);
+    if (!session.isIdle() || inSync.size() + context.replica().memberLogCount() < shared.size()) {
+      return false;
+    }
+    for (ScopeId scope : shared) {
+      if (!inSync.contains(scope)
+          && !context.replica().withholdsLog(scope, connection.remote().key())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the number of documents that are being synchronized. */

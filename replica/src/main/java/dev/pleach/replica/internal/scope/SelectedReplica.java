@@ -120,9 +120,7 @@ public final class SelectedReplica implements ReplicaView {
    */
   @Override
   public Flow flowLimit(ScopeId scope) {
-    return replica.isMemberLog(scope) && !replica.isVisibleTo(scope, peer)
-        ? Flow.IN
-        : limits.flowLimit(scope);
+    return replica.withholdsLog(scope, peer) ? Flow.IN : limits.flowLimit(scope);
   }
 
   @Override

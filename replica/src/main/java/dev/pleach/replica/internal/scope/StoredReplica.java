@@ -154,6 +154,15 @@ public final class StoredReplica implements ReplicaView {
                 .isPresent());
   }
 
+  public int memberLogCount() {
+    return memberLogs.size();
+  }
+
+  /** Returns true if a scope contains a member log that this device only receives from a peer. */
+  public boolean withholdsLog(ScopeId scope, PublicKey peer) {
+    return isMemberLog(scope) && !isVisibleTo(scope, peer);
+  }
+
   /** Returns true if a joined scope may be sent to a peer. */
   public boolean isVisibleTo(ScopeId scope, PublicKey peer) {
     return memberships.access(scope).isVisibleTo(peer);

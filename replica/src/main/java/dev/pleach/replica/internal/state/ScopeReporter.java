@@ -75,7 +75,7 @@ final class ScopeReporter
     Optional<SharedScopeState> state = links.stateOf(peer, scope);
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     flags.addAll(further);
-    if (!links.offers(peer, scope)) {
+    if (!links.offers(peer, scope) || stored.withholdsLog(scope, peer.key())) {
       flags.add(Flag.DECLINES);
     }
     state.ifPresent(
