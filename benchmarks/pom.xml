@@ -65,10 +65,6 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
-      <artifactId>pleach-adapters-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-libp2p</artifactId>
     </dependency>
     <!-- The dependencies of Pleach.open(folder). -->
@@ -98,7 +94,7 @@
       <groupId>org.automerge</groupId>
       <artifactId>automerge</artifactId>
     </dependency>
-    <!-- The databases that collections are compared with. -->
+    <!-- The command "databases" compares with SQLite and Nitrite. Nitrite needs the store of H2. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
@@ -109,15 +105,9 @@
       <artifactId>h2</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- BulkFigures compares with Nitrite, and measures a native signer. -->
     <dependency>
       <groupId>org.dizitart</groupId>
       <artifactId>nitrite-mvstore-adapter</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.cryptools</groupId>
-      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-      <classifier>linux-x86_64</classifier>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

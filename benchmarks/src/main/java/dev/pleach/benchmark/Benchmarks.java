@@ -1,38 +1,14 @@
 package dev.pleach.benchmark;
 
 import dev.pleach.benchmark.crowd.CrowdFigures;
+import dev.pleach.benchmark.databases.DatabaseComparison;
 import dev.pleach.benchmark.jmh.JmhOptions;
-import dev.pleach.benchmark.peers.DocumentHeapFigures;
 import dev.pleach.benchmark.peers.PeersRun;
-import dev.pleach.benchmark.peers.UndoFigures;
 import dev.pleach.benchmark.results.QuickRun;
 import dev.pleach.benchmark.results.ResultComparison;
-import dev.pleach.benchmark.scenario.AgedFigures;
-import dev.pleach.benchmark.scenario.BulkFigures;
-import dev.pleach.benchmark.scenario.ColdStartFigures;
-import dev.pleach.benchmark.scenario.CollectionFigures;
-import dev.pleach.benchmark.scenario.EncryptionFigures;
-import dev.pleach.benchmark.scenario.ErasureFigures;
-import dev.pleach.benchmark.scenario.FirstSyncFigures;
 import dev.pleach.benchmark.scenario.GrowthFigures;
 import dev.pleach.benchmark.scenario.IdleFigures;
-import dev.pleach.benchmark.scenario.IndexingFigures;
-import dev.pleach.benchmark.scenario.LargeCallFigures;
-import dev.pleach.benchmark.scenario.LongHistoryFigures;
-import dev.pleach.benchmark.scenario.ManyCollectionsFigures;
-import dev.pleach.benchmark.scenario.OfflineFigures;
-import dev.pleach.benchmark.scenario.PlannerFigures;
-import dev.pleach.benchmark.scenario.PrivateDatabaseFigures;
-import dev.pleach.benchmark.scenario.QueryFigures;
-import dev.pleach.benchmark.scenario.ReportFigures;
-import dev.pleach.benchmark.scenario.SoakFigures;
-import dev.pleach.benchmark.scenario.StorageFigures;
-import dev.pleach.benchmark.scenario.StoreFigures;
-import dev.pleach.benchmark.scenario.SubscriptionFigures;
-import dev.pleach.benchmark.scenario.TransactionFigures;
 import dev.pleach.benchmark.support.Command;
-import dev.pleach.simulator.ConvergenceFigures;
-import dev.pleach.simulator.FloodFigures;
 import dev.pleach.simulator.ReplicationFigures;
 import java.io.IOException;
 import java.util.List;
@@ -53,36 +29,12 @@ public final class Benchmarks {
       List.of(
           QuickRun.COMMAND,
           ResultComparison.COMMAND,
+          DatabaseComparison.COMMAND,
           PeersRun.COMMAND,
           ReplicationFigures.COMMAND,
-          AgedFigures.COMMAND,
-          BulkFigures.COMMAND,
-          ColdStartFigures.COMMAND,
-          CollectionFigures.COMMAND,
-          ConvergenceFigures.COMMAND,
           CrowdFigures.COMMAND,
-          DocumentHeapFigures.COMMAND,
-          UndoFigures.COMMAND,
-          EncryptionFigures.COMMAND,
-          ErasureFigures.COMMAND,
-          FirstSyncFigures.COMMAND,
-          FloodFigures.COMMAND,
           GrowthFigures.COMMAND,
-          IdleFigures.COMMAND,
-          IndexingFigures.COMMAND,
-          LargeCallFigures.COMMAND,
-          LongHistoryFigures.COMMAND,
-          ManyCollectionsFigures.COMMAND,
-          OfflineFigures.COMMAND,
-          PlannerFigures.COMMAND,
-          PrivateDatabaseFigures.COMMAND,
-          QueryFigures.COMMAND,
-          ReportFigures.COMMAND,
-          SoakFigures.COMMAND,
-          StorageFigures.COMMAND,
-          StoreFigures.COMMAND,
-          SubscriptionFigures.COMMAND,
-          TransactionFigures.COMMAND);
+          IdleFigures.COMMAND);
 
   private Benchmarks() {}
 
@@ -133,28 +85,9 @@ public final class Benchmarks {
           Merge            merging two branches of a map or a text
           Commit           signing, storing and merging a small edit, in memory or durably, with
                            one caller, 64 callers or 64 edits in flight
-          CommitFloor      a signature, and a disk sync of 200 bytes, alone or for 64 commits
-          Block            encoding, hashing, decoding, signing and verifying a block with two
-                           links; encoding and decoding a map of six entries
-          Message          strict decoding of messages
-          Pack             inflating, rebuilding and hashing 4,096 one-op blocks (unpack), and
-                           also validating structure and signature coverage (verify)
-          Sync             syncing 1,000 log entries to an empty engine in memory, both sides
-          Walk             traversing a deep, a wide and an interleaved graph of 100,000 nodes,
-                           per node; visiting only the 16 newest nodes
-          Intake           receiving and storing packs of 512 blocks, per block: one signature
-                           per 64 blocks (segments), all signed but only an author's last verified
-                           (signed), one author per block (authors), or single blocks (live)
-          IntakeFloor      the lower bounds of receiving: strict decoding and verification
-          ColdOpen         a new replica's first read of 10,000 blocks from an open store
           LocalDocument    Pleach's rows of the program peers; -p row=list selects one row
           InternalHistory  merging decoded blocks one by one or at once, decoding and hashing,
                            for the histories typed, live and apart
-          Sketch           hashing an item; adding one or a million items to 4,096 symbols;
-                           replacing an item; decoding 1,000 differences from 1,500 symbols
-          Simulation       scenarios of 50 steps on three devices: half transactions, half faults
-                           or syncs
-          ScopeTally       updating a scope's count, digest and sketch for a changed document
         """);
   }
 

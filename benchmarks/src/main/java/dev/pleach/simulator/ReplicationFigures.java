@@ -28,7 +28,7 @@ public final class ReplicationFigures {
           .option(
               "--hours N",
               "48",
-              "the simulated time of the second table, which OfflineFigures also prints")
+              "the simulated time of the second table, whose peers are mostly offline")
           .details(
               """
         Two peers sync a collection in which 1 % of the documents have changed, with round trips

@@ -4,8 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.pleach.benchmark.crowd.CrowdFigures;
+import dev.pleach.benchmark.databases.DriverProcess;
 import dev.pleach.benchmark.peers.JavaPeer;
-import dev.pleach.benchmark.scenario.ColdStartFigures;
 import dev.pleach.benchmark.scenario.IdleFigures;
 import dev.pleach.benchmark.support.Command;
 import java.io.ByteArrayOutputStream;
@@ -48,40 +49,14 @@ class BenchmarksTest {
     return List.of(
         new Run("quick --forks 0 --millis 5 --out @new.json", "Commit.inFlight64.* # us/op"),
         new Run("compare @old.json @old.json", "A.b .* within the noise"),
+        new Run("databases --documents 40 --plot @plot.svg", "live edit, elapsed, ms +. +# / #"),
         new Run(
             "peers --rows opened --peers pleach --rounds 1 --trace @trace.json",
             "opened.*# \\(1\\)"),
         new Run("replication 1 100 --hours 1", "(?s)300 ms . 5 % . # .* 40 % . #"),
-        new Run(
-            "AgedFigures array --edits 50",
-            "first local edit after a restart: old # ms, young # ms"),
-        new Run("BulkFigures 20 sqlite", "JSON size: # after the inserts"),
-        new Run("ColdStartFigures 5 --updates 2", "restart of that program: # s"),
-        new Run("CollectionFigures 20 --queries 5", "20 +H2( +#){5}"),
-        new Run("ConvergenceFigures @plot.svg --runs 1 --documents 100", "300 ms( . # / #){3}"),
         new Run("CrowdFigures --devices 2 --minutes 0.01", "writes: #, of which the node lacks 0"),
-        new Run("DocumentHeapFigures @trace.json", "streamed: # bytes saved"),
-        new Run("UndoFigures 0.001", "# undos in a row"),
-        new Run("EncryptionFigures 1", "64 in flight: # us plain, # us encrypted"),
-        new Run("ErasureFigures 20", "store after purging: # MB"),
-        new Run("FirstSyncFigures 10 1", "fetched in # s"),
-        new Run("FloodFigures ECHO --documents 2 --blocks 20 --rounds 1", "ECHO +# % of"),
         new Run("GrowthFigures attachments=1", "attachments: .* # ms +# ms"),
-        new Run("IdleFigures 1 --warm-up 0 --seconds 1", "wake-ups of Pleach's threads +#"),
-        new Run("IndexingFigures 50", "# ms while 50 documents are indexed"),
-        new Run("LargeCallFigures 20", "transaction: # s"),
-        new Run("LongHistoryFigures 10 20 private", "erasing: # s"),
-        new Run("ManyCollectionsFigures 201 --timed 100", "phone: asking for one more +# ms"),
-        new Run("OfflineFigures @plot.svg --hours 3", "40 % . # . # . #, at most #"),
-        new Run("PlannerFigures 1000 --millis 1", "count of all +1000 found"),
-        new Run("PrivateDatabaseFigures 50 1 --checks 10", "fetched: public #"),
-        new Run("QueryFigures 20", "nextId: # ms"),
-        new Run("ReportFigures 50", "two facets: # s"),
-        new Run("SoakFigures 2 --seconds 0 --documents 10", "minute 2: a new peer synced in # s"),
-        new Run("StorageFigures 10 --initial 20", "\\n +10( +#){6}"),
-        new Run("StoreFigures 1000", "read of 64 KB( +# / #){2}"),
-        new Run("SubscriptionFigures 1000 2 --writes 1", "(?s)evicting 100 documents: #.* 2 +# +#"),
-        new Run("TransactionFigures 10 --rounds 2", "whole: 10 documents written and visible"));
+        new Run("IdleFigures 1 --warm-up 0 --seconds 1", "wake-ups of Pleach's threads +#"));
   }
 
   @BeforeEach
@@ -136,11 +111,7 @@ class BenchmarksTest {
     List<Class<?>> programs = mainClasses();
     // These classes are the runner and the child processes of three programs.
     programs.removeAll(
-        List.of(
-            Benchmarks.class,
-            JavaPeer.class,
-            ColdStartFigures.Program.class,
-            IdleFigures.Program.class));
+        List.of(Benchmarks.class, JavaPeer.class, DriverProcess.class, IdleFigures.Program.class));
 
     assertThat(programs).isNotEmpty();
     assertThat(Benchmarks.COMMANDS.stream().map(Command::name))
@@ -160,15 +131,14 @@ class BenchmarksTest {
 
   @ParameterizedTest
   @CsvSource({
-    "QueryFigures many, DOCUMENTS must be a positive integer",
-    "QueryFigures 99999999999, up to nine digits",
-    "QueryFigures 1 2, unknown argument \"2\"",
-    "ManyCollectionsFigures 10, at least 601",
-    "StoreFigures 1500, a multiple of 1000",
-    "AgedFigures young, the choices are task10",
+    "databases --documents many, --documents must be a positive integer",
+    "databases --turns 99999999999, up to nine digits",
+    "databases 2, unknown argument \"2\"",
+    "replication 1 10, at least 100",
+    "databases --databases h2, the choices are pleach",
     "GrowthFigures nothing, no row starts with",
-    "OfflineFigures @missing/plot.svg, an existing folder",
-    "SoakFigures --seconds, needs a value",
+    "databases --plot @missing/plot.svg, an existing folder",
+    "databases --turns, needs a value",
     "MissingFigures, no program or JMH benchmark matches"
   })
   void run_invalidArgument_failsBeforeMeasuring(String line, String message) throws Exception {
@@ -180,12 +150,9 @@ class BenchmarksTest {
   }
 
   @Test
-  void parse_optionsOfTheNode_areForwardedWithOrWithoutSeparator() {
-    for (String start : List.of("5", "--")) {
-      assertThat(
-              ColdStartFigures.COMMAND.parse(List.of(start, "--store", "sqlite")).texts("OPTION"))
-          .containsExactly("--store", "sqlite");
-    }
+  void parse_optionsOfTheNode_areForwardedAfterTheSeparator() {
+    assertThat(CrowdFigures.COMMAND.parse(List.of("--", "--store", "sqlite")).texts("OPTION"))
+        .containsExactly("--store", "sqlite");
   }
 
   private static List<Class<?>> mainClasses() throws Exception {

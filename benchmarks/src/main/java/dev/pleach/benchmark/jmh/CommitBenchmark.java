@@ -29,8 +29,7 @@ import org.openjdk.jmh.annotations.Threads;
 
 /**
  * Measures a commit from the edit to the acknowledgement. One key of a small task (eight keys) is
- * changed, and the block is signed, stored and merged. {@link CommitFloorBenchmark} measures the
- * lower bound, which is the cost of the disk write and the signature alone.
+ * changed, and the block is signed, stored and merged.
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CommitBenchmark extends SteadyBenchmark {

@@ -43,13 +43,13 @@ public final class JavaPeer {
       printLine(out, Document.EMPTY);
       while (in.readLine() != null) {
         work.prepare();
-        long before = task == Task.MEMORY ? DocumentHeapFigures.liveBytes() : 0;
+        long before = task == Task.MEMORY ? liveBytes() : 0;
         CpuClock.start();
         work.run();
         CpuClock.Reading time = CpuClock.stop();
         double figure =
             task == Task.MEMORY
-                ? (DocumentHeapFigures.liveBytes() - before) / 1e3 / Task.MEMORY_COPIES
+                ? (liveBytes() - before) / 1e3 / Task.MEMORY_COPIES
                 : time.threadNanos() / 1e6;
         printLine(
             out,
@@ -73,5 +73,16 @@ public final class JavaPeer {
   private static void printLine(PrintStream out, Document line) {
     out.println(Json.write(line.toValue()));
     out.flush();
+  }
+
+  private static long liveBytes() {
+    // The serial collector compacts completely only in every fourth collection.
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < 4; i++) {
+      System.gc();
+      least =
+          Math.min(least, Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
+    }
+    return least;
   }
 }

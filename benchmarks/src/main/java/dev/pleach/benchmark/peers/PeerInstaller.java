@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Installs the compared libraries into a build folder, using npm and, if available, cargo. */
-final class PeerInstaller {
+public final class PeerInstaller {
   /** The version of diamond-types in {@code Cargo.toml}. */
   static final String NATIVE_VERSION = "1.0.0";
 
-  static final String SCRIPT = "peer.mjs";
+  /** The name of the driver program in the folder of a library. */
+  public static final String SCRIPT = "peer.mjs";
 
   private static final String NPM_INSTALL =
       "npm install --no-package-lock --ignore-scripts --legacy-peer-deps --no-fund --no-audit";
@@ -37,7 +38,7 @@ final class PeerInstaller {
   private PeerInstaller() {}
 
   /** Returns the folder {@code peers} next to the jar. {@code mvn clean} deletes that folder. */
-  static Path folder() {
+  public static Path folder() {
     try {
       Path codeLocation =
           Path.of(PeerInstaller.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -48,7 +49,7 @@ final class PeerInstaller {
   }
 
   /** Writes the driver programs of the libraries from this build's resources into the folder. */
-  static void writeScripts(Path folder) {
+  public static void writeScripts(Path folder) {
     for (String file : FILES) {
       try (InputStream source = PeerInstaller.class.getResourceAsStream(file)) {
         if (source == null) {
@@ -84,7 +85,7 @@ final class PeerInstaller {
   }
 
   /** Installs the dependencies of the {@code package.json} in a folder. */
-  static void installPackages(Path home) throws IOException {
+  public static void installPackages(Path home) throws IOException {
     if (!succeeds(home, NPM_INSTALL.split(" "))) {
       throw new BadInputException("npm could not install the peers into " + home);
     }
@@ -124,7 +125,7 @@ final class PeerInstaller {
   }
 
   /** Returns the major version of Node, or 0 if Node is not installed. */
-  static int nodeMajorVersion() {
+  public static int nodeMajorVersion() {
     return nodeVersion()
         .filter(version -> version.matches("v[0-9]{1,4}\\..*"))
         .map(version -> Integer.parseInt(version.substring(1, version.indexOf('.'))))

@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.peers;
 
+import dev.pleach.benchmark.support.PeerProcess;
 import dev.pleach.docdb.Document;
 import java.io.IOException;
 import java.io.PrintStream;

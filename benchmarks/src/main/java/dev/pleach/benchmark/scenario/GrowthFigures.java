@@ -93,8 +93,7 @@ public final class GrowthFigures {
   /** Measures one dimension at both sizes. */
   private record Comparison(GrowthDimension dimension, int size, String rowPrefix) {
     void run(TextTable table, List<String> slow) throws Exception {
-      // The time of the process includes the JIT compiler. The smaller size is too short to warm up
-      // the JVM, so the compiler's work would count as growth.
+      // The smaller size is too short to warm up the JVM, so the first run uses the larger size.
       measure(size * SIZE_FACTOR, rowPrefix);
       Map<String, Figure> large = measure(size * SIZE_FACTOR, rowPrefix);
       Map<String, Figure> small = measure(size, rowPrefix);

@@ -9,20 +9,22 @@ import java.util.LinkedHashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Measures the processor time of the whole process for individual operations at one data size. An
- * operation is repeated until a clock with a resolution of 10 ms can measure it. The lowest of
- * three such results is used, because other work can only add time. Not thread-safe.
+ * Measures individual operations at one data size. The time is the processor time of all Java
+ * threads, so the JIT compiler and the garbage collector do not count. The result is the lowest of
+ * three rounds, because cold code and other work can only add time. Not thread-safe.
  */
 final class GrowthMeter {
-  private static final long ROUND_NANOS_MIN = 150_000_000;
+  private static final long ROUND_NANOS_MIN = 50_000_000;
   private static final int ROUNDS = 3;
 
   private final Path folder;
   private final Predicate<String> isWanted;
+  private final LongSupplier clock;
   private final InMemNetwork network = InMemNetwork.create();
   private final Map<String, Figure> figures = new LinkedHashMap<>();
   private final StoreMeter stores = new StoreMeter();
@@ -36,6 +38,12 @@ final class GrowthMeter {
    * @param isWanted selects the operations to measure by name
    */
   GrowthMeter(Path folder, Predicate<String> isWanted) {
+    this(folder, isWanted, CpuClock::threadsNow);
+  }
+
+  /** Creates a meter with a clock that returns the used processor time in nanoseconds. */
+  GrowthMeter(Path folder, Predicate<String> isWanted, LongSupplier clock) {
+    this.clock = clock;
     this.folder = folder;
     this.isWanted = isWanted;
   }
@@ -116,16 +124,16 @@ final class GrowthMeter {
       return;
     }
     double lowest = Double.MAX_VALUE;
-    long totalNanos = 0;
-    for (int round = 0; round < ROUNDS && totalNanos < ROUNDS * ROUND_NANOS_MIN; round++) {
+    for (int round = 0; round < ROUNDS; round++) {
       long nanos = 0;
-      int count = 0;
+      long count = 0;
       while (nanos < ROUND_NANOS_MIN) {
-        nanos += time(operation);
-        count++;
+        // Reading the clock takes longer than a short operation, so the batches grow.
+        long batchSize = 1 + count / 2;
+        nanos += time(operation, batchSize);
+        count += batchSize;
       }
       lowest = Math.min(lowest, (double) nanos / count);
-      totalNanos += nanos;
     }
     figures.put(name, new Figure(growth, lowest));
   }
@@ -153,7 +161,7 @@ final class GrowthMeter {
 
   /** Runs an operation once, even if it is not selected, and records its time if it is selected. */
   void measureOnce(String name, Growth growth, Operation operation) throws Exception {
-    long nanos = time(operation);
+    long nanos = time(operation, 1);
     if (isWanted.test(name)) {
       figures.put(name, new Figure(growth, nanos));
     }
@@ -168,24 +176,26 @@ final class GrowthMeter {
 
   /** Runs an operation on a new device. The startup and shutdown of the device are not timed. */
   void runOnNewDevice(Supplier<Device> start, DeviceOperation deviceOperation) throws Exception {
-    long startNanos = CpuClock.processNow();
+    long startNanos = clock.getAsLong();
     Device device = start.get();
-    untimedNanos += CpuClock.processNow() - startNanos;
+    untimedNanos += clock.getAsLong() - startNanos;
     deviceOperation.runOn(device);
     untimed(device::close);
   }
 
-  private long time(Operation operation) throws Exception {
+  private long time(Operation operation, long repetitions) throws Exception {
     untimedNanos = 0;
-    long startNanos = CpuClock.processNow();
-    operation.run();
-    return CpuClock.processNow() - startNanos - untimedNanos;
+    long startNanos = clock.getAsLong();
+    for (long i = 0; i < repetitions; i++) {
+      operation.run();
+    }
+    return clock.getAsLong() - startNanos - untimedNanos;
   }
 
   /** Runs a part of an operation without timing it. */
   void untimed(Operation part) throws Exception {
-    long startNanos = CpuClock.processNow();
+    long startNanos = clock.getAsLong();
     part.run();
-    untimedNanos += CpuClock.processNow() - startNanos;
+    untimedNanos += clock.getAsLong() - startNanos;
   }
 }

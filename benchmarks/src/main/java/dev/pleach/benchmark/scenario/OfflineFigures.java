@@ -5,8 +5,6 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStorage;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
-import dev.pleach.benchmark.support.Arguments;
-import dev.pleach.benchmark.support.Command;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
@@ -19,8 +17,6 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageSync;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,19 +29,12 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Measures the sync between two peers that write all day but are only online part of the time. Each
- * peer is online for a few minutes at a time, independently of the other peer. The program prints
- * the bytes sent, relative to peers that are always online, and the time until a change reaches the
+ * peer is online for a few minutes at a time, independently of the other peer. The class prints the
+ * bytes sent, relative to peers that are always online, and the time until a change reaches the
  * other peer. It measures both with and without a remote storage. The time is simulated, but the
  * engines are real.
  */
 public final class OfflineFigures {
-  /** The command line of the program. */
-  public static final Command COMMAND =
-      Command.named("OfflineFigures", "Measures the sync of peers that are mostly offline.")
-          .positional("PLOT", "", "an SVG file for a chart")
-          .option("--hours N", "48", "the simulated time")
-          .build(OfflineFigures::execute);
-
   private static final List<Integer> PERCENT_ONLINE = List.of(5, 10, 20, 40);
   private static final double ONLINE_MINUTES = 3;
   private static final double EDIT_INTERVAL_MINUTES = 20;
@@ -53,7 +42,7 @@ public final class OfflineFigures {
 
   private final InMemNetwork network = InMemNetwork.create();
   private final InMemStorage storage = new InMemStorage();
-  private final StorageTrafficCounter traffic = new StorageTrafficCounter(false);
+  private final StorageTrafficCounter traffic = new StorageTrafficCounter();
   private final boolean hasStorage;
   private final List<Peer> peers = List.of(new Peer(0), new Peer(1));
   private final List<Double> delays = new ArrayList<>();
@@ -80,53 +69,26 @@ public final class OfflineFigures {
   /** The bytes sent and the delays of the changes in one simulation. */
   record Result(long bytes, double medianHours, double longestHours) {}
 
-  /** Runs the program; {@code --help} lists the arguments. */
-  public static void main(String[] arguments) throws Exception {
-    COMMAND.runAndExit(arguments);
-  }
-
-  private static void execute(Arguments arguments) throws IOException {
-    Optional<java.nio.file.Path> plot = arguments.outputFile("PLOT");
-    List<OfflinePlot.Row> rows = measure(arguments.count("--hours"));
-    if (plot.isPresent()) {
-      Files.writeString(plot.get(), new OfflinePlot(rows).toSvg());
-    }
-  }
-
   /** Simulates the given time, and prints a row for each percentage of online time. */
   public static void printTable(int hours) {
-    var unused = measure(hours);
-  }
-
-  private static List<OfflinePlot.Row> measure(int hours) {
     long baselineBytes = new OfflineFigures(false).run(events(hours, 100)).bytes();
     System.out.println(
         "| online | bytes, peers alone | with a storage | hours, peers alone | with a storage |");
     System.out.println("|---|---|---|---|---|");
-    List<OfflinePlot.Row> rows = new ArrayList<>();
     for (int percent : PERCENT_ONLINE) {
       Result withoutStorage = new OfflineFigures(false).run(events(hours, percent));
       Result withStorage = new OfflineFigures(true).run(events(hours, percent));
-      OfflinePlot.Row row =
-          new OfflinePlot.Row(
-              percent,
-              withoutStorage.bytes() / (double) baselineBytes,
-              withStorage.bytes() / (double) baselineBytes,
-              withoutStorage.medianHours(),
-              withStorage.medianHours());
-      rows.add(row);
       System.out.printf(
           Locale.ROOT,
           "| %d %% | %.1f | %.1f | %.1f, at most %.0f | %.1f, at most %.0f |%n",
           percent,
-          row.bytesDirect(),
-          row.bytesWithStorage(),
+          withoutStorage.bytes() / (double) baselineBytes,
+          withStorage.bytes() / (double) baselineBytes,
           withoutStorage.medianHours(),
           withoutStorage.longestHours(),
           withStorage.medianHours(),
           withStorage.longestHours());
     }
-    return rows;
   }
 
   private static List<Event> events(int hours, int percent) {

@@ -110,15 +110,6 @@ public final class Arguments {
     return texts(name).stream().map(text -> parseCount(name, text, min)).toList();
   }
 
-  /** Returns a positive multiple of {@code factor}. */
-  public int multipleOf(String name, int factor) {
-    int count = count(name);
-    if (count % factor != 0) {
-      throw error(name + " must be a multiple of " + factor + ", got \"" + count + "\"");
-    }
-    return count;
-  }
-
   /** Converts a part of a value to an integer of at least {@code min}. */
   public int parseCount(String name, String text, int min) {
     if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < min) {

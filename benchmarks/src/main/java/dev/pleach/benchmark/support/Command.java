@@ -129,12 +129,6 @@ public final class Command {
       return add(Kind.OPTION, syntax, defaultValue, description);
     }
 
-    /** Adds an option whose default a system property can replace. */
-    public Builder option(String syntax, String property, String defaultValue, String description) {
-      return option(
-          syntax, System.getProperty(property, defaultValue), description + "; also -D" + property);
-    }
-
     /** Adds a word without a value, which may appear at any position. */
     public Builder flag(String name, String description) {
       return add(Kind.FLAG, name, "", description);

@@ -28,6 +28,10 @@ public final class CpuClock {
   /** The last known time of each thread since the last resume, including the ended threads. */
   private static final Map<Long, Long> LATEST = new HashMap<>();
 
+  /** The last known time of each thread for {@link #threadsNow}, including the ended threads. */
+  private static final Map<Long, Long> SEEN = new HashMap<>();
+
+  private static long seenNanos;
   private static long processAtResume;
   private static boolean isRunning;
 
@@ -103,6 +107,18 @@ public final class CpuClock {
   /** Returns the processor time that the process has used since its start, in nanoseconds. */
   public static long processNow() {
     return SYSTEM.getProcessCpuTime();
+  }
+
+  /**
+   * Returns the processor time of all Java threads so far, in nanoseconds. The time excludes the
+   * JIT compiler and the garbage collector. An ended thread counts with its time at the last call.
+   */
+  public static synchronized long threadsNow() {
+    for (Map.Entry<Long, Long> thread : nanosByThread().entrySet()) {
+      seenNanos += thread.getValue() - SEEN.getOrDefault(thread.getKey(), 0L);
+      SEEN.put(thread.getKey(), thread.getValue());
+    }
+    return seenNanos;
   }
 
   /** Returns the processor time of each live Java thread in nanoseconds, by thread id. */

@@ -2,8 +2,6 @@ package dev.pleach.benchmark.support;
 
 import dev.pleach.adapter.file.FileKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
-import dev.pleach.adapter.libp2p.Libp2pOptions;
-import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
 import dev.pleach.adapter.sqlite.SqliteStore;
@@ -11,7 +9,6 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
 import java.nio.file.Path;
@@ -57,11 +54,6 @@ public final class Device implements AutoCloseable {
     return new Device(folder, key -> Optional.empty());
   }
 
-  /** Starts a device that connects to other devices over an in-memory network. */
-  public static Device onNetwork(InMemNetwork network, Path folder) {
-    return onNetwork(network, folder, Device::rocksDb);
-  }
-
   /**
    * Opens a device on an in-memory network, with the store that {@code stores} opens in the folder.
    */
@@ -76,25 +68,6 @@ public final class Device implements AutoCloseable {
       Function<Path, Store> stores,
       Consumer<PleachOptions.Builder> customizer) {
     return new Device(folder, key -> Optional.of(network.transport(key)), stores, customizer);
-  }
-
-  /** Starts a device that connects to other devices over libp2p on loopback. */
-  public static Device overLibp2p(Path folder) {
-    return overLibp2p(folder, Device::rocksDb);
-  }
-
-  /** Starts a device that uses libp2p on loopback, and opens its store with the given function. */
-  public static Device overLibp2p(Path folder, Function<Path, Store> stores) {
-    return overLibp2p(folder, stores, options -> {});
-  }
-
-  /** Starts a device like {@link #overLibp2p(Path, Function)}, with further options. */
-  public static Device overLibp2p(
-      Path folder, Function<Path, Store> stores, Consumer<PleachOptions.Builder> customizer) {
-    Libp2pOptions options =
-        Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
-    return new Device(
-        folder, key -> Optional.of(Libp2pTransports.create(key, options)), stores, customizer);
   }
 
   private Store openStore() {
@@ -120,11 +93,6 @@ public final class Device implements AutoCloseable {
 
   public Pleach pleach() {
     return pleach;
-  }
-
-  /** Returns the open store. */
-  public Store store() {
-    return store;
   }
 
   /** Stops the device and leaves its data in the folder. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class BulkCostTest {
   private static final int COUNT = 5_000;
+  private static final int BATCH_SIZE = 1_000;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final StoreMeter meter = new StoreMeter();
@@ -55,8 +56,7 @@ class BulkCostTest {
       Collection people = device.pleach().createDatabase().createCollection("people");
 
       CostPerDocument insert =
-          measure(
-              () -> Lists.partition(documents, BulkResult.BATCH_SIZE).forEach(people::insertMany));
+          measure(() -> Lists.partition(documents, BATCH_SIZE).forEach(people::insertMany));
       assertThat(insert.writtenRows()).isBetween(1.0, 5.2);
       assertThat(insert.queries()).isLessThan(0.6);
       assertThat(insert.allocatedKilobytes()).isLessThan(80.0);
@@ -75,7 +75,7 @@ class BulkCostTest {
     double json = (double) BulkDocuments.jsonBytes(documents);
     try (Device device = Device.onNetwork(InMemNetwork.create(), folder, Device::sqlite)) {
       Collection people = device.pleach().createDatabase().createCollection("people");
-      Lists.partition(documents, BulkResult.BATCH_SIZE).forEach(people::insertMany);
+      Lists.partition(documents, BATCH_SIZE).forEach(people::insertMany);
       assertThat(compactedBytes(device) / json).isLessThan(3.9);
 
       device

@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs a headless Chromium for one test. The test is skipped if Chromium is not installed. */
@@ -56,26 +54,6 @@ public final class Chromium implements AutoCloseable {
   /** Opens a page in a new tab. */
   public BrowserTab open(String page) throws IOException, InterruptedException {
     return BrowserTab.open(port, page);
-  }
-
-  /** Returns the processor time that the browser's live processes have used. */
-  public long cpuMillis() {
-    return processes()
-        .mapToLong(one -> one.info().totalCpuDuration().orElse(Duration.ZERO).toMillis())
-        .sum();
-  }
-
-  /**
-   * Sends a signal to all processes of the browser. {@code STOP} and {@code CONT} simulate a system
-   * sleep.
-   */
-  public void signal(String name) throws IOException, InterruptedException {
-    String ids = processes().map(one -> " " + one.pid()).collect(Collectors.joining());
-    new ProcessBuilder("sh", "-c", "kill -" + name + ids).start().waitFor();
-  }
-
-  private Stream<ProcessHandle> processes() {
-    return Stream.concat(Stream.of(process.toHandle()), process.descendants());
   }
 
   /** Kills the browser abruptly, as a phone kills a page when the phone needs memory. */

@@ -12,11 +12,8 @@ final class Sleeps {
   /** Lists the methods in which the elapsed time is part of a measurement. */
   static final Set<String> ALLOWED_CALLERS =
       Set.of(
-          // These two methods measure the processor time that is used in a fixed interval.
-          "dev.pleach.node.internal.cli.SignallingRoomTest#assertIdle",
-          "dev.pleach.verification.browser.PageFigures#awaitIdle",
-          // This method suspends a browser for a fixed time, and measures the recovery.
-          "dev.pleach.verification.browser.PageFigures#wakingUp");
+          // This method measures the processor time that is used in a fixed interval.
+          "dev.pleach.node.internal.cli.SignallingRoomTest#assertIdle");
 
   private static final Pattern SLEEPING_METHOD =
       Pattern.compile(
