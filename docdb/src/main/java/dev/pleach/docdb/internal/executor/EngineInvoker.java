@@ -189,15 +189,18 @@ public final class EngineInvoker {
   }
 
   /**
-   * Waits in short intervals, and submits an empty task after each. A scheduler that is merely idle
-   * runs the empty task, so a long wait for the network is not mistaken for a stalled scheduler.
+   * Waits in short intervals, and submits an empty task after each idle one. A scheduler that is
+   * merely idle runs the empty task, so a long wait for the network is not mistaken for a stalled
+   * scheduler.
    */
   private void waitUntilDone(CompletableFuture<?> result) throws InterruptedException {
     StallDetector detector = new StallDetector(tracker);
     while (!waitForInterval(result)) {
       requireOpen(result);
       detector.check();
-      scheduler.run(() -> {});
+      if (detector.isIdle()) { // A busy engine would shorten the batches of a sync for the task.
+        scheduler.run(() -> {});
+      }
     }
   }
 

@@ -22,6 +22,11 @@ final class StallDetector {
     this.tasksSeen = scheduler.tasksStarted();
   }
 
+  /** Returns true if no task has run between the last two checks. */
+  boolean isIdle() {
+    return idleChecks > 0;
+  }
+
   /** Throws {@link IllegalStateException} if no task has run during too many checks in a row. */
   void check() {
     if (scheduler.isRunningTask() || scheduler.tasksStarted() != tasksSeen) {

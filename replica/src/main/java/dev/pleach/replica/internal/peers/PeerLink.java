@@ -273,7 +273,7 @@ final class PeerLink {
    * Returns true if blocks are buffered and further frames can still share a disk sync with them.
    */
   boolean isBatching(int blocksMax) {
-    return arrivedBlocks > 0 && arrivedBlocks < blocksMax && !executor.isTimeUp();
+    return arrivedBlocks > 0 && arrivedBlocks < blocksMax;
   }
 
   /**

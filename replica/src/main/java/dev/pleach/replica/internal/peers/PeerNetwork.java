@@ -43,7 +43,7 @@ public final class PeerNetwork {
     Map<PeerId, PeerLink> byPeer = new TreeMap<>();
     var advertiser = new ScopeAdvertiser(ports, executor, replica);
     var unfiltered = new UnfilteredLinks(advertiser, context.partial());
-    var fairScheduler = new FairScheduler(ports.scheduler(), ports.ticker(), thresholds);
+    var fairScheduler = new FairScheduler(executor, ports.ticker(), thresholds);
     links = new PeerLinks(byPeer, advertiser, replica, replicators);
     notices = new PeerNotices(executor, byPeer, replica.events());
     requests =

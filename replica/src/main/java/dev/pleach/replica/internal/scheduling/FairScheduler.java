@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.scheduling;
 
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.Thresholds;
 import java.time.Duration;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Shares the engine thread fairly among peers. The events of each connection wait in an {@link
  * Inbox}. The scheduler submits one event at a time, so a local task waits for at most one event.
  * Consecutive frames that deliver blocks share one time slice and one disk sync, up to the time
- * limit of a task.
+ * limit of a task. Only a <i>long batch</i> of a peer that is alone may exceed that limit.
  *
  * <p>The next time slice goes to the peer that has used the least engine time (start-time fair
  * queueing: Goyal, Vin, Cheng 1996). While other peers are active, all penalized peers ({@link
@@ -74,6 +73,18 @@ public final class FairScheduler {
   static final long ALONE_NANOS = 1_000_000_000L;
 
   /**
+   * The maximum time in which a long batch collects frames, in nanoseconds. Validating and storing
+   * the blocks takes about ten times as long.
+   */
+  static final long LONG_BATCH_NANOS = 40_000_000L;
+
+  /**
+   * The time without long batches after a task from outside the engine has met a long batch, in
+   * nanoseconds. An application that makes a call every few seconds would otherwise always wait.
+   */
+  static final long LONG_BATCH_BACKOFF_NANOS = 60_000_000_000L;
+
+  /**
    * The fixed charge per event, in nanoseconds. It is added to the measured time, which is zero in
    * a simulation.
    */
@@ -82,7 +93,7 @@ public final class FairScheduler {
   /** The charge per byte of a frame, in nanoseconds. */
   static final long COST_PER_BYTE = 2L;
 
-  private final Scheduler scheduler;
+  private final EngineExecutor executor;
   private final Ticker ticker;
   private final Thresholds thresholds;
   private final PeerBudgets budgets = new PeerBudgets();
@@ -108,14 +119,21 @@ public final class FairScheduler {
   /** The time at which {@link #lastActive} has last changed. */
   private long lastSwitchNanos;
 
+  /** The time from which a peer that is alone may make long batches. */
+  private long longBatchesFromNanos;
+
+  /** True if the latest time slice has collected frames beyond the time limit of a task. */
+  private boolean isLongBatch;
+
   private long pauseEndNanos;
 
-  public FairScheduler(Scheduler scheduler, Ticker ticker, Thresholds thresholds) {
+  public FairScheduler(EngineExecutor executor, Ticker ticker, Thresholds thresholds) {
     this.thresholds = thresholds;
-    this.scheduler = scheduler;
+    this.executor = executor;
     this.ticker = ticker;
     lastActivityNanos = ticker.nanos() - INACTIVITY_NANOS;
     pauseEndNanos = ticker.nanos();
+    longBatchesFromNanos = ticker.nanos();
   }
 
   Lock lock() {
@@ -146,7 +164,7 @@ public final class FairScheduler {
     } finally {
       lock.unlock();
     }
-    scheduler.run(this::runNextSlice);
+    executor.submit(this::runNextSlice, this);
   }
 
   /** Records local activity, during which penalized peers pause. */
@@ -315,7 +333,7 @@ public final class FairScheduler {
   private void wakeAt(long when, long now) {
     if (!isWakeScheduled) {
       isWakeScheduled = true;
-      var unused = scheduler.runAfter(Duration.ofNanos(Math.max(1, when - now)), this::wake);
+      var unused = executor.runAfter(Duration.ofNanos(Math.max(1, when - now)), this::wake);
     }
   }
 
@@ -342,10 +360,12 @@ public final class FairScheduler {
   long runAndCharge(Inbox inbox, Inbox.Event event) {
     long startNanos = ticker.nanos();
     long spent = costOf(event);
+    postponeLongBatchesIfCalled(isLongBatch ? LONG_BATCH_BACKOFF_NANOS : ALONE_NANOS);
+    isLongBatch = false;
     inbox.sliceResult().begin();
     try {
       event.action().run();
-      spent += runFollowingFrames(inbox);
+      spent += runFollowingFrames(inbox, startNanos);
       inbox.endTimeSlice();
     } finally {
       spent += Math.min(SLICE_CHARGE_MAX, Math.max(0, ticker.nanos() - startNanos));
@@ -362,14 +382,15 @@ public final class FairScheduler {
   /**
    * Runs the frames that follow a frame with blocks, so that all their blocks share one disk sync.
    */
-  private long runFollowingFrames(Inbox inbox) {
+  private long runFollowingFrames(Inbox inbox, long startNanos) {
     long spent = 0;
     int limit = batchLimit(inbox.budget());
-    for (int i = 1; i < limit && inbox.isBatching(limit); i++) {
+    for (int i = 1; i < limit && inbox.isBatching(limit) && hasTime(inbox, startNanos); i++) {
       Optional<Inbox.Event> next = nextFrame(inbox);
       if (next.isEmpty()) {
         break;
       }
+      isLongBatch |= executor.isTimeUp();
       spent += costOf(next.get());
       next.get().action().run();
     }
@@ -380,8 +401,43 @@ public final class FairScheduler {
     if (budget.isPenalized()) {
       return 1;
     }
-    boolean isAlone = lastActive == budget && ticker.nanos() - lastSwitchNanos >= ALONE_NANOS;
-    return isAlone ? thresholds.receivedBatchMaxWhenAlone() : thresholds.receivedBatchMax();
+    return isAlone(budget) ? thresholds.receivedBatchMaxWhenAlone() : thresholds.receivedBatchMax();
+  }
+
+  private boolean isAlone(PeerBudget budget) {
+    return lastActive == budget && ticker.nanos() - lastSwitchNanos >= ALONE_NANOS;
+  }
+
+  /**
+   * Returns true if a batch may take another frame. A peer that is alone may exceed the time limit
+   * of a task, because a slow device would otherwise make the smallest commits, which cost the most
+   * per block. That exception ends as soon as other work is queued.
+   */
+  private boolean hasTime(Inbox inbox, long startNanos) {
+    long now = ticker.nanos();
+    return !executor.isTimeUp()
+        || (isAlone(inbox.budget())
+            && now - startNanos < LONG_BATCH_NANOS
+            && now - longBatchesFromNanos >= 0
+            && !executor.hasExternalTask()
+            && !hasOtherReady(inbox));
+  }
+
+  private void postponeLongBatchesIfCalled(long delayNanos) {
+    if (executor.hasExternalTask()) {
+      executor.clearExternalTask();
+      long now = ticker.nanos();
+      longBatchesFromNanos = now + Math.max(longBatchesFromNanos - now, delayNanos);
+    }
+  }
+
+  private boolean hasOtherReady(Inbox inbox) {
+    lock.lock();
+    try {
+      return ready.size() > (ready.contains(inbox) ? 1 : 0);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private Optional<Inbox.Event> nextFrame(Inbox inbox) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.Test;
  */
 class FairSchedulerTest {
   private final ManualScheduler engineThread = new ManualScheduler();
+  private final EngineExecutor executor = new EngineExecutor(engineThread, engineThread);
   private final FairScheduler scheduler =
-      new FairScheduler(engineThread, engineThread, Thresholds.DEFAULT);
+      new FairScheduler(executor, engineThread, Thresholds.DEFAULT);
   private final List<String> log = new ArrayList<>();
 
   /**
@@ -40,6 +42,7 @@ class FairSchedulerTest {
     private long nanos;
     private int frames;
     private boolean batches;
+    private Runnable afterFrame = () -> {};
 
     Peer(String name, Duration cost, int added) {
       this.name = name;
@@ -71,6 +74,7 @@ class FairSchedulerTest {
       nanos += cost.toNanos();
       frames++;
       sliceResult.recordDelivery(1, added);
+      afterFrame.run();
     }
 
     @Override
@@ -144,8 +148,8 @@ class FairSchedulerTest {
   }
 
   /** Returns a peer that has delivered blocks and whose handler batches frames. */
-  private Peer batchingPeer() {
-    Peer a = honest("a", 1).sends(1);
+  private Peer batchingPeer(int millisPerFrame) {
+    Peer a = honest("a", millisPerFrame).sends(1);
     engineThread.runUntilIdle();
     a.batches = true;
     log.clear();
@@ -155,7 +159,7 @@ class FairSchedulerTest {
   /** A disk sync per frame would take longer than all other work for a frame with one block. */
   @Test
   void framesWithBlocks_queuedConsecutively_shareATimeSlice() {
-    Peer a = batchingPeer();
+    Peer a = batchingPeer(0);
     a.sends(2).inbox.writable();
     a.sends(1);
     engineThread.run(() -> log.add("ours"));
@@ -165,7 +169,7 @@ class FairSchedulerTest {
 
   @Test
   void framesWithBlocks_manyQueuedByTheOnlyActivePeer_timeSliceEndsAtTheLargeLimit() {
-    Peer a = batchingPeer();
+    Peer a = batchingPeer(0);
     engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
     a.sends(2 * Thresholds.DEFAULT.receivedBatchMaxWhenAlone());
     engineThread.runTasks(1);
@@ -174,7 +178,7 @@ class FairSchedulerTest {
 
   @Test
   void framesWithBlocks_manyQueuedAfterALocalCommit_timeSlicesEndAtTheSmallLimit() {
-    Peer a = batchingPeer();
+    Peer a = batchingPeer(0);
     engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
     scheduler.recordLocalActivity();
     a.sends(3 * Thresholds.DEFAULT.receivedBatchMax());
@@ -182,9 +186,71 @@ class FairSchedulerTest {
     assertThat(a.frames).isEqualTo(1 + 2 * Thresholds.DEFAULT.receivedBatchMax());
   }
 
+  /** Returns a peer that is alone, and whose frames take a millisecond each. */
+  private Peer slowLonePeer() {
+    Peer a = batchingPeer(1);
+    engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
+    return a;
+  }
+
+  /** Queues frames, and returns the number of frames in the first time slice. */
+  private int framesOfFirstSlice(Peer peer) {
+    log.clear();
+    peer.sends(100);
+    engineThread.runUntilIdle();
+    return (int) log.stream().takeWhile(entry -> !entry.endsWith("stores")).count();
+  }
+
+  /** Runs an action on another thread after a number of further frames of a peer. */
+  private static void afterFrames(Peer peer, int count, Runnable action) {
+    int frames = peer.frames + count;
+    peer.afterFrame =
+        () -> {
+          if (peer.frames == frames) {
+            CompletableFuture.runAsync(action).join();
+          }
+        };
+  }
+
+  @Test
+  void lonePeer_slowDevice_collectsFramesBeyondTheTimeLimitOfATask() {
+    assertThat(framesOfFirstSlice(slowLonePeer())).isEqualTo(40);
+  }
+
+  @Test
+  void longBatch_callIsQueued_endsAtOnceAndNoLongBatchFollowsForAMinute() {
+    Peer a = slowLonePeer();
+    afterFrames(a, 12, () -> executor.run(() -> log.add("call")));
+    assertThat(framesOfFirstSlice(a)).isEqualTo(12);
+    assertThat(log.get(13)).isEqualTo("call");
+
+    engineThread.advance(Duration.ofSeconds(59));
+    assertThat(framesOfFirstSlice(a)).isEqualTo(5);
+    engineThread.advance(Duration.ofSeconds(1));
+    assertThat(framesOfFirstSlice(a)).isEqualTo(40);
+  }
+
+  @Test
+  void longBatch_otherPeerSendsAFrame_endsAtOnce() {
+    Peer b = honest("b", 1);
+    Peer a = slowLonePeer();
+    afterFrames(a, 12, () -> b.sends(1));
+    assertThat(framesOfFirstSlice(a)).isEqualTo(12);
+    assertThat(log.get(13)).isEqualTo("b");
+  }
+
+  @Test
+  void lonePeer_callWithinTheLastSecond_keepsTheTimeLimitOfATask() {
+    Peer a = slowLonePeer();
+    executor.run(() -> {});
+    assertThat(framesOfFirstSlice(a)).isEqualTo(5);
+    engineThread.advance(Duration.ofSeconds(1));
+    assertThat(framesOfFirstSlice(a)).isEqualTo(40);
+  }
+
   @Test
   void penalizedPeer_batchingFrames_getsOneFramePerTimeSlice() {
-    Peer bad = batchingPeer();
+    Peer bad = batchingPeer(1);
     bad.added = 0;
     bad.sends(100);
     engineThread.runUntilIdle();
