@@ -39,6 +39,9 @@ final class BatchWriter {
   /** The number of pages that a batch may need besides its data, because B-tree pages split. */
   private static final int SPARE_PAGES = 8;
 
+  /** The estimated ratio of stored bytes to data, because of keys and partly filled pages. */
+  private static final int STORED_BYTES_FACTOR = 2;
+
   private final Path file;
   private final Path log;
   private final SpaceReserve reserve;
@@ -69,7 +72,7 @@ final class BatchWriter {
     writeLock.lock();
     try {
       boolean mayUseReserve = SpaceReserve.mayBeUsedBy(batch);
-      if (mayUseReserve || failure != null || reserve.fill()) {
+      if (mayUseReserve || failure != null || fillReserve(batch)) {
         try {
           return commitOnce(batch, true);
         } catch (DiskFullException e) {
@@ -87,7 +90,7 @@ final class BatchWriter {
     reserve.release();
     try {
       truncateLogIfPossible();
-      if (!mayUseReserve && !fitsIntoFreePages(batch) && !reserve.fill()) {
+      if (!mayUseReserve && !fitsIntoFreePages(batch) && !fillReserve(batch)) {
         throw new DiskFullException(file, new IOException("only the space for erasing is left"));
       }
       // Overwriting the freed pages would need as much log space as the deleted data.
@@ -95,7 +98,26 @@ final class BatchWriter {
     } finally {
       reserve.release();
       truncateLogIfPossible();
-      boolean unused = reserve.fill();
+      boolean unused = reserve.fill(databaseBytes());
+    }
+  }
+
+  /** Extends the reserve for the committed pages and for a batch, unless the disk is full. */
+  private boolean fillReserve(Batch batch) {
+    return reserve.fill(databaseBytes() + STORED_BYTES_FACTOR * SpaceReserve.bytesOf(batch));
+  }
+
+  /**
+   * Returns the size of the database with the commits in its log. SQLite is asked each time, so the
+   * size is also right after a rollback, a compaction or a recovery.
+   */
+  private long databaseBytes() {
+    try {
+      return Layout.PAGE_BYTES
+          * sessions.execute(session -> session.queryLong("PRAGMA page_count"));
+    } catch (SQLException | StoreException e) { // If the failure is permanent, a write reports it.
+      LOG.debug("the size of the database cannot be read", e);
+      return file.toFile().length() + log.toFile().length();
     }
   }
 
@@ -246,7 +268,11 @@ final class BatchWriter {
           reserve.releaseForCheckpoint();
           session.run("PRAGMA busy_timeout = 0"); // a scan's visitor may await the write lock
           try {
-            return session.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+            boolean isComplete = session.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+            if (isComplete) {
+              reserve.onCheckpointed();
+            }
+            return isComplete;
           } finally {
             session.run("PRAGMA busy_timeout = 3000");
           }

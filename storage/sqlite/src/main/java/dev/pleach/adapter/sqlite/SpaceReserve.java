@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps disk space in the file {@code FILE-reserve}, so that data can be deleted on a full disk.
- * Deleting needs space, because the changed pages go to the write-ahead log first. The file has no
- * meaningful content, and may be deleted at any time. Not thread-safe.
+ * Deleting needs space, because the changed pages go to the write-ahead log first. The reserve also
+ * covers the pages that the next checkpoint appends to the store. The file has no meaningful
+ * content, and may be deleted at any time. Not thread-safe.
  */
 final class SpaceReserve {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
@@ -40,10 +41,22 @@ final class SpaceReserve {
   private final File log;
   private final File file;
 
+  /**
+   * The length up to which the store certainly has its disk space. The current length may be
+   * greater, because a checkpoint that overlaps a scan skips pages, and leaves a sparse file.
+   */
+  private long allocatedBytes;
+
   SpaceReserve(Path store) {
     this.store = store.toFile();
     this.log = WalFile.pathOf(store).toFile();
     this.file = FileOperations.withSuffix(store, "-reserve").toFile();
+    this.allocatedBytes = log.length() == 0 ? this.store.length() : 0; // A crash leaves a log.
+  }
+
+  /** Records that a checkpoint has copied the whole log into the store. */
+  void onCheckpointed() {
+    allocatedBytes = store.length();
   }
 
   /** Returns true if a batch erases, purges or deletes, or has only a few small rows. */
@@ -81,17 +94,22 @@ final class SpaceReserve {
     return Math.max(BYTES_MIN, Math.min(BYTES_MAX, forDeleting));
   }
 
-  /** A checkpoint may extend the store by the size of the log. */
-  private long bytesForCheckpoint() {
-    return Math.min(BYTES_MAX, log.length()) / BYTES_MIN * BYTES_MIN;
+  /** A checkpoint needs space only for the new pages. Most pages of a log replace stored pages. */
+  private long bytesForCheckpoint(long databaseBytes) {
+    allocatedBytes = Math.min(allocatedBytes, store.length()); // Compaction shortens the store.
+    long growth = Math.max(0, databaseBytes - allocatedBytes);
+    long logSteps = Math.min(BYTES_MAX, log.length()) / BYTES_MIN;
+    return Math.min(logSteps, (growth + BYTES_MIN - 1) / BYTES_MIN) * BYTES_MIN;
   }
 
   /**
    * Extends the reserve as far as possible. Returns false if there is no space for the reserve. A
    * failure with another cause must not prevent writes.
+   *
+   * @param databaseBytes the length that the store is expected to have after a checkpoint
    */
-  boolean fill() {
-    long missing = bytesForDeleting() + bytesForCheckpoint() - file.length();
+  boolean fill(long databaseBytes) {
+    long missing = bytesForDeleting() + bytesForCheckpoint(databaseBytes) - file.length();
     try {
       return missing <= 0 || append(missing);
     } catch (IOException e) {

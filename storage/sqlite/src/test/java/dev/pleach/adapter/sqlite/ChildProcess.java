@@ -47,7 +47,7 @@ final class ChildProcess {
     assertThatThrownBy(() -> UpdateSequence.commitUpdates(store, 1))
         .isInstanceOf(StoreException.class);
     assertThatThrownBy(store::compact).isInstanceOf(StoreException.class);
-    boolean hasReserve = new SpaceReserve(file).fill();
+    boolean hasReserve = new SpaceReserve(file).fill(0);
     limitFileSize("unlimited");
     UpdateSequence.commitUpdates(store, 2);
     assertThat(hasReserve).as("the reserve was reported as complete despite the limit").isFalse();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.build.SmallDisk;
 import dev.pleach.port.StoreException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +18,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class FullDiskTest {
   @TempDir private Path folder;
+
+  @Test
+  void close_otherProgramFilledTheDisk_checkpointsTheWholeLog() throws Exception {
+    assumeTrue(SmallDisk.mount(folder, "8m"), SmallDisk.SKIP_REASON);
+    try {
+      Path file = folder.resolve("pleach.db");
+      Path otherFile = folder.resolve("video");
+      try (SqliteStore store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
+        UpdateSequence.commitUpdates(store, 80);
+        assertThatThrownBy(() -> Files.write(otherFile, new byte[8 << 20]))
+            .isInstanceOf(IOException.class);
+      }
+      assertThat(WalFile.pathOf(file)).doesNotExist();
+      Files.delete(otherFile);
+      assertThat(UpdateSequence.verifiedCount(file)).isEqualTo(80);
+    } finally {
+      assertThat(SmallDisk.unmount(folder)).isTrue();
+    }
+  }
 
   @Test
   void commit_afterSpaceIsFreed_succeedsWithoutReopening() throws Exception {
