@@ -3,6 +3,7 @@ package dev.pleach.dag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The 32-byte secret that the members of a scope share. The scope id, the tags and the document ids
@@ -13,6 +14,11 @@ import java.util.Arrays;
 public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<ScopeSecret> {
   private static final int NONCE_BYTES = 16;
   private static final byte[] ID = ascii("id1");
+
+  /**
+   * The prepared key of {@link #idHash}, or null before its first use. A race only repeats work.
+   */
+  private volatile @Nullable Hmac idHmac;
 
   private ScopeSecret(byte[] bytes) {
     super(bytes);
@@ -39,7 +45,12 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
 
   /** Returns the keyed hash of a document's {@code _id}, given as canonical DAG-CBOR. */
   public Digest idHash(byte[] canonicalId) {
-    return Digest.of(Hashing.hmacSha256(raw(), ID, canonicalId));
+    Hmac hmac = idHmac;
+    if (hmac == null) {
+      hmac = new Hmac(raw());
+      idHmac = hmac;
+    }
+    return Digest.of(hmac.compute(ID, canonicalId));
   }
 
   /**

@@ -266,6 +266,17 @@ public final class Block {
   }
 
   /**
+   * Returns the block as it is stored and sent: the original of a {@linkplain #opened view}, and
+   * otherwise this block.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Block stored() {
+    return isOpened ? new Block(encodedFields, cid, length, isStub) : this;
+  }
+
+  /**
    * Returns true if this is a decrypted view: the payload is plaintext here but encrypted in {@link
    * #bytes()}.
    */

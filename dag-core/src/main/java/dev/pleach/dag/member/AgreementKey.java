@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Hmac;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Set;

@@ -2,6 +2,7 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Hmac;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;

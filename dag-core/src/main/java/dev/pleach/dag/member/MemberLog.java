@@ -197,6 +197,9 @@ public final class MemberLog {
   }
 
   private List<Cid> highestHeads(List<Cid> required) {
+    if (heads.size() == 1) {
+      return List.of(heads.keySet().iterator().next());
+    }
     List<Cid> chosen = new ArrayList<>(required);
     heads.values().stream()
         .sorted(Comparator.reverseOrder())

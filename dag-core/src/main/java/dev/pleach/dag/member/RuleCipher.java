@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Hmac;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import java.nio.ByteBuffer;

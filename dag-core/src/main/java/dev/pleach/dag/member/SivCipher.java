@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Hmac;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;

@@ -121,8 +121,8 @@ final class PrivateScopeAccess implements ScopeAccess {
       throw new NotAllowedException(
           "this device may write in other collections of the database, but not in this one");
     }
-
-    return log.currentKey(scope).seal(plain, log.heads());
+    Block sealed = log.currentKey(scope).seal(plain, log.heads());
+    return sealed.opened(sealed.fields().withPayload(plain.payloadType(), plain.payload()));
   }
 
   @Override

@@ -116,6 +116,7 @@ final class RevocationFilter {
   }
 
   private static boolean isWrite(Block block) {
-    return block.payloadType() != Block.TYPE_ERASURE && block.payloadType() != Block.TYPE_PURGE;
+    long type = block.stored().payloadType(); // An encrypted payload may claim any type.
+    return type != Block.TYPE_ERASURE && type != Block.TYPE_PURGE;
   }
 }

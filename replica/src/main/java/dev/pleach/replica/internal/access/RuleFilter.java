@@ -126,7 +126,8 @@ final class RuleFilter {
     Set<Cid> violations = new HashSet<>();
     for (Block block : blocks) {
       boolean isExempt =
-          block.payloadType() == Block.TYPE_PURGE || (block.isStub() && effective.isEmpty());
+          block.stored().payloadType() == Block.TYPE_PURGE
+              || (block.isStub() && effective.isEmpty());
       if (!isExempt
           && findViolation(
                   block, opener, Optional.ofNullable(reducedRoles.get(block.cid())), id, false)

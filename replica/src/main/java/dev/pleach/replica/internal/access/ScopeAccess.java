@@ -73,7 +73,10 @@ public interface ScopeAccess {
     return List.of();
   }
 
-  /** Converts a locally created block to the form in which it is stored and sent. */
+  /**
+   * Encrypts a locally created block if the scope is private. Returns the decrypted view, whose
+   * {@link Block#stored} form is stored and sent.
+   */
   default Block encrypt(Block plain) {
     return plain;
   }

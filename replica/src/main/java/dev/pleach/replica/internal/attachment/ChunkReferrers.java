@@ -2,13 +2,11 @@ package dev.pleach.replica.internal.attachment;
 
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentSnapshot;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
@@ -91,14 +89,6 @@ final class ChunkReferrers {
   private final Map<DocumentId, PendingScan> pending = new LinkedHashMap<>();
 
   /**
-   * The unpublished local blocks that reference no set, and so need no second decryption. A missing
-   * or outdated element only costs time or memory.
-   */
-  private final Set<Cid> withoutReferences = new HashSet<>();
-
-  private boolean hasPublishedSinceWrite;
-
-  /**
    * The key at which the scan continues over documents that changed while no collector was
    * listening. Empty once the scan is complete.
    */
@@ -172,18 +162,9 @@ final class ChunkReferrers {
   }
 
   void beforePrivateWrite(DocumentName name, List<Block> blocks, Consumer<IndexRow> rows) {
-    if (hasPublishedSinceWrite) {
-      withoutReferences.clear(); // The blocks of a failed write are never published.
-      hasPublishedSinceWrite = false;
-    }
     BlockOpener opener = histories.opener(name.scope());
     for (Block block : blocks) {
-      Block opened = opener.open(block);
-      List<ChunkSet> sets = finder.in(opened.payload());
-      if (sets.isEmpty() && opened.isOpened() && !block.isStub()) {
-        withoutReferences.add(block.cid());
-      }
-      for (ChunkSet set : sets) {
+      for (ChunkSet set : finder.in(opener.open(block).payload())) {
         attachments.prepareCopy(name.scope(), name.documentId(), set.id()).ifPresent(rows);
       }
     }
@@ -191,12 +172,8 @@ final class ChunkReferrers {
 
   void onCommitted(CommitEvent change) {
     BlockOpener opener = histories.opener(change.scope());
-    hasPublishedSinceWrite = true;
-    for (SignedBlock block : change.added()) {
-      if (!withoutReferences.isEmpty() && withoutReferences.remove(block.block().cid())) {
-        continue;
-      }
-      for (ChunkSet set : finder.in(opener.open(block.block()).payload())) {
+    for (Block block : change.readable()) {
+      for (ChunkSet set : finder.in(opener.open(block).payload())) {
         pendingScanOf(change.document()).mentioned.put(set.id(), set);
         hasRows = true;
       }

@@ -118,11 +118,11 @@ final class BlockCreator {
      */
     void addTo(WriteBatch writeBatch, Consumer<DocumentName> validator) {
       blocks.forEachSigned(
-          (name, signed) -> {
+          (name, signed, readable) -> {
             if (blocks.blocksOf(name).get(0).cid().equals(signed.block().cid())) {
               validator.accept(name);
             }
-            writeBatch.add(name, signed);
+            writeBatch.add(name, signed, readable);
           });
       blocks.forEachLastBlock(
           last ->

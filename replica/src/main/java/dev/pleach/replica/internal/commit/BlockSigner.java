@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,6 +30,7 @@ final class BlockSigner {
   private final Scheduler scheduler;
   private final SigningKey key;
   private final List<DocumentName> names = new ArrayList<>();
+  private final List<Block> readable = new ArrayList<>();
   private final Map<DocumentName, List<Block>> byDocument = new HashMap<>();
   private final List<Supplier<List<SignedBlock>>> signing = new ArrayList<>();
   private final List<Block> unsigned = new ArrayList<>();
@@ -43,10 +43,13 @@ final class BlockSigner {
     this.key = key;
   }
 
-  void add(DocumentName name, Block block) {
+  /** Adds a block or its decrypted view. */
+  void add(DocumentName name, Block created) {
+    Block block = Plaintexts.retain(created);
     names.add(name);
+    readable.add(block);
     byDocument.computeIfAbsent(name, any -> new ArrayList<>(1)).add(block);
-    unsigned.add(block);
+    unsigned.add(block.stored());
     if (unsigned.size() == GROUP_SIZE) {
       List<Block> group = List.copyOf(unsigned);
       signing.add(scheduler.beside(() -> sign(group)));
@@ -87,11 +90,17 @@ final class BlockSigner {
     return true;
   }
 
+  /** Receives a signed block together with the same block in the form in which it was added. */
+  interface Visitor {
+    void visit(DocumentName name, SignedBlock signed, Block readable);
+  }
+
   /** Visits the signed blocks in order, after {@link #signUntil} has returned true. */
-  void forEachSigned(BiConsumer<DocumentName, SignedBlock> visitor) {
+  void forEachSigned(Visitor visitor) {
+    Iterator<Block> views = readable.iterator();
     Iterator<DocumentName> remaining = names.iterator();
     for (List<SignedBlock> group : signed) {
-      group.forEach(block -> visitor.accept(remaining.next(), block));
+      group.forEach(block -> visitor.visit(remaining.next(), block, views.next()));
     }
   }
 }

@@ -461,7 +461,7 @@ public final class CachedDocument {
     return publishedState;
   }
 
-  /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
+  /** Merges blocks or their decrypted views, given in causal order, and skips the merged ones. */
   void merge(List<Block> blocks) {
     merge(blocks, access.excludedBlocks(blocks)::contains);
   }
@@ -476,7 +476,7 @@ public final class CachedDocument {
         hasUnreadableBlock |=
             !view.isOpened() && (view.isStub() || view.payloadType() == Block.TYPE_SEALED);
         merged.append(view, isVisible);
-        trackBlock(block, isVisible);
+        trackBlock(block.stored(), isVisible);
       }
     }
     merged.advance();
@@ -503,7 +503,8 @@ public final class CachedDocument {
   /**
    * Creates and merges the blocks of one edit.
    *
-   * @return the blocks in order; empty if the edit created no op
+   * @return the blocks in order, as decrypted views in a private scope; empty if the edit created
+   *     no op
    */
   List<Block> edit(DocumentEdit.Edit edit) {
     return edit(edit, Optional.empty(), false);
@@ -641,12 +642,13 @@ public final class CachedDocument {
 
     Block plaintext =
         type.append(author.get(), id, parents.backOf(author.get()), parents.heads(), op);
-    Block block = access.encrypt(plaintext);
+    Block view = access.encrypt(plaintext);
+    Block block = view.stored();
     document.append(block, type.readBack(plaintext, op));
     trackBlock(block, true);
     document.advance();
     weighContainers();
-    created.add(block);
+    created.add(view);
   }
 
   private void joinSurplusHeads(List<Block> created) {

@@ -134,7 +134,7 @@ public final class ChangePublisher implements CommitListener {
   void recordStateAfter(DocumentId id, WriteBatch.DocumentWrite write) {
     if (published.isRetained(id) && write.stateBefore().isPresent()) {
       CachedDocument document = documents.open(write.name());
-      document.merge(write.blocks());
+      document.merge(write.readableBlocks());
       write.stateAfter(document.snapshot());
       documents.trimBytes();
     }
@@ -172,9 +172,9 @@ public final class ChangePublisher implements CommitListener {
     documents.dropDraft(id); // A suspended request has not seen these blocks.
 
     if (before.isEmpty() && pins.contains(id) && !local.corruption().isCorrupt(id)) {
-      documents.open(name).mergeDurable(write.blocks());
+      documents.open(name).mergeDurable(write.readableBlocks());
     } else {
-      documents.findCached(id).ifPresent(document -> document.mergeDurable(write.blocks()));
+      documents.findCached(id).ifPresent(document -> document.mergeDurable(write.readableBlocks()));
     }
     if (before.isPresent()) {
       DocumentSnapshot after =
@@ -188,7 +188,7 @@ public final class ChangePublisher implements CommitListener {
               before.get(),
               after,
               gate.contains(id) ? gate.visibleHeads(id) : write.heads(),
-              decrypt(name, write.blocks()),
+              decrypt(name, write.readableBlocks()),
               ChangeCause.COMMITTED));
       write.skipNotification();
     }

@@ -315,6 +315,7 @@ public final class Committer {
             write.name().scope(),
             List.of(id),
             List.copyOf(write.added()),
+            write.readableBlocks(),
             from));
   }
 
@@ -358,6 +359,9 @@ public final class Committer {
 
     @Override
     public Batch toBatch() {
+      if (from.isPresent()) {
+        decryptBlocks();
+      }
       writeBatches.forEach(
           writeBatch -> writeBatch.documentWrites().forEach(publisher::beforeWrite));
       writeBatches.forEach(writeBatch -> writeBatch.packLongRuns(local));
@@ -379,6 +383,14 @@ public final class Committer {
       return Batch.of(parts);
     }
 
+    private void decryptBlocks() {
+      for (WriteBatch writeBatch : writeBatches) {
+        for (WriteBatch.DocumentWrite write : writeBatch.documentWrites().values()) {
+          write.decrypt(scopes.access(write.name().scope()));
+        }
+      }
+    }
+
     private Optional<Batch> attachmentRows() {
       List<IndexRow> rows = new ArrayList<>();
       for (WriteBatch writeBatch : writeBatches) {
@@ -388,7 +400,8 @@ public final class Committer {
                 .events()
                 .notifyAttachmentListeners(
                     listener ->
-                        listener.beforePrivateWrite(write.name(), write.blocks(), rows::add));
+                        listener.beforePrivateWrite(
+                            write.name(), write.readableBlocks(), rows::add));
           }
         }
       }

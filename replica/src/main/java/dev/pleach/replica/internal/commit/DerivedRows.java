@@ -177,13 +177,17 @@ public final class DerivedRows {
   private Optional<PendingDocument> pending(WriteBatch.DocumentWrite write, boolean isRemote) {
     DocumentName name = write.name();
     if (!write.isNew() && write.stateAfter().isEmpty()) {
-      return pending(name, write.blocks());
+      return pending(name, write.readableBlocks());
     }
     DocumentSnapshot state = write.stateAfter().orElseGet(() -> mergeNew(write, isRemote));
     DocumentId id = name.documentId();
     return Optional.of(
         new PendingDocument(
-            name.scope(), id, write.isNew(), state, () -> histories.read(name, write.blocks())));
+            name.scope(),
+            id,
+            write.isNew(),
+            state,
+            () -> histories.read(name, write.readableBlocks())));
   }
 
   /** Returns empty for an unreadable document. The document is indexed again after its repair. */
@@ -203,7 +207,7 @@ public final class DerivedRows {
 
   private DocumentSnapshot mergeNew(WriteBatch.DocumentWrite write, boolean isRemote) {
     CachedDocument document = documents.openNew(write.name());
-    document.merge(write.blocks());
+    document.merge(write.readableBlocks());
     if (isRemote) {
       documents.detachNew(document).ifPresent(write::stateAfter);
     }

@@ -257,7 +257,7 @@ public final class DocumentCache {
     CachedDocument loaded =
         writeBatch.entry(name.documentId()).isEmpty() ? put(emptyVisible(name)) : load(name);
     Optional.ofNullable(writeBatch.documentWrites().get(loaded.id()))
-        .ifPresent(write -> loaded.merge(write.blocks()));
+        .ifPresent(write -> loaded.merge(write.readableBlocks()));
     return loaded;
   }
 

@@ -138,7 +138,7 @@ public final class WaitingDocuments {
     List<PartReference> references = new ArrayList<>();
     writes.forEach(
         (id, write) -> {
-          if (references.addAll(referencesIn(write.name(), write.blocks()))
+          if (references.addAll(referencesIn(write.name(), write.readableBlocks()))
               || waiting.containsKey(id)) {
             dependencies.addBlocks(write.blocks(), nowMillis);
           }

@@ -17,6 +17,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Conviction;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.BlockKey;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.ChangeLog;
@@ -55,6 +56,7 @@ public final class WriteBatch {
     private final boolean isNew;
     private final List<SignedBlock> added = new ArrayList<>(1);
     private final List<Block> blocks = new ArrayList<>(1);
+    private final List<Block> readable = new ArrayList<>(1);
     private final List<Cid> formerSignatureBlocks = new ArrayList<>();
     private final Set<AuthorId> authors = new HashSet<>(2);
     private final Set<Cid> addedTips = new HashSet<>(2);
@@ -178,6 +180,21 @@ public final class WriteBatch {
     /** Returns the added blocks in causal order, without their signatures. */
     public List<Block> blocks() {
       return Collections.unmodifiableList(blocks);
+    }
+
+    /**
+     * Returns the added blocks, as decrypted views where the plaintext is known. A reader still
+     * passes each block to a {@code BlockOpener}, which returns a view unchanged.
+     */
+    List<Block> readableBlocks() {
+      return Collections.unmodifiableList(readable);
+    }
+
+    /** Decrypts the added blocks once for all readers of this commit. */
+    void decrypt(ScopeAccess access) {
+      for (int i = 0; i < readable.size(); i++) {
+        readable.set(i, Plaintexts.retain(access.decrypt(readable.get(i))));
+      }
     }
 
     boolean isNew() {
@@ -315,6 +332,11 @@ public final class WriteBatch {
    *     written without its ancestors
    */
   public void add(DocumentName name, SignedBlock signed) {
+    add(name, signed, signed.block());
+  }
+
+  /** Adds a block together with its decrypted view. */
+  void add(DocumentName name, SignedBlock signed, Block readable) {
     Block block = signed.block();
     DocumentWrite write =
         documentWrites.computeIfAbsent(block.document(), id -> newDocumentWrite(id, name));
@@ -332,6 +354,7 @@ public final class WriteBatch {
     write.heads.add(block.cid());
     write.added.add(signed);
     write.blocks.add(block);
+    write.readable.add(readable);
     write.stateAfter = Optional.empty();
     recordIfFork(write, block);
     write.addedTips.add(block.cid());

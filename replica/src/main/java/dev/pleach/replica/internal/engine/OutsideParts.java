@@ -5,7 +5,6 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
@@ -137,8 +136,8 @@ final class OutsideParts implements CommitListener, NoticeListener, PeerListener
                 .toList();
     if (!subscribers.isEmpty()) {
       BlockOpener opener = histories.opener(change.scope());
-      for (SignedBlock signed : change.added()) {
-        TransactionMarker.dependenciesIn(opener.open(signed.block())).stream()
+      for (Block block : change.readable()) {
+        TransactionMarker.dependenciesIn(opener.open(block)).stream()
             .filter(part -> !part.part().document().equals(change.document()))
             .forEach(part -> subscribers.forEach(peer -> enqueue(peer, part)));
       }

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.event;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ChangeCause;
@@ -15,6 +16,8 @@ import java.util.Optional;
  *     removal only wrote tombstones. Every other cause lists exactly one document.
  * @param added the new blocks in causal order; empty unless the cause is {@link
  *     ChangeCause#COMMITTED}
+ * @param readable the same blocks, as decrypted views where the commit has the plaintext. A
+ *     listener must not retain the views, because an erasure would not remove them from memory.
  * @param from the sender of the new blocks; empty if this replica wrote them
  */
 public record CommitEvent(
@@ -22,10 +25,11 @@ public record CommitEvent(
     ScopeId scope,
     List<DocumentId> documents,
     List<SignedBlock> added,
+    List<Block> readable,
     Optional<PeerId> from) {
   /** Returns an event without new blocks. */
   public static CommitEvent of(ChangeCause cause, ScopeId scope, List<DocumentId> documents) {
-    return new CommitEvent(cause, scope, documents, List.of(), Optional.empty());
+    return new CommitEvent(cause, scope, documents, List.of(), List.of(), Optional.empty());
   }
 
   /** Returns the document of an event that is not a removal. */

@@ -1,4 +1,4 @@
-package dev.pleach.dag.member;
+package dev.pleach.dag;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -6,26 +6,37 @@ import java.security.InvalidKeyException;
 import java.security.NoSuchAlgorithmException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
-/** Computes HMAC-SHA-256 under one key. Thread-safe. */
-final class Hmac {
+/**
+ * Computes HMAC-SHA-256 under one key. Thread-safe.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class Hmac {
   private static final String ALGORITHM = "HmacSHA256";
 
   private final SecretKeySpec key;
 
   /**
-   * A prototype that is only cloned and never updated. Cloning is cheaper than initialising a new
-   * instance with the key.
+   * A prototype that is only cloned, because cloning is cheaper than initialising a new instance
+   * with the key. Null if the provider cannot clone.
    */
-  private final Mac prototype;
+  private final @Nullable Mac prototype;
 
-  Hmac(byte[] key) {
+  /** Prepares a copy of a key. */
+  public Hmac(byte[] key) {
     this.key = new SecretKeySpec(key, ALGORITHM);
-    this.prototype = create();
+    Mac mac = create();
+    mac.update(new byte[0]); // The JDK hashes the padded key at the first update.
+    this.prototype = copy(mac);
   }
 
-  byte[] compute(byte[]... parts) {
-    Mac mac = copy();
+  /** Returns the code of the concatenated parts. */
+  public byte[] compute(byte[]... parts) {
+    Mac copy = prototype == null ? null : copy(prototype);
+    Mac mac = copy == null ? create() : copy;
     for (byte[] part : parts) {
       mac.update(part);
     }
@@ -36,15 +47,15 @@ final class Hmac {
    * Derives a secret for one purpose. The result reveals nothing about the key or about the secrets
    * for other purposes.
    */
-  static byte[] derive(byte[] secret, String purpose) {
+  public static byte[] derive(byte[] secret, String purpose) {
     return new Hmac(secret).compute(purpose.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private Mac copy() {
+  private static @Nullable Mac copy(Mac mac) {
     try {
-      return (Mac) prototype.clone();
+      return (Mac) mac.clone();
     } catch (CloneNotSupportedException e) {
-      return create();
+      return null;
     }
   }
 
@@ -58,7 +69,8 @@ final class Hmac {
     }
   }
 
-  static IllegalStateException missingAlgorithm(GeneralSecurityException e) {
+  /** Returns the exception for a platform that lacks a required algorithm. */
+  public static IllegalStateException missingAlgorithm(GeneralSecurityException e) {
     return new IllegalStateException("the JDK must provide HmacSHA256 and AES/CTR", e);
   }
 }
