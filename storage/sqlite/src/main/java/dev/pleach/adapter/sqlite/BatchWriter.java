@@ -74,7 +74,9 @@ final class BatchWriter {
       boolean mayUseReserve = SpaceReserve.mayBeUsedBy(batch);
       if (mayUseReserve || failure != null || fillReserve(batch)) {
         try {
-          return commitOnce(batch, true);
+          CommitResult result = commitOnce(batch, true);
+          boolean unused = reserve.fill(databaseBytes()); // The growth is known only now.
+          return result;
         } catch (DiskFullException e) {
           LOG.debug("the disk is full, so the commit is repeated with an empty log", e);
         }

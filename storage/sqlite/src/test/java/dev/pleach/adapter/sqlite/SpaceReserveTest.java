@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,19 @@ class SpaceReserveTest {
     }
 
     assertThat(reserve).isGreaterThanOrEqualTo(size("a.db") - before);
+  }
+
+  @Test
+  void commit_largeBatchIntoAnEmptyLog_reserveCoversTheCheckpoint() {
+    try (SqliteStore store = open("a.db")) {
+      List<IndexRow> rows =
+          IntStream.range(0, 40)
+              .mapToObj(key -> IndexRow.put("rows", new byte[] {(byte) key}, new byte[ROW_BYTES]))
+              .toList();
+      var unused = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+
+      assertThat(size("a.db-reserve")).isGreaterThan(40 * ROW_BYTES);
+    }
   }
 
   @Test
