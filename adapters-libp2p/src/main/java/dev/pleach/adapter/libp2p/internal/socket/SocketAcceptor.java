@@ -98,7 +98,11 @@ final class SocketAcceptor {
   void close() {
     close(server);
     closed.countDown();
+    boolean isInterrupted = Thread.interrupted(); // The flag would end the wait at once.
     threads.join(CLOSE_SECONDS_MAX);
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static void close(Closeable socket) {

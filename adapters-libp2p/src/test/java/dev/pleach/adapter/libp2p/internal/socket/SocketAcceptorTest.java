@@ -36,6 +36,24 @@ class SocketAcceptorTest {
   }
 
   @Test
+  void close_onAnInterruptedThread_awaitsTheAcceptingThreadAndKeepsTheFlag() throws Exception {
+    for (int i = 0; i < 50; i++) {
+      BlockingQueue<Thread> accepting = new LinkedBlockingQueue<>();
+      SocketAcceptor acceptor =
+          SocketAcceptor.start(loopback(0), socket -> accepting.add(Thread.currentThread()));
+      new Socket(InetAddress.getLoopbackAddress(), acceptor.port()).close();
+      Thread thread = accepting.take();
+
+      Thread.currentThread().interrupt();
+      acceptor.close();
+
+      boolean isAlive = thread.isAlive();
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(isAlive).isFalse();
+    }
+  }
+
+  @Test
   void accept_actionFailsOnce_closesThatSocketAndAcceptsTheNext() throws Exception {
     AtomicBoolean hasFailed = new AtomicBoolean();
     BlockingQueue<SocketChannel> accepted = new LinkedBlockingQueue<>();
