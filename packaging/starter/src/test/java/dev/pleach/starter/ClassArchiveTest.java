@@ -87,7 +87,7 @@ class ClassArchiveTest {
   void aotCache_printedCommands_loadPleachFromTheCache() throws Exception {
     String home = System.getenv("JAVA25_HOME");
     assumeTrue(home != null, "JAVA25_HOME does not name a JDK");
-    assertCommandsArchivePleach(home, "app.aot");
+    assertCommandsArchivePleach(home, "app-1.0.aot");
   }
 
   private static void assertCommandsArchivePleach(String home, String file) throws Exception {
