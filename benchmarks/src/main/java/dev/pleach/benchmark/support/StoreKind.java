@@ -4,6 +4,7 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreKey;
 import java.nio.file.Path;
 import java.util.function.Function;
 
@@ -12,7 +13,11 @@ public enum StoreKind {
   /** An in-memory store. */
   memory(directory -> InMemStore.create()),
   /** RocksDB, with every commit forced to disk. */
-  rocksdb(directory -> RocksStores.open(RocksStoreOptions.of(directory)));
+  rocksdb(directory -> RocksStores.open(RocksStoreOptions.of(directory))),
+  /** Encrypted RocksDB, with every commit forced to disk. */
+  encrypted(
+      directory ->
+          RocksStores.open(RocksStoreOptions.of(directory).withKey(StoreKey.of(new byte[32]))));
 
   private final Function<Path, Store> factory;
 
