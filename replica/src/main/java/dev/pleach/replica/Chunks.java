@@ -1,13 +1,13 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.replica.internal.attachment.AttachmentGc;
-import dev.pleach.replica.internal.chunk.ChunkFetcher;
-import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.OverridableDirectory;
-import dev.pleach.replica.internal.event.ReplicaEvents;
-import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.feature.attachment.AttachmentGc;
+import dev.pleach.replica.internal.feature.attachment.chunk.ChunkFetcher;
+import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
+import dev.pleach.replica.internal.feature.remote.StorageWorker;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,11 +2,11 @@ package dev.pleach.replica;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.replica.internal.commit.LocalCommitQueue;
-import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.DocumentReader;
 import dev.pleach.replica.internal.engine.DocumentWatches;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.kernel.commit.LocalEdit;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

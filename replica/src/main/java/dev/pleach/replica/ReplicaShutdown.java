@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.feature.remote.StorageWorker;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;

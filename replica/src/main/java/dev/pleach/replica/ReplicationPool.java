@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
-import dev.pleach.replica.internal.pool.PeerPool;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.kernel.pool.PeerPool;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.InternalApi;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.peers.RequestExchange;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.kernel.peers.RequestExchange;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package dev.pleach.replica;
 
 import dev.pleach.port.Scheduler;
-import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.scheduling.Workers;
+import dev.pleach.replica.internal.feature.remote.StorageWorker;
+import dev.pleach.replica.internal.kernel.scheduling.Workers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -6,11 +6,11 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.commit.WriteBatch;
-import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
-import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.LogicalStore;
-import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.kernel.commit.WriteBatch;
+import dev.pleach.replica.internal.kernel.migration.ExcludedBlockMigration;
+import dev.pleach.replica.internal.kernel.store.DocumentRows;
+import dev.pleach.replica.internal.kernel.store.LogicalStore;
+import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
 
 /**
  * Writes trusted blocks to a store without validating them, such as the generated histories of a

@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.dag.block.EquivocationProof;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
+import dev.pleach.replica.internal.kernel.migration.ExcludedBlockMigration;
 import java.util.Optional;
 
 /**

@@ -2,9 +2,9 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
-import dev.pleach.replica.internal.view.OpenView;
-import dev.pleach.replica.internal.view.ViewTable;
+import dev.pleach.replica.internal.feature.view.OpenView;
+import dev.pleach.replica.internal.feature.view.ViewTable;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

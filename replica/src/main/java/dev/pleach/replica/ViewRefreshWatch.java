@@ -1,7 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.internal.commit.DocumentListeners;
+import dev.pleach.replica.internal.kernel.commit.DocumentListeners;
 import java.util.Optional;
 
 /**

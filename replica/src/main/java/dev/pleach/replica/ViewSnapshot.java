@@ -1,7 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.InternalApi;
-import dev.pleach.replica.internal.store.ViewVersions;
+import dev.pleach.replica.internal.kernel.store.ViewVersions;
 
 /**
  * The state of all views of {@link SnapshotViewFunction}s between two commits. A snapshot blocks no

@@ -11,7 +11,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.ingest.ReceiverFixture;
+import dev.pleach.replica.internal.kernel.ingest.ReceiverFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

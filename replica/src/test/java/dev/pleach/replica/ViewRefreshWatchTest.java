@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.internal.commit.DocumentListeners;
+import dev.pleach.replica.internal.kernel.commit.DocumentListeners;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

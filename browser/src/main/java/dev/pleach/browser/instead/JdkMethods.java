@@ -271,7 +271,7 @@ public final class JdkMethods {
   }
 
   /** Returns a fixed name, because lambda classes have no names in a web page. */
-  @InsteadOf(named = "dev.pleach.replica.internal.scheduling.EngineExecutor")
+  @InsteadOf(named = "dev.pleach.replica.internal.kernel.scheduling.EngineExecutor")
   public static String name(Object task) {
     return "a task";
   }

@@ -18,7 +18,7 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Retention;
-import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.store.PurgeRecord;
+import dev.pleach.replica.internal.kernel.store.PurgeRecord;
 import dev.pleach.simulator.internal.storage.DiskUnavailableException;
 import dev.pleach.simulator.internal.storage.PowerCutException;
 import java.time.Duration;

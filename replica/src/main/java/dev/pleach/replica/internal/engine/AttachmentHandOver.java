@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.internal.attachment.StoredCopy;
-import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.feature.attachment.StoredCopy;
+import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.state.AttachmentReceipts;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -3,10 +3,10 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.replica.internal.commit.DocumentCache;
-import dev.pleach.replica.internal.commit.PinnedDocuments;
-import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.kernel.commit.DocumentCache;
+import dev.pleach.replica.internal.kernel.commit.PinnedDocuments;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,12 +4,12 @@ import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.replica.internal.commit.CachedDocument;
-import dev.pleach.replica.internal.commit.DocumentCache;
-import dev.pleach.replica.internal.commit.PublishedStates;
-import dev.pleach.replica.internal.commit.TransactionGate;
-import dev.pleach.replica.internal.pack.HistoryCompactor;
-import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.kernel.commit.CachedDocument;
+import dev.pleach.replica.internal.kernel.commit.DocumentCache;
+import dev.pleach.replica.internal.kernel.commit.PublishedStates;
+import dev.pleach.replica.internal.kernel.commit.TransactionGate;
+import dev.pleach.replica.internal.kernel.pack.HistoryCompactor;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.Optional;
 
 /**

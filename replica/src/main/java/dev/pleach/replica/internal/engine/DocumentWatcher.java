@@ -4,8 +4,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
-import dev.pleach.replica.internal.commit.DocumentListeners;
-import dev.pleach.replica.internal.store.Tombstones;
+import dev.pleach.replica.internal.kernel.commit.DocumentListeners;
+import dev.pleach.replica.internal.kernel.store.Tombstones;
 
 /**
  * Watches the document with one key, and follows the document to its new name after an erasure or a

@@ -2,11 +2,11 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.erasure.ErasureApplier;
-import dev.pleach.replica.internal.erasure.ScopeRebase;
-import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
+import dev.pleach.replica.internal.feature.erasure.ScopeRebase;
+import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.engine;
 
-import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import java.util.List;
 import java.util.function.Function;
 

@@ -3,9 +3,9 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
-import dev.pleach.replica.internal.dial.Replicators;
-import dev.pleach.replica.internal.peers.ConnectionManager;
-import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.peers.ConnectionManager;
+import dev.pleach.replica.internal.kernel.scope.Selection;
 import java.util.Optional;
 
 /**

@@ -2,9 +2,9 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.event.CommitEvent;
-import dev.pleach.replica.internal.event.CommitListener;
-import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.kernel.event.CommitEvent;
+import dev.pleach.replica.internal.kernel.event.CommitListener;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,11 +1,11 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.internal.erasure.ErasureApplier;
-import dev.pleach.replica.internal.scope.ScopeCompleteness;
-import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.DeletionPermit;
-import dev.pleach.replica.internal.view.ViewManager;
+import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
+import dev.pleach.replica.internal.feature.view.ViewManager;
+import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.kernel.scope.StoredReplica;
+import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import java.util.concurrent.CompletionStage;
 
 /**

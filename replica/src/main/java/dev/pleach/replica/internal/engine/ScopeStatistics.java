@@ -3,9 +3,9 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.Sum128;
-import dev.pleach.replica.internal.purge.PurgeService;
-import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.feature.purge.PurgeService;
+import dev.pleach.replica.internal.kernel.scope.StoredReplica;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
 
 /**
  * Reports the document counts and digests of the joined scopes. Must be used only on the engine

@@ -3,17 +3,17 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicaStatus;
-import dev.pleach.replica.internal.commit.DocumentCache;
-import dev.pleach.replica.internal.commit.ForkTracker;
-import dev.pleach.replica.internal.commit.LocalAuthor;
-import dev.pleach.replica.internal.commit.LocalCommitQueue;
-import dev.pleach.replica.internal.commit.PinnedDocuments;
-import dev.pleach.replica.internal.dial.Replicators;
-import dev.pleach.replica.internal.ingest.OrphanBuffer;
-import dev.pleach.replica.internal.peers.PeerFaultLog;
-import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.kernel.commit.DocumentCache;
+import dev.pleach.replica.internal.kernel.commit.ForkTracker;
+import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
+import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.kernel.commit.PinnedDocuments;
+import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.ingest.OrphanBuffer;
+import dev.pleach.replica.internal.kernel.peers.PeerFaultLog;
+import dev.pleach.replica.internal.kernel.peers.PeerLinks;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.List;
 
 /**

@@ -6,7 +6,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.internal.ingest.BlockRefusal;
+import dev.pleach.replica.internal.kernel.ingest.BlockRefusal;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

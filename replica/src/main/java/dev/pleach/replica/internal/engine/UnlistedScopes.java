@@ -5,7 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

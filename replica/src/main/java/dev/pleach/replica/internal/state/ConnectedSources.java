@@ -2,11 +2,11 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.event.PeerListener;
-import dev.pleach.replica.internal.event.ScopeListener;
-import dev.pleach.replica.internal.event.SyncProgressListener;
-import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.peers.SharedScopeState;
+import dev.pleach.replica.internal.kernel.event.PeerListener;
+import dev.pleach.replica.internal.kernel.event.ScopeListener;
+import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
+import dev.pleach.replica.internal.kernel.peers.PeerLinks;
+import dev.pleach.replica.internal.kernel.peers.SharedScopeState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -6,7 +6,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.sync.Sum128;
-import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.internal.attachment.AttachmentGc;
-import dev.pleach.replica.internal.attachment.LocalAttachment;
-import dev.pleach.replica.internal.event.ReplicaEvents;
-import dev.pleach.replica.internal.event.SyncStateListener;
-import dev.pleach.replica.internal.remote.UnsentAttachments;
+import dev.pleach.replica.internal.feature.attachment.AttachmentGc;
+import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
+import dev.pleach.replica.internal.feature.remote.UnsentAttachments;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
+import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import dev.pleach.dag.member.Keyring;
 import dev.pleach.dag.member.MemberLog;
 import dev.pleach.port.Batch;
 import dev.pleach.replica.StoredMarks;
-import dev.pleach.replica.internal.store.PurgeRecord;
+import dev.pleach.replica.internal.kernel.store.PurgeRecord;
 import dev.pleach.simulator.SimulatedDisk;
 import dev.pleach.simulator.internal.storage.DiskContents;
 import dev.pleach.test.NetworkInspector;

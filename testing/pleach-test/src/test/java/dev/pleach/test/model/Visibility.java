@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import dev.pleach.test.NetworkInspector;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package dev.pleach.verification.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;

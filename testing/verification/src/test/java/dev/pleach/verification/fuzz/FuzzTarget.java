@@ -28,7 +28,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
-import dev.pleach.replica.internal.ingest.FuzzedPeer;
+import dev.pleach.replica.internal.kernel.ingest.FuzzedPeer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

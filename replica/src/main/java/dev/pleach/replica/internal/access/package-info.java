@@ -1,5 +1,0 @@
-/**
- * Access control for scopes. {@code ScopeAccess} is consulted wherever blocks are created,
- * received, read or offered. {@code MemberLogs} provides the access rules of private databases.
- */
-package dev.pleach.replica.internal.access;

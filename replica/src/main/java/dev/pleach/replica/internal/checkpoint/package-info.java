@@ -1,8 +1,0 @@
-/**
- * Stores the merge states of long documents, so that loading a document does not replay its
- * history.
- */
-@NullMarked
-package dev.pleach.replica.internal.checkpoint;
-
-import org.jspecify.annotations.NullMarked;

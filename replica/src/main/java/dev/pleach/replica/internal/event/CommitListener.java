@@ -1,7 +1,0 @@
-package dev.pleach.replica.internal.event;
-
-/** Receives the durable changes of documents. */
-public interface CommitListener extends ReplicaListener {
-  /** Called after documents have changed durably, for any cause. */
-  void changed(CommitEvent change);
-}

@@ -1,2 +1,0 @@
-/** Defines the internal events of a replica by subject, and dispatches them in a fixed order. */
-package dev.pleach.replica.internal.event;

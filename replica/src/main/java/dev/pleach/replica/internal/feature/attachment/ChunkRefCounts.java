@@ -1,0 +1,187 @@
+package dev.pleach.replica.internal.feature.attachment;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Stores the reference counts and sizes of chunk sets, and their totals, which are updated in the
+ * same batch. A chunk set consists of the chunks of one attachment. The rows contain only ids,
+ * hashes and numbers.
+ *
+ * <p>Must be used only on the engine thread, except for {@link #find}.
+ *
+ * <ul>
+ *   <li>{@code chunk-set}: id (32) → a {@link ChunkSetRow}
+ *   <li>state record {@code chunk-sets}: the {@link Totals}, 8 bytes each
+ * </ul>
+ */
+final class ChunkRefCounts {
+  static final String SETS = StoreSchema.Tables.ATTACHMENTS;
+  static final byte[] EMPTY_KEY = {};
+
+  private static final String TOTALS = StoreSchema.Records.ATTACHMENT_TOTALS;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /**
+   * The totals over all chunk sets.
+   *
+   * @param uptimeMillis the total time for which replicas have been open on this store; unlike a
+   *     wall clock, it cannot be set ahead, and time that is lost in a crash only extends the grace
+   *     period of one day
+   * @param uses the greatest {@link ChunkSetRow#lastUse}
+   */
+  record Totals(
+      long uptimeMillis, long uses, long bytes, long unreferencedBytes, long fetchedBytes) {
+    static Totals read(byte[] value) {
+      ByteBuffer in = ByteBuffer.wrap(value);
+      return new Totals(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    byte[] value() {
+      ByteBuffer out = ByteBuffer.allocate(5 * Long.BYTES).putLong(uptimeMillis).putLong(uses);
+      return out.putLong(bytes).putLong(unreferencedBytes).putLong(fetchedBytes).array();
+    }
+
+    Totals plus(ChunkSetRow row, int sign, long nowMillis) {
+      return new Totals(
+          nowMillis,
+          Math.max(uses, row.lastUse),
+          bytes + sign * row.bytes,
+          unreferencedBytes + sign * row.unreferencedBytes(),
+          fetchedBytes + sign * row.fetchedBytes());
+    }
+  }
+
+  /** A row of an index. */
+  @SuppressWarnings("ArrayRecordComponent") // read, never compared
+  record Row(byte[] key, byte[] value) {
+    /** Returns the smallest key that is greater than this row's key. */
+    byte[] nextKey() {
+      return Arrays.copyOf(key, key.length + 1);
+    }
+  }
+
+  private final Store store;
+  private final Ticker ticker;
+  private final long openedNanos;
+  private long previousUptimeMillis = -1;
+  private long version;
+
+  ChunkRefCounts(Store store, Ticker ticker) {
+    this.store = store;
+    this.ticker = ticker;
+    this.openedNanos = ticker.nanos();
+  }
+
+  Totals totals() {
+    return store.states().get(TOTALS).map(Totals::read).orElse(new Totals(0, 0, 0, 0, 0));
+  }
+
+  /** Returns the total uptime of the store in milliseconds. */
+  long currentUptimeMillis() {
+    if (previousUptimeMillis < 0) {
+      previousUptimeMillis = totals().uptimeMillis();
+    }
+    return previousUptimeMillis + (ticker.nanos() - openedNanos) / NANOS_PER_MILLI;
+  }
+
+  /** Returns a number that grows whenever an edit may have changed a row. */
+  long version() {
+    return version;
+  }
+
+  Optional<ChunkSetRow> find(Digest id) {
+    return get(SETS, id.bytes()).map(ChunkSetRow::read);
+  }
+
+  Optional<byte[]> get(String index, byte[] key) {
+    return store.indexes().get(index, key);
+  }
+
+  /** Returns up to {@code max} rows. */
+  List<Row> page(String index, byte[] prefix, byte[] from, int max) {
+    List<Row> rows = new ArrayList<>();
+    store
+        .indexes()
+        .scan(
+            index,
+            prefix,
+            from,
+            (key, value) -> rows.add(new Row(key, value)) && rows.size() < max);
+    return rows;
+  }
+
+  /** Returns true if an index has at least one row, even a corrupt one. */
+  boolean hasAny(String index) {
+    try {
+      return !page(index, EMPTY_KEY, EMPTY_KEY, 1).isEmpty();
+    } catch (CorruptDataException e) {
+      return true;
+    }
+  }
+
+  /** Returns the second id of a key that consists of two ids. */
+  static Digest secondId(byte[] key) {
+    return Digest.of(Arrays.copyOfRange(key, key.length / 2, key.length));
+  }
+
+  Edit edit() {
+    return new Edit();
+  }
+
+  /** A group of changes that is written atomically or discarded. */
+  final class Edit {
+    private final Map<Digest, ChunkSetRow> sets = new LinkedHashMap<>();
+    private final List<IndexRow> rows = new ArrayList<>();
+    private final List<StateRecord> records = new ArrayList<>();
+
+    /** Returns the mutable row of a chunk set, or an empty row if the set is unknown. */
+    ChunkSetRow rowFor(Digest id) {
+      return sets.computeIfAbsent(id, any -> find(id).orElseGet(ChunkSetRow::new));
+    }
+
+    void add(IndexRow row) {
+      rows.add(row);
+    }
+
+    void add(StateRecord record) {
+      records.add(record);
+    }
+
+    /** Writes the changes, if there are any. */
+    void write() {
+      if (!sets.isEmpty() || !rows.isEmpty() || !records.isEmpty()) {
+        forceWrite();
+      }
+    }
+
+    /** Writes the changes, and at least the uptime. */
+    void forceWrite() {
+      version += sets.isEmpty() && rows.isEmpty() ? 0 : 1;
+      long now = currentUptimeMillis();
+      Totals totals = totals().plus(new ChunkSetRow(), 0, now);
+      for (Map.Entry<Digest, ChunkSetRow> set : sets.entrySet()) {
+        ChunkSetRow row = set.getValue();
+        byte[] key = set.getKey().bytes();
+        totals =
+            totals.plus(find(set.getKey()).orElseGet(ChunkSetRow::new), -1, now).plus(row, 1, now);
+        rows.add(row.isEmpty() ? IndexRow.delete(SETS, key) : IndexRow.put(SETS, key, row.value()));
+      }
+      records.add(StateRecord.put(TOTALS, totals.value()));
+      store.commit(new Batch(List.of(), List.of(), rows, records));
+    }
+  }
+}

@@ -1,0 +1,478 @@
+package dev.pleach.replica.internal.feature.attachment;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
+import dev.pleach.replica.internal.kernel.event.CommitEvent;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
+import dev.pleach.replica.internal.kernel.scope.BlockOpener;
+import dev.pleach.replica.internal.kernel.scope.HistoryReader;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
+import dev.pleach.replica.internal.kernel.store.CommitSequence;
+import dev.pleach.replica.internal.kernel.store.DocumentRows;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
+import dev.pleach.replica.internal.kernel.store.RowKeys;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks which documents reference which chunk sets, across all scopes of the store.
+ *
+ * <p>The blocks of a document determine which sets it has ever referenced. Only for documents that
+ * have referenced a set is the state read, to find the current references. If the state cannot be
+ * read, the document is assumed to reference all of those sets. Must be used only on the engine
+ * thread.
+ *
+ * <ul>
+ *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
+ *       (1), and for a current reference usually the hash of the root chunk (32)
+ *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
+ *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link CommitSequence} up to
+ *       which all references are known (8)
+ * </ul>
+ */
+final class ChunkReferrers {
+  static final String REFERENCES_TABLE = StoreSchema.Tables.ATTACHMENT_REFERENCES;
+  static final String UNREADABLE_TABLE = StoreSchema.Tables.UNKNOWN_REFERENCES;
+
+  private static final int ID_BYTES = 32;
+  private static final int DOCUMENTS_PER_STEP = 256;
+  private static final long STEP_MILLIS = 10;
+  private static final int ENTRIES_PER_STEP = 1_024;
+
+  /** The pending scan of one document. */
+  private static final class PendingScan {
+    final Map<Digest, ChunkSet> mentioned = new HashMap<>();
+    boolean needsFullHistory;
+
+    /**
+     * The results of the last read of the whole history. A purge may have removed references from
+     * it.
+     */
+    final Set<Digest> mentionedInHistory = new HashSet<>();
+
+    boolean hasUnreadableBlocks;
+  }
+
+  private final ChunkRefCounts refCounts;
+  private final ChunkSetIndex chunkSets;
+  private final LocalStore local;
+  private final LocalAttachments attachments;
+  private final Scopes scopes;
+  private final HistoryReader histories;
+
+  private final Function<DocumentId, Optional<DocumentSnapshot>> states;
+  private final ChunkSet.Finder finder;
+  private final ReplicaEvents events;
+  private final ReferrerFilter filter;
+  private final Map<DocumentId, PendingScan> pending = new LinkedHashMap<>();
+
+  /**
+   * The key at which the scan continues over documents that changed while no collector was
+   * listening. Empty once the scan is complete.
+   */
+  private Optional<byte[]> scanCursor;
+
+  private long scannedUpTo;
+  private long version;
+  private boolean hasRows;
+  private boolean needsAllReferences;
+  private boolean reportsMissing;
+
+  ChunkReferrers(
+      ChunkRefCounts refCounts,
+      ChunkSetIndex chunkSets,
+      LocalAttachments attachments,
+      LocalStore local,
+      Scopes scopes,
+      HistoryReader histories,
+      Function<DocumentId, Optional<DocumentSnapshot>> states,
+      ChunkSet.Finder finder,
+      ReplicaEvents events) {
+    this.refCounts = refCounts;
+    this.chunkSets = chunkSets;
+    this.local = local;
+    this.attachments = attachments;
+    this.scopes = scopes;
+    this.histories = histories;
+
+    this.states = states;
+    this.finder = finder;
+    this.events = events;
+    this.filter = new ReferrerFilter(refCounts);
+    Optional<byte[]> record = local.store().states().get(ChunkTable.REFERENCE_SCAN_RECORD);
+    scannedUpTo = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
+    scanCursor =
+        scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
+    hasRows = refCounts.hasAny(REFERENCES_TABLE);
+    needsAllReferences = refCounts.hasAny(ChunkTable.CHUNK) || attachments.mayHaveCopies();
+  }
+
+  /** Returns the number of references that were written since the start. */
+  long version() {
+    return version;
+  }
+
+  private long commitSequence() {
+    return CommitSequence.read(local.store().indexes()).current();
+  }
+
+  /**
+   * Enables the scan of unknown documents, which a store skips while it neither has nor needs
+   * chunks.
+   */
+  void requireAllReferences() {
+    needsAllReferences = true;
+  }
+
+  /** Schedules a scan of all documents, because chunks with unknown references have been stored. */
+  void rescanAll() {
+    needsAllReferences = true;
+    scannedUpTo = -1;
+    scanCursor = Optional.of(ChunkRefCounts.EMPTY_KEY);
+  }
+
+  /**
+   * Returns true if the reference counts do not reflect all documents yet. No chunk may be deleted
+   * based on them in that case.
+   */
+  boolean isBehind() {
+    return !pending.isEmpty() || needsAllReferences && scanCursor.isPresent();
+  }
+
+  void beforePrivateWrite(DocumentName name, List<Block> blocks, Consumer<IndexRow> rows) {
+    BlockOpener opener = histories.opener(name.scope());
+    for (Block block : blocks) {
+      for (ChunkSet set : finder.in(opener.open(block).payload())) {
+        attachments.prepareCopy(name.scope(), name.documentId(), set.id()).ifPresent(rows);
+      }
+    }
+  }
+
+  void onCommitted(CommitEvent change) {
+    BlockOpener opener = histories.opener(change.scope());
+    for (Block block : change.readable()) {
+      for (ChunkSet set : finder.in(opener.open(block).payload())) {
+        pendingScanOf(change.document()).mentioned.put(set.id(), set);
+        hasRows = true;
+      }
+    }
+    onChanged(change.document());
+  }
+
+  /** Publishes the missing sets of each document that is scanned from now on. */
+  void startReportingMissing() {
+    reportsMissing = true;
+    requireAllReferences();
+  }
+
+  boolean reportsMissing() {
+    return reportsMissing;
+  }
+
+  /** Does what {@link #findMissing(byte[])} does, for one page of the documents of a scope. */
+  Optional<byte[]> findMissing(ScopeId scope, byte[] from) {
+    List<DocumentId> page =
+        hasRows ? local.rows().pageOfScope(scope, from, ENTRIES_PER_STEP) : List.of();
+    page.forEach(this::onChanged);
+    return RowKeys.afterPage(page, ENTRIES_PER_STEP);
+  }
+
+  /**
+   * Schedules a scan of the documents in one page of references that may lack chunks. Returns the
+   * key at which to continue.
+   */
+  Optional<byte[]> findMissing(byte[] from) {
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
+    for (ChunkRefCounts.Row row : rows) {
+      byte[] value = row.value();
+      if (value[0] == 1
+          && (value.length == 1
+              || !chunkSets.contains(
+                  ChunkRefCounts.secondId(row.key()),
+                  Digest.of(Arrays.copyOfRange(value, 1, value.length))))) {
+        DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+        local.name(document).filter(this::isJoined).ifPresent(name -> onChanged(document));
+      }
+    }
+    return rows.size() < ENTRIES_PER_STEP
+        ? Optional.empty()
+        : Optional.of(rows.get(rows.size() - 1).nextKey());
+  }
+
+  /**
+   * Records that the state of a document has changed, or that the document was removed from the
+   * store.
+   */
+  void onChanged(DocumentId document) {
+    if (hasRows && filter.mayContain(document)) {
+      PendingScan unused = pendingScanOf(document);
+    }
+  }
+
+  /**
+   * Reads the references of a document before the document is removed. Otherwise its chunks would
+   * never be deleted.
+   */
+  void beforeRemoval(DocumentName name) {
+    PendingScan known = pending.get(name.documentId());
+    if (needsAllReferences && (scanCursor.isPresent() || known != null && known.needsFullHistory)) {
+      boolean unused = readHistory(name, pendingScanOf(name.documentId()));
+    }
+  }
+
+  /**
+   * Schedules a scan of a document's entire history, for example because blocks have become
+   * readable.
+   */
+  void rescan(DocumentId document) {
+    pendingScanOf(document).needsFullHistory = true;
+  }
+
+  private PendingScan pendingScanOf(DocumentId document) {
+    return pending.computeIfAbsent(document, any -> new PendingScan());
+  }
+
+  /** Scans some of the pending documents. */
+  void step() {
+    if (!isBehind()) {
+      return;
+    }
+    filter.loadNextPage();
+    if (pending.size() < DOCUMENTS_PER_STEP) {
+      scanCursor.filter(any -> needsAllReferences).ifPresent(this::enqueueChangedPage);
+    }
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    List<DocumentId> scanned = new ArrayList<>();
+    long end = refCounts.currentUptimeMillis() + STEP_MILLIS;
+    for (DocumentId document : pending.keySet().stream().limit(DOCUMENTS_PER_STEP).toList()) {
+      scanDocument(document, pendingScanOf(document), edit);
+      scanned.add(document);
+      if (refCounts.currentUptimeMillis() > end) {
+        break;
+      }
+    }
+    edit.write();
+    scanned.forEach(pending::remove);
+  }
+
+  private void enqueueChangedPage(byte[] from) {
+    List<DocumentId> page = new ArrayList<>();
+    local
+        .rows()
+        .forEachEntry(
+            from,
+            (document, entry) -> {
+              if (entry.lastChange() > scannedUpTo) {
+                rescan(document);
+              }
+              return page.add(document) && page.size() < ENTRIES_PER_STEP;
+            });
+    scanCursor = RowKeys.afterPage(page, ENTRIES_PER_STEP);
+  }
+
+  /**
+   * Schedules a scan for those documents in one page of a table that left the store unnoticed, or
+   * whose scope was joined again. Returns the key at which to continue.
+   */
+  Optional<byte[]> recheckPage(String table, byte[] from) {
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(table, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
+    for (ChunkRefCounts.Row row : rows) {
+      DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+      Optional<DocumentRows.Entry> entry = local.rows().entry(document);
+      if (entry.isEmpty() || table.equals(UNREADABLE_TABLE) && isJoined(entry.get().name())) {
+        rescan(document);
+      }
+    }
+    return rows.size() < ENTRIES_PER_STEP
+        ? Optional.empty()
+        : Optional.of(rows.get(rows.size() - 1).nextKey());
+  }
+
+  private boolean isJoined(DocumentName name) {
+    return scopes.find(name.scope()).isPresent();
+  }
+
+  /**
+   * Returns the record that lets the next start skip the scan. Returns empty unless all references
+   * are known and the stored record is out of date.
+   */
+  Optional<StateRecord> progressRecord() {
+    if (!needsAllReferences
+        || isBehind()
+        || chunkSets.isAdopting()
+        || scannedUpTo == commitSequence()) {
+      return Optional.empty();
+    }
+    scannedUpTo = commitSequence();
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(scannedUpTo).array();
+    return Optional.of(StateRecord.put(ChunkTable.REFERENCE_SCAN_RECORD, value));
+  }
+
+  private void scanDocument(DocumentId document, PendingScan scan, ChunkRefCounts.Edit edit) {
+    Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
+    boolean isHistoryKnown = false;
+    if (scan.needsFullHistory) {
+      boolean isRead = name.map(one -> readHistory(one, scan)).orElse(true);
+      isHistoryKnown = isRead && !scan.hasUnreadableBlocks;
+      if (isRead == refCounts.get(UNREADABLE_TABLE, document.bytes()).isPresent()) {
+        Optional<byte[]> value = isRead ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
+        edit.add(new IndexRow(UNREADABLE_TABLE, document.bytes(), value));
+      }
+    }
+    Map<Digest, byte[]> before = new HashMap<>();
+    refCounts
+        .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
+        .forEach(row -> before.put(ChunkRefCounts.secondId(row.key()), row.value()));
+    Set<Digest> everReferenced = new HashSet<>(before.keySet());
+    everReferenced.addAll(scan.mentioned.keySet());
+    if (everReferenced.isEmpty()) {
+      return;
+    }
+    hasRows = true;
+    filter.add(document);
+    scan.mentioned.values().forEach(chunkSets::adoptIfStored);
+    Optional<Map<Digest, ChunkSet>> known = name.flatMap(this::currentReferences);
+    Optional<Set<Digest>> current =
+        name.map(one -> known.map(Map::keySet).orElse(everReferenced))
+            .filter(named -> named.isEmpty() || !local.hidden().contains(document));
+    for (Digest id : everReferenced) {
+      Optional<Boolean> oldReference =
+          Optional.ofNullable(before.get(id)).map(value -> value[0] == 1);
+      boolean isPurged = isHistoryKnown && !scan.mentionedInHistory.contains(id);
+      Optional<Boolean> newReference =
+          current.map(named -> named.contains(id)).filter(isCurrent -> isCurrent || !isPurged);
+      byte[] root =
+          known.map(sets -> sets.get(id)).map(set -> set.top().name().bytes()).orElse(new byte[0]);
+      if (!oldReference.equals(newReference)
+          || scan.mentioned.containsKey(id)
+          || before.getOrDefault(id, root).length < root.length) {
+        updateReference(document, id, oldReference, newReference, edit);
+        edit.add(
+            new IndexRow(
+                REFERENCES_TABLE,
+                RowKeys.concat(document.bytes(), id.bytes()),
+                newReference.map(
+                    isCurrent -> RowKeys.concat(new byte[] {(byte) count(isCurrent)}, root))));
+      }
+    }
+    if (reportsMissing) {
+      reportMissing(document, current.flatMap(any -> known).orElse(Map.of()));
+    }
+  }
+
+  private void reportMissing(DocumentId document, Map<Digest, ChunkSet> current) {
+    List<ChunkSet> missing =
+        current.values().stream()
+            .filter(set -> !chunkSets.contains(set.id(), set.top().name()))
+            .toList();
+    if (missing.isEmpty()) {
+      events.notifyMissingAttachmentListeners(listener -> listener.nothingMissing(document));
+    } else {
+      ScopeId scope = local.name(document).orElseThrow().scope();
+      events.notifyMissingAttachmentListeners(
+          listener -> listener.attachmentsMissing(scope, document, missing));
+    }
+  }
+
+  private void updateReference(
+      DocumentId document,
+      Digest id,
+      Optional<Boolean> oldReference,
+      Optional<Boolean> newReference,
+      ChunkRefCounts.Edit edit) {
+    ChunkSetRow set = edit.rowFor(id);
+    set.setFlags(ChunkSetRow.WAS_REFERENCED);
+    version++;
+    if (newReference.isPresent()) {
+      attachments.onReferenced(document, id, oldReference.isEmpty(), edit);
+    }
+    set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
+    set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));
+    set.idleSinceMillis = refCounts.currentUptimeMillis();
+    if (set.everReferencing == 0) {
+      attachments.onUnreferenced(id, edit);
+    }
+  }
+
+  private static int count(boolean isOne) {
+    return isOne ? 1 : 0;
+  }
+
+  /**
+   * Collects the references in a document's history. Returns false if blocks that this device may
+   * have written cannot be read. Blocks that stay encrypted in a joined scope are ignored, because
+   * this device was never able to read them.
+   */
+  private boolean readHistory(DocumentName name, PendingScan scan) {
+    try {
+      scan.hasUnreadableBlocks = false;
+      scan.mentionedInHistory.clear();
+      histories.forEach(
+          name,
+          block -> {
+            scan.hasUnreadableBlocks |=
+                block.payloadType() == Block.TYPE_SEALED || (block.isStub() && !block.isOpened());
+            for (ChunkSet set : finder.in(block.payload())) {
+              scan.mentioned.put(set.id(), set);
+              scan.mentionedInHistory.add(set.id());
+            }
+          });
+      return !scan.hasUnreadableBlocks || isJoined(name);
+    } catch (CorruptDataException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the sets that a document currently references, or empty if they cannot be determined.
+   * The canonical state also includes the values that lost a conflict.
+   */
+  private Optional<Map<Digest, ChunkSet>> currentReferences(DocumentName name) {
+    DocumentId document = name.documentId();
+    if (name.rootType() != ContainerType.MAP.number()
+        || !isJoined(name)
+        || local.corruption().isCorrupt(document)) {
+      return Optional.empty();
+    }
+    try {
+      return states
+          .apply(document)
+          .map(state -> finder.in(state.canonicalBytes()))
+          .map(
+              sets ->
+                  sets.stream()
+                      .collect(
+                          Collectors.toMap(
+                              ChunkSet::id,
+                              set -> set,
+                              (first, second) -> first,
+                              LinkedHashMap::new)));
+    } catch (CorruptDataException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package dev.pleach.replica.internal.feature.attachment;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The flags, reference counts and size of one chunk set. The fields are stored in declaration
+ * order, big-endian. The second byte of the flags comes last, and is omitted if it is 0. A row is
+ * mutable, and is modified only by the {@link ChunkRefCounts.Edit} that has read it.
+ */
+final class ChunkSetRow {
+  /**
+   * Flag: this device has added or accepted the set, and no other device has promised to keep the
+   * set.
+   */
+  static final int LOCAL_ONLY = 1;
+
+  /** Flag: a document has referenced the set at some time. */
+  static final int WAS_REFERENCED = 2;
+
+  /** Flag: the set's chunks were stored before the set was indexed. */
+  static final int ADOPTED = 4;
+
+  /** Flag: the set's chunks are being deleted. */
+  static final int DELETING = 8;
+
+  /** Flag: the set is erased and is never stored here again. */
+  static final int ERASED = 16;
+
+  /** Flag: the writer of the set has not stored the last chunks. */
+  static final int UNFINISHED = 32;
+
+  /** Flag: the set's documents were evicted, but peers may still need this device's copy. */
+  static final int RETAINED = 64;
+
+  /**
+   * Flag: the set needs no {@linkplain Confirmations confirmation}, because a remote storage has
+   * the set, the set is a download for an evicted document, or an earlier release has recorded a
+   * delivery.
+   */
+  static final int DELIVERED = 128;
+
+  /**
+   * Flag: the set is a download on which another device may rely. The storage limit evicts such a
+   * set only with a receipt, even if the set is {@link #LOCAL_ONLY}.
+   */
+  static final int CONFIRMED = 256;
+
+  private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
+
+  private int flags;
+
+  /** The number of stored documents that have ever referenced the set. */
+  int everReferencing;
+
+  /** The number of stored documents that currently reference the set. */
+  int referencing;
+
+  /** The total length of the set's locally stored chunks. */
+  long bytes;
+
+  /** The position of the set in the order of last use; 0 if the set was never read. */
+  long lastUse;
+
+  /** The uptime at which the set was stored or lost its last reference, whichever was later. */
+  long idleSinceMillis;
+
+  static ChunkSetRow read(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    ChunkSetRow row = new ChunkSetRow();
+    row.flags = in.get() & 0xff;
+    row.everReferencing = in.getInt();
+    row.referencing = in.getInt();
+    row.bytes = in.getLong();
+    row.lastUse = in.getLong();
+    row.idleSinceMillis = in.getLong();
+    row.flags |= in.hasRemaining() ? (in.get() & 0xff) << Byte.SIZE : 0;
+    return row;
+  }
+
+  byte[] value() {
+    byte secondByte = (byte) (flags >> Byte.SIZE);
+    byte[] rest = secondByte == 0 ? new byte[0] : new byte[] {secondByte};
+    return ByteBuffer.allocate(BYTES + rest.length)
+        .put((byte) flags)
+        .putInt(everReferencing)
+        .putInt(referencing)
+        .putLong(bytes)
+        .putLong(lastUse)
+        .putLong(idleSinceMillis)
+        .put(rest)
+        .array();
+  }
+
+  boolean hasAnyFlag(int mask) {
+    return (flags & mask) != 0;
+  }
+
+  void setFlags(int mask) {
+    flags |= mask;
+  }
+
+  void clearFlags(int mask) {
+    flags &= ~mask;
+  }
+
+  /** Returns true if the row contains nothing that must be stored. */
+  boolean isEmpty() {
+    return bytes == 0 && everReferencing == 0 && !hasAnyFlag(ERASED | DELETING);
+  }
+
+  long unreferencedBytes() {
+    return referencing == 0 ? bytes : 0;
+  }
+
+  /** Returns the stored bytes, or 0 if this device has added or accepted the set. */
+  long fetchedBytes() {
+    return hasAnyFlag(LOCAL_ONLY) ? 0 : bytes;
+  }
+
+  /** Returns true if the set has come from a peer or a remote storage. */
+  boolean isDownload() {
+    return bytes > 0 && (!hasAnyFlag(LOCAL_ONLY) || hasAnyFlag(CONFIRMED));
+  }
+
+  /** Returns true if a stored or an evicted document currently references the set. */
+  boolean isInUse() {
+    return referencing > 0 || hasAnyFlag(RETAINED);
+  }
+}

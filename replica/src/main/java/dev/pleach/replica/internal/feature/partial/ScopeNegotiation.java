@@ -1,0 +1,376 @@
+package dev.pleach.replica.internal.feature.partial;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Flow;
+import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.Coverage;
+import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Agrees with one peer on the documents that each side lists in one scope
+ * (docs/spec/wire.md#subscriptions). Both sides run the same steps: a side repeats its interest
+ * until the other side has applied the interest. Must be used only on the engine thread.
+ */
+final class ScopeNegotiation {
+  private static final Logger LOG = LoggerFactory.getLogger(ScopeNegotiation.class);
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(2_000, 30_000);
+
+  /** The state of this device that a negotiation reads and changes. */
+  interface Host {
+    Optional<ScopeView> wholeScope(ScopeId scope);
+
+    boolean mayRead(PeerId peer, ScopeId scope);
+
+    /** Returns true if a document has changed since a peer last had all local documents. */
+    boolean hasUnsentChanges(ScopeId scope);
+
+    /** Records durably that a peer may evict documents because this device has them. */
+    void recordHandOver(ScopeId scope);
+
+    /** Called when the coverage may have changed. Must pass no input to a session. */
+    void onProgress();
+
+    /**
+     * Called when a complete peer has sent only the subscribed documents, so this device may lack
+     * others.
+     */
+    void onServed(ScopeId scope);
+  }
+
+  private final ScopeId scope;
+  private final SessionChannel channel;
+  private final Host host;
+  private final LimitedScopes limits;
+  private final SubsetServer server;
+  private final Scheduler scheduler;
+
+  // The interest of this side, and the versions that were sent, applied and found in sync.
+  private Interest own = Interest.ALL;
+  private long version;
+  private long sentVersion;
+  private long appliedByPeer;
+  private long syncedVersion;
+  private Coverage peerStatus = Coverage.COMPLETE;
+
+  /** Nothing is transferred until the peer has applied this version. */
+  private long firstLimitedVersion;
+
+  // The interest of the peer.
+  private Interest theirs = Interest.ALL;
+  private long theirVersion;
+  private boolean isTheirsPeerFilter;
+  private long appliedHere;
+  private Optional<PeerSubset> subset = Optional.empty();
+
+  private Flow flowToOldPeer = Flow.NONE;
+  private final RetryTimer retry;
+  private boolean isUpdateQueued;
+  private boolean isClosed;
+
+  ScopeNegotiation(
+      ScopeId scope,
+      SessionChannel channel,
+      Host host,
+      LimitedScopes limits,
+      SubsetServer server,
+      Scheduler scheduler) {
+    this.scope = scope;
+    this.channel = channel;
+    this.host = host;
+    this.limits = limits;
+    this.server = server;
+    this.scheduler = scheduler;
+    this.retry = new RetryTimer(scheduler, DELAYS, this::repeat);
+  }
+
+  // ---- the state that the session reads
+
+  ScopeView view(ScopeView whole) {
+    if (flowLimit() == Flow.NONE) {
+      return SubsetView.suspended(whole);
+    }
+    return subset.isPresent() ? subset.get() : whole;
+  }
+
+  Flow flowLimit() {
+    if (subset.isPresent() && !subset.get().wasReady()) {
+      return Flow.NONE;
+    }
+    return own.isAll() || appliedByPeer >= firstLimitedVersion ? Flow.BOTH : flowToOldPeer;
+  }
+
+  boolean isSubscriber() {
+    return !own.isAll();
+  }
+
+  Interest peerInterest() {
+    return theirs;
+  }
+
+  boolean hasSubset() {
+    return subset.isPresent();
+  }
+
+  private boolean isPeerOld() {
+    return channel.shares(scope) && !channel.isPeerServingSubscriptions();
+  }
+
+  /** Returns how well the peer has served the given version of the interest, or a later version. */
+  Coverage coverage(long since, boolean hasFilters) {
+    if (!channel.shares(scope)) {
+      return Coverage.OFFLINE;
+    }
+    if (isPeerOld()) {
+      return Coverage.PEER_TOO_OLD;
+    }
+    if (syncedVersion < Math.max(since, firstLimitedVersion)) {
+      return Coverage.SYNCING;
+    }
+    if (hasFilters && !host.mayRead(channel.peer(), scope)) {
+      return Coverage.PEER_CANNOT_FILTER;
+    }
+    return theirs.isAll() && channel.flow(scope).takes() ? peerStatus : Coverage.PEER_INCOMPLETE;
+  }
+
+  /**
+   * Handles the session's report that nothing is to be transferred. A suspended scope is reported
+   * as soon as the scope is shared. Returns false if the report is about outdated interests.
+   */
+  boolean onEqual() {
+    if (sentVersion != version || isPeerOld()) {
+      updateSoon();
+    }
+    if (flowLimit() == Flow.BOTH) {
+      syncedVersion = appliedByPeer;
+      host.onProgress();
+      if (!own.isAll() && theirs.isAll() && peerStatus == Coverage.COMPLETE) {
+        host.onServed(scope);
+      }
+    }
+    boolean isApplied =
+        isPeerOld()
+            ? own.isAll() || flowToOldPeer == Flow.OUT || !mustSendToOldPeer()
+            : appliedByPeer == version;
+    return isApplied && subset.map(PeerSubset::isReady).orElse(true);
+  }
+
+  // ---- changes on this device
+
+  /** Resumes sending to a peer of an earlier release. */
+  void onCommitted() {
+    if (isPeerOld()) {
+      updateSoon();
+    }
+  }
+
+  private void updateSoon() {
+    if (!isUpdateQueued) {
+      isUpdateQueued = true;
+      scheduler.run(
+          () -> {
+            isUpdateQueued = false;
+            update();
+          });
+    }
+  }
+
+  /** Applies the current limits, rights and membership of the scope. Idempotent. */
+  void update() {
+    if (isClosed) {
+      return;
+    }
+    Flow before = flowLimit();
+    Optional<LimitedScope> limited = limits.find(scope);
+    Interest next =
+        withinPeersRights(
+            limited
+                .map(one -> one.isPartial() ? one.wanted() : one.limitFor(channel.peer()))
+                .orElse(Interest.ALL));
+    if (!next.equals(own) || (!next.isAll() && version < limited.orElseThrow().askedSince())) {
+      version = limits.nextVersion();
+      firstLimitedVersion = own.isAll() ? version : firstLimitedVersion;
+      retry.resetDelay();
+      own = next;
+    }
+    boolean hasOtherSubset = updateSubset(false);
+    flowToOldPeer = isPeerOld() && mustSendToOldPeer() ? Flow.OUT : Flow.NONE;
+    if (sentVersion != version && channel.shares(scope)) {
+      if (isPeerOld() && sentVersion == 0) {
+        LOG.warn(
+            "peer {} cannot filter, so the peer only receives writes to a collection with subscriptions; upgrade the peer",
+            channel.peer());
+      }
+      send(true);
+    } else if (retry.isStopped()) {
+      scheduleRetry();
+    }
+    if (flowLimit() != before || hasOtherSubset) {
+      channel.refresh(scope);
+    }
+  }
+
+  /** Each comparison with such a peer lists its whole scope, so comparisons are avoided. */
+  private boolean mustSendToOldPeer() {
+    return subset.isPresent() || host.hasUnsentChanges(scope);
+  }
+
+  /** A filter contains plain values, and its result reveals content. */
+  private Interest withinPeersRights(Interest interest) {
+    return interest.filters().isEmpty() || host.mayRead(channel.peer(), scope)
+        ? interest
+        : interest.withoutFilters();
+  }
+
+  /** Opens, changes or closes the subset. Returns true if the subset has changed. */
+  private boolean updateSubset(boolean isForced) {
+    Interest limit =
+        limits.find(scope).map(one -> one.limitFor(channel.peer())).orElse(Interest.ALL);
+    List<Interest> interests =
+        Stream.of(limit, withinPeersRights(theirs)).filter(one -> !one.isAll()).toList();
+    Optional<ScopeView> whole = host.wholeScope(scope);
+    if (interests.isEmpty() || whole.isEmpty()) {
+      return closeSubset();
+    }
+    if (subset.isEmpty()) {
+      subset = Optional.of(server.open(whole.get(), channel, this::onSubsetReady));
+    }
+    subset
+        .orElseThrow()
+        .setPeerFilters(
+            interests.stream().filter(one -> isTheirsPeerFilter || one.equals(limit)).toList());
+    boolean hasChanged = isForced || !subset.orElseThrow().interests().equals(interests);
+    if (hasChanged) {
+      server.select(subset.orElseThrow(), interests);
+    }
+    return hasChanged;
+  }
+
+  private boolean closeSubset() {
+    boolean wasOpen = subset.isPresent();
+    subset.ifPresent(server::close);
+    subset = Optional.empty();
+    return wasOpen;
+  }
+
+  private void onSubsetReady() {
+    try {
+      if (!theirs.isAll()) {
+        host.recordHandOver(scope);
+      }
+      appliedHere = theirVersion;
+    } catch (StoreException e) {
+      LOG.debug("the interest of {} is applied when the peer repeats it", channel.peer(), e);
+    }
+    send(false);
+    if (isPeerOld()) {
+      channel.refresh(scope);
+    }
+  }
+
+  // ---- messages
+
+  void onReceived(DocumentId document) {
+    subset
+        .filter(one -> !one.contains(document))
+        .ifPresent(one -> one.addIfStored(document.prefix64()));
+  }
+
+  void receive(SubscribeBody message) {
+    boolean isNew = message.version() > theirVersion;
+    if (message.version() < theirVersion
+        || message.applied() > version
+        || (isNew && message.interest().isEmpty())) {
+      return;
+    }
+    if (isNew) {
+      theirVersion = message.version();
+      isTheirsPeerFilter = message.isPeerFilter();
+      theirs = message.interest().orElseThrow();
+    }
+    if (message.applied() >= appliedByPeer) {
+      syncedVersion = message.status() == peerStatus ? syncedVersion : 0;
+      appliedByPeer = message.applied();
+      peerStatus = message.status();
+    }
+    if (message.interest().isPresent()) {
+      answer(isNew);
+    }
+    if (subset.map(PeerSubset::isReady).orElse(true)) {
+      channel.refresh(scope);
+    }
+    scheduleRetry();
+  }
+
+  private void answer(boolean isNew) {
+    // A search that has run out of memory or time would only do so again.
+    if (!isNew && subset.filter(one -> one.isReady() && one.exceedsLimit()).isPresent()) {
+      onSubsetReady();
+      return;
+    }
+    boolean unused = updateSubset(true);
+    if (subset.isEmpty()) {
+      onSubsetReady();
+    }
+  }
+
+  /** Sends the state of this side. The interest is included as long as the peer may not know it. */
+  private void send(boolean wantsAnswer) {
+    sentVersion = channel.shares(scope) ? version : sentVersion;
+    Optional<Interest> interest =
+        Optional.of(own).filter(any -> wantsAnswer || appliedByPeer < version);
+    channel.send(
+        scope,
+        new SubscribeBody(
+                version,
+                interest,
+                appliedHere,
+                ownStatus(),
+                !own.isAll() && limits.findPartial(scope).isEmpty())
+            .encode());
+    scheduleRetry();
+  }
+
+  private Coverage ownStatus() {
+    return withinPeersRights(theirs).equals(theirs)
+        ? subset.map(PeerSubset::status).orElse(Coverage.COMPLETE)
+        : Coverage.PEER_CANNOT_FILTER;
+  }
+
+  /** Asks again while the interest is not applied, or while the peer's status may improve. */
+  private void scheduleRetry() {
+    boolean mayImprove =
+        peerStatus == Coverage.PEER_CANNOT_FILTER
+            || (peerStatus == Coverage.PEER_INCOMPLETE
+                && theirs.isAll()
+                && limits.findPartial(scope).isPresent());
+    retry.cancel();
+    // The session reports only a suspended scope when the scope is shared again.
+    boolean isReachable =
+        channel.shares(scope) || (own.isAll() && host.wholeScope(scope).isPresent());
+    if (!isClosed && isReachable && !isPeerOld() && (appliedByPeer < version || mayImprove)) {
+      retry.schedule();
+    }
+  }
+
+  private void repeat() {
+    sentVersion =
+        0; // If the scope is not shared now, the interest is sent when it is shared again.
+    send(true);
+  }
+
+  void close() {
+    isClosed = true;
+    retry.cancel();
+    boolean unused = closeSubset();
+    host.onProgress();
+  }
+}

@@ -1,0 +1,71 @@
+package dev.pleach.replica.internal.feature.partial;
+
+import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.CborReader;
+import dev.pleach.dag.codec.CborWriter;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.replica.Coverage;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The body of a SUBSCRIBE message (docs/spec/wire.md#subscriptions).
+ *
+ * @param version the version of the sender's interest; version 0 wants all documents
+ * @param interest that interest; present if the sender wants an answer
+ * @param applied the version of the receiver's interest that the sender's claim reflects
+ * @param status how well the sender serves that version
+ * @param isPeerFilter true if the sender's interest is a peer filter
+ */
+record SubscribeBody(
+    long version,
+    Optional<Interest> interest,
+    long applied,
+    Coverage status,
+    boolean isPeerFilter) {
+  /** The statuses in the order of their numbers on the wire. */
+  private static final List<Coverage> STATUSES =
+      List.of(
+          Coverage.COMPLETE,
+          Coverage.PEER_INCOMPLETE,
+          Coverage.TOO_MANY_DOCUMENTS,
+          Coverage.PEER_CANNOT_FILTER,
+          Coverage.FILTER_TOO_EXPENSIVE);
+
+  Value.ByteString encode() {
+    return (Value.ByteString) Value.of(CborWriter.write(64, this::write));
+  }
+
+  private void write(CborWriter out) {
+    out.startList(isPeerFilter ? 5 : 4).int64(version);
+    interest.ifPresentOrElse(present -> present.write(out), out::nil);
+    out.int64(applied).int64(STATUSES.indexOf(status));
+    if (isPeerFilter) {
+      out.bool(true);
+    }
+    out.endList();
+  }
+
+  /** Decodes untrusted bytes, or returns empty if the bytes are malformed or exceed a limit. */
+  static Optional<SubscribeBody> decode(Value.ByteString body) {
+    return DagCbor.decodeLenient(body.bytes(), body.length() + 1, SubscribeBody::read).value();
+  }
+
+  private static SubscribeBody read(CborReader in) {
+    in.startList();
+    long version = in.int64("version", 0, Long.MAX_VALUE);
+    Optional<Interest> interest = Optional.empty();
+    if (in.atNull()) {
+      in.nil();
+    } else {
+      interest = Optional.of(Interest.read(in));
+    }
+    long applied = in.int64("applied", 0, Long.MAX_VALUE);
+    long number = in.int64("status", 0, Long.MAX_VALUE);
+    Coverage status =
+        number < STATUSES.size() ? STATUSES.get((int) number) : Coverage.PEER_CANNOT_FILTER;
+    boolean isPeerFilter = !in.atEnd() && in.bool();
+    in.skipToEndOfList();
+    return new SubscribeBody(version, interest, applied, status, isPeerFilter);
+  }
+}

@@ -1,0 +1,195 @@
+package dev.pleach.replica.internal.feature.remote;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.port.Batch;
+import dev.pleach.port.ContentStore;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * Uploads the chunks of attachments to a remote storage. Chunks are already encrypted, and are
+ * stored there as ordinary objects under the same hashes as here. The progress is stored in a state
+ * record named {@code chunks/} and a prefix of the SHA-256 of the storage's address.
+ *
+ * <p>Must be used only on the storage's worker thread.
+ */
+final class ChunkUploader {
+  private static final int CHUNKS_PER_PAGE = 64;
+  private static final int NAME_CHARS = 32;
+  private static final int MAX_TRACKED_MISSES = 32;
+
+  private final Store store;
+  private final ChunkTable table;
+  private final ContentStore contents;
+  private final BlockingEngineCalls engineCalls;
+  private final UnsentAttachments attachments;
+  private final String record;
+
+  /** The number of failed lookups for each missing chunk. */
+  private final Map<Digest, Integer> missCounts = new ConcurrentHashMap<>();
+
+  ChunkUploader(
+      Store store,
+      ContentStore contents,
+      String address,
+      BlockingEngineCalls engineCalls,
+      UnsentAttachments attachments) {
+    this.attachments = attachments;
+    this.store = store;
+    this.table = new ChunkTable(store);
+    this.contents = contents;
+    this.engineCalls = engineCalls;
+    String addressHash = Digest.sha256(address.getBytes(StandardCharsets.UTF_8)).hex();
+    this.record = StoreSchema.Records.UPLOADED_CHUNKS + addressHash.substring(0, NAME_CHARS);
+  }
+
+  /** Records the result of a lookup of a chunk in the storage. Thread-safe. */
+  void recordLookup(Digest name, boolean isFound) {
+    if (isFound) {
+      missCounts.remove(name);
+    } else if (missCounts.size() < MAX_TRACKED_MISSES || missCounts.containsKey(name)) {
+      missCounts.merge(name, 1, Integer::sum);
+    }
+  }
+
+  /** Returns the chunks that were missing in more than one lookup. */
+  Set<Digest> missingChunks() {
+    return missCounts.entrySet().stream()
+        .filter(one -> one.getValue() > 1)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Uploads again the chunks that other devices report as missing, if they are stored here. This
+   * replaces corrupt copies in the storage.
+   */
+  void reupload(Set<Digest> names) {
+    names.forEach(name -> table.find(name).ifPresent(contents::put));
+  }
+
+  /** Visits the hash and the length of each stored chunk of an attachment. */
+  void forEachChunk(Digest id, ObjIntConsumer<Digest> visitor) {
+    Optional<Digest> after = Optional.empty();
+    for (boolean hasMore = true; hasMore; ) {
+      Optional<Digest> from = after;
+      Map<Digest, Integer> page =
+          engineCalls.call(() -> attachments.chunksOf(id, from, CHUNKS_PER_PAGE));
+      page.forEach(visitor::accept);
+      after = page.keySet().stream().reduce((first, second) -> second);
+      hasMore = page.size() == CHUNKS_PER_PAGE;
+    }
+  }
+
+  void uploadIfMissing(Digest name, int length) {
+    if (!contents.has(name, length)) {
+      table.find(name).ifPresent(contents::put);
+    }
+  }
+
+  /**
+   * Reads the chunks of an attachment back, and writes the lost or corrupt chunks again. Returns
+   * true if the storage then has all chunks.
+   */
+  boolean verify(Digest id) {
+    boolean[] hasAll = {true};
+    forEachChunk(
+        id,
+        (name, length) ->
+            hasAll[0] &=
+                contents.get(name).isPresent()
+                    || table.find(name).map(contents::put).flatMap(contents::get).isPresent());
+    return hasAll[0];
+  }
+
+  /** Resets the upload progress. */
+  void resetProgress() {
+    engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.delete(record)))));
+  }
+
+  /** Uploads the local chunks that the storage lacks, and returns their number. */
+  int upload() {
+    int[] count = {0};
+    Optional<byte[]> progress = store.states().get(record);
+    long number =
+        progress.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::lastNumber);
+    if (progress.isEmpty()) {
+      count[0] += uploadAll();
+      saveProgress(number);
+    }
+    SortedMap<Long, Digest> next = table.since(number, CHUNKS_PER_PAGE);
+    while (!next.isEmpty()) {
+      for (Digest name : next.values()) {
+        count[0] += table.find(name).filter(bytes -> put(name, bytes)).isPresent() ? 1 : 0;
+      }
+      saveProgress(next.lastKey());
+      next = table.since(next.lastKey(), CHUNKS_PER_PAGE);
+    }
+    return count[0];
+  }
+
+  /**
+   * Uploads all chunks, reading them page by page. A scan that waits for a remote storage would
+   * prevent the store from compacting.
+   */
+  private int uploadAll() {
+    int count = 0;
+    byte[] from = {};
+    for (var page = table.page(from); !page.isEmpty(); page = table.page(from)) {
+      for (Map.Entry<Digest, byte[]> chunk : page.entrySet()) {
+        count += put(chunk.getKey(), chunk.getValue()) ? 1 : 0;
+        from = keyAfter(chunk.getKey().bytes());
+      }
+    }
+    return count;
+  }
+
+  private static byte[] keyAfter(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /**
+   * Deletes a chunk from the storage after the chunks that it references, so that a retry can find
+   * the remaining ones.
+   *
+   * @param known the local chunks that reference other chunks; they are uploaded last, and may be
+   *     missing from the storage
+   */
+  void delete(ChunkSet.Part part, Map<Digest, byte[]> known) {
+    missCounts.remove(part.name());
+    if (!part.isLeaf()) {
+      Optional.ofNullable(known.get(part.name()))
+          .or(() -> contents.get(part.name()))
+          .flatMap(part::open)
+          .ifPresent(children -> children.forEach(one -> delete(one, known)));
+    }
+    contents.drop(part.name());
+  }
+
+  private boolean put(Digest name, byte[] chunk) {
+    if (contents.has(name, chunk.length)) {
+      return false;
+    }
+    contents.put(chunk);
+    return true;
+  }
+
+  private void saveProgress(long number) {
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.put(record, value)))));
+  }
+}

@@ -1,0 +1,375 @@
+package dev.pleach.replica.internal.feature.remote;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.sync.DocumentPacks;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.NameSystem;
+import dev.pleach.port.RemoteStorage;
+import dev.pleach.replica.internal.feature.remote.StorageSyncState.AbandonedLog;
+import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
+import dev.pleach.replica.internal.feature.remote.StorageSyncState.SweepMark;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
+import dev.pleach.replica.internal.kernel.store.PurgeIndex;
+import dev.pleach.replica.internal.kernel.store.PurgeRecord;
+import dev.pleach.replica.internal.kernel.store.Tombstones;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Removes the erased documents and the originals of purged blocks of one scope from a remote
+ * storage. Both are called erased here. After an erasure, all logs are scanned. If a log contains
+ * an erased document, a new log of this device replaces all logs: they are read, all local data is
+ * written, and they are deleted, regardless of who wrote them. A device whose log was deleted
+ * starts a new log, as it does when a folder was emptied, so it does not matter whether that device
+ * ever returns.
+ *
+ * <p>The new log relies on no other log, and is newer than all logs that it replaces. Two devices
+ * that sweep at the same time therefore leave all data in the storage. A device that was writing
+ * while its log was deleted leaves a remainder that no other device can read completely. That
+ * device deletes the remainder itself, because it has all of its data.
+ *
+ * <p>Must be used only on the storage's worker thread.
+ */
+final class ErasureSweep {
+  private final ScopeId scope;
+  private final String folder;
+  private final RemoteStorage storage;
+  private final StorageSyncState syncState;
+  private final LogCipher cipher;
+  private final BlockingEngineCalls engineCalls;
+  private final LocalStore local;
+  private final Tombstones tombstones;
+  private final ContentFetcher fetcher;
+
+  /**
+   * The result of scanning one log record.
+   *
+   * @param contents all objects that the record references, as far as they could be determined
+   * @param absent the referenced objects that were missing
+   * @param containsErased true if the log contains an erased document
+   */
+  private record ScannedRecord(
+      String version,
+      Digest digest,
+      String log,
+      Set<Digest> contents,
+      Set<Digest> absent,
+      boolean containsErased) {}
+
+  /**
+   * The records that the sweep has not finished yet, including copies that sync tools have made.
+   */
+  private final Map<String, ScannedRecord> unfinished = new TreeMap<>();
+
+  /** The logs that are deleted once they have been read. */
+  private final Set<String> logsToDelete = new HashSet<>();
+
+  /** The erasure and discard counts that the running sweep covers. */
+  private Optional<SweepMark> running = Optional.empty();
+
+  ErasureSweep(ScopeFolder scopeFolder, LocalStore local, ContentFetcher fetcher) {
+    this.local = local;
+    this.scope = scopeFolder.scope();
+    this.folder = scopeFolder.name();
+    this.storage = scopeFolder.storage();
+    this.syncState = scopeFolder.syncState();
+    this.cipher = scopeFolder.cipher();
+    this.engineCalls = scopeFolder.engineCalls();
+    this.tombstones = local.tombstones();
+    this.fetcher = fetcher;
+  }
+
+  /** Returns true if documents were removed from the scope since the last sweep of the storage. */
+  boolean isDue() {
+    Tombstones.Removals losses = tombstones.removals(scope);
+    return !losses.equals(Tombstones.Removals.NONE)
+        && !SweepMark.of(losses).equals(engineCalls.call(syncState::swept));
+  }
+
+  /**
+   * Returns true while logs are marked for deletion. Blocks in those logs do not count as stored.
+   */
+  boolean isDeleting() {
+    return !logsToDelete.isEmpty();
+  }
+
+  /**
+   * Scans the logs if a sweep is due.
+   *
+   * @param names the records in the folder, with their versions
+   * @param startNewLog discards the local state about the storage, and starts a new log
+   */
+  void begin(SortedMap<String, String> names, Runnable startNewLog) {
+    SweepMark now = SweepMark.of(tombstones.removals(scope));
+    if (!isDue()) {
+      return;
+    }
+    long discards = running.orElseGet(() -> engineCalls.call(syncState::swept)).discards();
+    if (running.equals(Optional.of(now))) {
+      unfinished.keySet().retainAll(names.keySet());
+      scanRecords(unfinished.keySet().stream().filter(name -> hasChanged(name, names)).toList());
+    } else {
+      reset();
+      scanRecords(now.erasures() == 0 ? Set.of() : names.keySet());
+    }
+    boolean containsErased =
+        unfinished.values().stream()
+            .anyMatch(one -> one.containsErased() && !logsToDelete.contains(one.log()));
+    if (containsErased || discards != now.discards()) {
+      startNewLog.run();
+    }
+    if (containsErased) {
+      unfinished.values().forEach(found -> logsToDelete.add(found.log()));
+    }
+    running = Optional.of(now);
+  }
+
+  private boolean hasChanged(String name, Map<String, String> versions) {
+    ScannedRecord known = Objects.requireNonNull(unfinished.get(name));
+    return !known.version().equals(versions.get(name))
+        || known.absent().stream().anyMatch(content -> fetcher.get(content).isPresent());
+  }
+
+  /**
+   * Resets the sweep after the local state about the storage was discarded, so that all logs are
+   * scanned again.
+   */
+  void reset() {
+    running = Optional.empty();
+    unfinished.clear();
+    logsToDelete.clear();
+  }
+
+  private void scanRecords(Collection<String> names) {
+    names.forEach(
+        name ->
+            scan(name)
+                .ifPresentOrElse(
+                    found -> unfinished.put(name, found), () -> unfinished.remove(name)));
+  }
+
+  private Optional<ScannedRecord> scan(String name) {
+    try {
+      return storage.names().read(name).map(this::scan);
+    } catch (MalformedException e) {
+      return Optional.empty(); // the log reader reports this
+    }
+  }
+
+  private ScannedRecord scan(NameSystem.Named storedRecord) {
+    LogRecord record = LogRecord.read(cipher.decrypt(storedRecord.bytes()), folder);
+    Set<Digest> contents = new TreeSet<>(record.replaced());
+    List<LogEntry> entries = new ArrayList<>(record.page().entries());
+    Optional<Digest> older = record.page().older();
+    Set<Digest> absent = new TreeSet<>();
+    while (older.isPresent() && contents.add(older.get())) {
+      Digest address = older.get();
+      Optional<LogPage> page = fetchAndDecode(address, LogPage::read, absent);
+      page.ifPresent(found -> entries.addAll(found.entries()));
+      older = page.flatMap(LogPage::older);
+    }
+    boolean containsErased = tombstones.isScopeErased(scope);
+    for (LogEntry entry : entries) {
+      entry.address().ifPresent(contents::add);
+      containsErased =
+          containsErased
+              || entry
+                  .data()
+                  .map(this::containsErasedDocument)
+                  .or(
+                      () ->
+                          entry
+                              .address()
+                              .flatMap(
+                                  at -> fetchAndDecode(at, this::containsErasedDocument, absent)))
+                  .orElse(false);
+    }
+    // The replaced objects of a rewritten log may still contain data that the log now leaves to
+    // other logs.
+    containsErased =
+        containsErased
+            || record.replaced().stream()
+                .anyMatch(
+                    at ->
+                        fetchAndDecode(at, this::containsErasedDocument, new HashSet<>())
+                            .orElse(false));
+    return new ScannedRecord(
+        storedRecord.version(),
+        Digest.sha256(storedRecord.bytes()),
+        record.log(),
+        contents,
+        absent,
+        containsErased);
+  }
+
+  private <T> Optional<T> fetchAndDecode(
+      Digest address, Function<byte[], T> reader, Set<Digest> absent) {
+    Optional<byte[]> encrypted = fetcher.get(address);
+    if (encrypted.isEmpty()) {
+      absent.add(address);
+    }
+    try {
+      return encrypted.map(cipher::decrypt).map(reader);
+    } catch (MalformedException e) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean containsErasedDocument(byte[] message) {
+    List<DocumentPacks.Part> parts = LogMessage.read(scope, message).parts();
+    return parts.stream().anyMatch(part -> tombstones.isErased(scope, part.name().documentId()))
+        || engineCalls.call(() -> parts.stream().anyMatch(this::containsPurgedOriginal));
+  }
+
+  /**
+   * Returns true if a part contains the original of a block that a purge record has replaced here.
+   */
+  private boolean containsPurgedOriginal(DocumentPacks.Part part) {
+    List<PurgeIndex.Entry> entries =
+        local.purges().entries(new PurgeIndex.Target(scope, part.name().documentId()));
+    try {
+      return !entries.isEmpty()
+          && part.records().stream()
+              .flatMap(record -> record.block().value().stream())
+              .filter(block -> !block.isStub())
+              .filter(
+                  block ->
+                      local
+                          .blocks()
+                          .get(block.document(), block.cid())
+                          .filter(stored -> stored.block().isStub())
+                          .isPresent())
+              .anyMatch(
+                  block ->
+                      local.purges().listing(entries, block, PurgeRecord.StubKey.of(block)).stream()
+                          .anyMatch(PurgeIndex.Listing::isApplied));
+    } catch (CorruptDataException e) {
+      return false; // The storage may have the only readable copy.
+    }
+  }
+
+  /**
+   * Deletes the marked logs that have been ingested completely, and whose data is therefore in this
+   * device's log by now.
+   *
+   * @param read the read progress of the logs, by record name
+   * @return the names of the deleted records
+   */
+  Set<String> finish(Map<String, ReadProgress> read) {
+    if (running.isEmpty()) {
+      return Set.of();
+    }
+    Set<String> deleted = new HashSet<>(unfinished.keySet());
+    List<AbandonedLog> abandoned = engineCalls.call(syncState::abandoned);
+    if (tombstones.removals(scope).erasures() > 0 && (isDeleting() || !abandoned.isEmpty())) {
+      deleteRead(read, abandoned);
+    }
+    deleted.removeAll(unfinished.keySet());
+    Set<String> unfinishedLogs = logs(found -> found.containsErased() || !found.absent().isEmpty());
+    unfinished.values().removeIf(found -> !unfinishedLogs.contains(found.log()));
+    logsToDelete.retainAll(logs(ScannedRecord::containsErased));
+    if (unfinished.isEmpty()) {
+      SweepMark done = running.get();
+      engineCalls.run(() -> syncState.write(List.of(syncState.put(done))));
+      running = Optional.empty();
+    }
+    return deleted;
+  }
+
+  private Set<String> logs(Predicate<ScannedRecord> filter) {
+    return unfinished.values().stream()
+        .filter(filter)
+        .map(ScannedRecord::log)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Deletes the logs that have been read completely. The records of one log share their objects, so
+   * they are deleted together.
+   */
+  private void deleteRead(Map<String, ReadProgress> read, List<AbandonedLog> abandoned) {
+    long discards = tombstones.removals(scope).discards();
+    List<ScannedRecord> own =
+        abandoned.stream().filter(one -> one.discards() == discards).map(this::scan).toList();
+    Set<String> deletable = new HashSet<>(logsToDelete);
+    own.forEach(found -> deletable.add(found.log()));
+    Map<String, String> now = storage.names().list(folder);
+    unfinished.forEach(
+        (name, found) -> {
+          ReadProgress known = read.get(name);
+          boolean isRead =
+              logsToDelete.contains(found.log())
+                  && known != null
+                  && known.version().equals(found.version());
+          boolean isStoredLocally =
+              isRead || own.stream().anyMatch(one -> one.digest().equals(found.digest()));
+          if (now.containsKey(name)
+              && !(isStoredLocally && found.version().equals(now.get(name)))) {
+            deletable.remove(found.log());
+          }
+        });
+    unfinished.forEach(
+        (name, found) -> {
+          if (deletable.contains(found.log())) {
+            delete(name, found);
+          }
+        });
+    own.stream()
+        .filter(found -> deletable.contains(found.log()))
+        .forEach(found -> found.contents().forEach(storage.contents()::drop));
+    unfinished.values().removeIf(found -> deletable.contains(found.log()));
+    engineCalls.run(() -> syncState.write(abandoned.stream().map(syncState::delete).toList()));
+  }
+
+  private ScannedRecord scan(AbandonedLog log) {
+    return scan(new NameSystem.Named(log.record(), ""));
+  }
+
+  /**
+   * Deletes a log. The record is deleted last, so that it still lists the remaining objects if the
+   * deletion is interrupted.
+   */
+  private void delete(String name, ScannedRecord found) {
+    found.contents().forEach(storage.contents()::drop);
+    storage.names().delete(name);
+  }
+
+  /** Deletes all logs of a scope that was erased entirely. */
+  void deleteAllLogs() {
+    for (String name : storage.names().list(folder).keySet()) {
+      scan(name).ifPresentOrElse(found -> delete(name, found), () -> storage.names().delete(name));
+    }
+    List<AbandonedLog> abandoned = engineCalls.call(syncState::abandoned);
+    abandoned.forEach(log -> scan(log).contents().forEach(storage.contents()::drop));
+    engineCalls.run(() -> syncState.write(abandoned.stream().map(syncState::delete).toList()));
+    deleteStateIfDiscarded();
+  }
+
+  /**
+   * Deletes the local state about the storage to free disk space, if the scope's documents have
+   * been removed.
+   */
+  void deleteStateIfDiscarded() {
+    boolean isStale =
+        tombstones.isScopeErased(scope)
+            || tombstones.removals(scope).discards()
+                != engineCalls.call(syncState::swept).discards();
+    while (isStale) {
+      isStale = engineCalls.call(syncState::deleteSome);
+    }
+  }
+}

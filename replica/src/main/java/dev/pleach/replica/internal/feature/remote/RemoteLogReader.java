@@ -1,0 +1,698 @@
+package dev.pleach.replica.internal.feature.remote;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.sync.DocumentPacks;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.NameSystem;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.RemoteStorage;
+import dev.pleach.replica.StorageFinding;
+import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads the logs of one scope that other devices have written to a remote storage. Entries are read
+ * oldest first across all logs, because blocks in one log may depend on blocks in another.
+ *
+ * <p>Must be used only on the storage's worker thread.
+ */
+final class RemoteLogReader {
+  /** The number of blocks that are ingested in one time slice of the engine thread. */
+  private static final int BLOCKS_PER_SLICE = 512;
+
+  /** The number of entries after which the read progress is persisted. */
+  private static final int ENTRIES_PER_CHECKPOINT = 16;
+
+  /** Finds the name of a log in the name of its record, or of a copy of the record. */
+  private static final Pattern LOG_NAME = Pattern.compile("/([0-9a-f]{32})");
+
+  private final ScopeId scope;
+  private final String folder;
+  private final RemoteStorage storage;
+  private final StorageSyncState syncState;
+  private final LogCipher cipher;
+  private final BlockingEngineCalls engineCalls;
+  private final PeerId self;
+  private final StorageBlockReceiver receiver;
+  private final ContentFetcher fetcher;
+  private final IngestedRecords ingestedRecords;
+  private final LongConsumer received;
+
+  private Optional<SortedMap<String, ReadProgress>> logs = Optional.empty();
+  private final List<StorageFinding> findings = new ArrayList<>();
+
+  /**
+   * The rollbacks and forks that were detected, by record name. Each remains until its log
+   * advances.
+   */
+  private final SortedMap<String, StorageFinding> rollbacks = new TreeMap<>();
+
+  /** For each log, the newest record number that any other device reports to have read. */
+  private final Map<String, Long> newest = new HashMap<>();
+
+  /**
+   * The objects that were missing in the last read. {@link #missing} has those that were also
+   * missing in the read before.
+   */
+  private Set<Digest> absent = Set.of();
+
+  private Set<Digest> missing = Set.of();
+
+  /**
+   * The lost objects of continued logs that this device does not wait for. The objects are still
+   * reported as missing, so that their writers repair the logs for new readers.
+   */
+  private final Set<Digest> skipped = new HashSet<>();
+
+  /** The objects that other devices report as missing. */
+  private final Set<Digest> requestedByOthers = new HashSet<>();
+
+  /**
+   * The reported objects that have been handled since the start. Later records repeat the same
+   * reports.
+   */
+  private final Set<Digest> handledRequests = new HashSet<>();
+
+  /**
+   * The stored ordinals of documents that have not been persisted yet. Used only on the engine
+   * thread.
+   */
+  private final Map<DocumentId, RangeSet> unpersisted = new HashMap<>();
+
+  /** The records that were read earlier, and were missing or unreadable in the last poll. */
+  private Set<String> missedRecords = Set.of();
+
+  /** True if a record that was read earlier has been rolled back, or was missing twice. */
+  private boolean isRecordLost;
+
+  /** True if the last poll read this device's log and found it incomplete. */
+  private boolean isOwnBroken;
+
+  /** False while the blocks in other logs do not count as stored. */
+  private boolean reliesOnOtherLogs = true;
+
+  /** The entries whose blocks wait for other blocks, together with the waiting blocks. */
+  private final List<WaitingEntry> waiting = new ArrayList<>();
+
+  private record WaitingEntry(LogReadState log, LogEntry entry, List<Block> blocks) {}
+
+  /** The writer of a record, and the record numbers up to which that device has read other logs. */
+  private record ReadReport(PeerId writer, Map<String, Long> seen) {}
+
+  /** The reports in the records that were read since the start, by record name. */
+  private final Map<String, ReadReport> reports = new HashMap<>();
+
+  /** The record name of this device's log in the last read. */
+  private String ownRecord = "";
+
+  /** The records that were unreadable in the last read, or whose objects were missing. */
+  private final Set<String> withMissingFiles = new HashSet<>();
+
+  /** An entry that remains to be read, and its log. */
+  private record PendingEntry(LogReadState log, LogEntry entry) {}
+
+  /**
+   * Creates a reader.
+   *
+   * @param self this device, which may have former logs that it no longer writes
+   * @param received receives the number of new blocks each time blocks have been ingested
+   */
+  RemoteLogReader(
+      ScopeFolder scopeFolder,
+      PeerId self,
+      StorageBlockReceiver receiver,
+      ContentFetcher fetcher,
+      IngestedRecords ingestedRecords,
+      LongConsumer received) {
+    this.self = self;
+    this.scope = scopeFolder.scope();
+    this.folder = scopeFolder.name();
+    this.storage = scopeFolder.storage();
+    this.syncState = scopeFolder.syncState();
+    this.cipher = scopeFolder.cipher();
+    this.engineCalls = scopeFolder.engineCalls();
+    this.receiver = receiver;
+    this.fetcher = fetcher;
+    this.ingestedRecords = ingestedRecords;
+    this.received = received;
+  }
+
+  /** Returns the read progress of the logs, by record name. */
+  SortedMap<String, ReadProgress> logs() {
+    return logs.orElseGet(TreeMap::new);
+  }
+
+  /** Returns the problems that the last read has found. */
+  List<StorageFinding> findings() {
+    return Stream.concat(rollbacks.values().stream(), findings.stream()).toList();
+  }
+
+  /** Returns true if the last read has found no sign of data that this device lacks. */
+  boolean hasReadAll() {
+    return rollbacks.isEmpty() && findings.stream().allMatch(this::isObsolete);
+  }
+
+  /**
+   * Returns the findings about logs whose files have not arrived. A log with rejected blocks is not
+   * late, because further files would not change the result.
+   */
+  List<StorageFinding> lateLogs() {
+    return findings.stream()
+        .filter(one -> one instanceof StorageFinding.Stale || withMissingFiles.contains(one.name()))
+        .filter(one -> !isObsolete(one))
+        .toList();
+  }
+
+  /** Returns true for a finding about a foreign file, or a record that another one supersedes. */
+  private boolean isObsolete(StorageFinding finding) {
+    if (finding.name().startsWith(ownRecord)) {
+      return true;
+    }
+    ReadProgress read = logs().get(finding.name());
+    if (read != null && finding instanceof StorageFinding.Stale) {
+      return isAbandoned(finding.name(), read.log())
+          || reports.values().stream()
+              .allMatch(one -> one.seen().getOrDefault(read.log(), 0L) <= read.number());
+    }
+    if (read != null && finding.writer().isPresent()) {
+      return hasCompleteCopy(finding.name(), read.log(), read.number() + 1);
+    }
+    Matcher log = LOG_NAME.matcher(finding.name());
+    return !log.find()
+        || hasCompleteCopy(finding.name(), log.group(1), read == null ? 0 : read.number());
+  }
+
+  /** Returns true if the writer of a record has started a new log, to which it writes all data. */
+  private boolean isAbandoned(String name, String log) {
+    ReadReport report = reports.get(name);
+    return report != null
+        && (report.writer().equals(self)
+            || reports.values().stream()
+                .anyMatch(
+                    one -> one.writer().equals(report.writer()) && one.seen().containsKey(log)));
+  }
+
+  private boolean hasCompleteCopy(String name, String log, long minNumber) {
+    return logs().entrySet().stream()
+        .filter(one -> !one.getKey().equals(name))
+        .map(Map.Entry::getValue)
+        .anyMatch(one -> one.log().equals(log) && one.isComplete() && one.number() >= minNumber);
+  }
+
+  /** Returns the newest record number of a log that another device is known to have read. */
+  long readByOthers(String log) {
+    return newest.getOrDefault(log, 0L);
+  }
+
+  /** Returns the newest number of this device's log that another device has reported as read. */
+  long confirmedNumber() {
+    return logs().values().stream().mapToLong(ReadProgress::confirmed).max().orElse(0);
+  }
+
+  /** Records that the chunks which a record lists are in the storage. */
+  void onChunksArrived(String name) {
+    ReadProgress progress = Objects.requireNonNull(logs().get(name)).withoutChunkList();
+    engineCalls.run(() -> syncState.write(List.of(syncState.put(name, progress))));
+    logs().put(name, progress);
+  }
+
+  /** Returns the objects that are still missing although they have had time to arrive. */
+  Set<Digest> missingObjects() {
+    return missing;
+  }
+
+  /**
+   * Returns and clears the objects that other devices have reported as missing since the last call.
+   */
+  Set<Digest> drainRequested() {
+    Set<Digest> received = Set.copyOf(requestedByOthers);
+    requestedByOthers.clear();
+    return received;
+  }
+
+  /** Remembers the completely read records. Must be called before the progress is reset. */
+  void rememberIngestedRecords() {
+    if (logs.isEmpty()) {
+      ingestedRecords.addAll(engineCalls.call(syncState::deletedProgress));
+    }
+    ingestedRecords.addAll(logs.orElseGet(() -> engineCalls.call(syncState::readProgress)));
+  }
+
+  /** Discards the in-memory state after the local state about the storage was reset. */
+  void discardProgress() {
+    isRecordLost = false;
+    skipped.clear();
+    logs = Optional.empty();
+  }
+
+  /**
+   * Stops expecting the records that this device has deleted. Their progress is kept apart, because
+   * a writer that has not seen the deletion yet continues its log.
+   */
+  void onDeleted(Set<String> names) {
+    Map<String, ReadProgress> deleted = new TreeMap<>(logs());
+    deleted.keySet().retainAll(names);
+    if (logs().keySet().removeAll(names)) {
+      engineCalls.run(() -> syncState.markDeleted(deleted));
+      ingestedRecords.addAll(deleted);
+    }
+  }
+
+  /**
+   * Discards the information about which blocks the storage has. The next poll reads all logs
+   * again, including this device's log. Only the blocks that the storage lacks are then added to
+   * that log, and nothing that other devices rely on is removed from it.
+   *
+   * @param own the record name of this device's log
+   */
+  void resetStoredBlocks(String own) {
+    boolean isMore = true;
+    while (isMore) {
+      isMore = engineCalls.call(syncState::deleteSomeBlockState);
+    }
+    engineCalls.run(() -> syncState.write(List.of(syncState.put(own, ReadProgress.UNREAD))));
+    discardProgress();
+  }
+
+  /** Returns true if the last poll read this device's log and found it incomplete. */
+  boolean isOwnBroken() {
+    return isOwnBroken;
+  }
+
+  /** Sets whether the blocks in other logs count as stored. */
+  void setReliesOnOtherLogs(boolean relies) {
+    reliesOnOtherLogs = relies;
+  }
+
+  /**
+   * Ingests all new entries.
+   *
+   * @param names the records in the folder, with their versions
+   * @param own the record name of this device's log
+   * @return the number of new blocks
+   */
+  long read(SortedMap<String, String> names, String own) {
+    if (logs.isEmpty()) {
+      logs = Optional.of(engineCalls.call(syncState::readProgress));
+    }
+    ownRecord = own;
+    findings.clear();
+    withMissingFiles.clear();
+    reports.keySet().retainAll(names.keySet());
+    waiting.clear();
+    Set<Digest> before = absent;
+    absent = new HashSet<>();
+    List<LogReadState> readings = openChanged(names, own);
+    long blocks = ingest(readings);
+    isOwnBroken = readings.stream().anyMatch(log -> log.isOwn() && !log.isComplete());
+    readings.removeIf(LogReadState::isOwn);
+    if (logs().remove(own) != null) {
+      engineCalls.run(() -> syncState.write(List.of(syncState.delete(own))));
+    }
+    for (LogReadState log : readings) {
+      reports.put(log.name(), new ReadReport(log.writer(), log.record().seen()));
+      if (!log.isComplete() && !lacksOnlyAdmission(log)) {
+        reportIncomplete(log);
+      }
+    }
+    findStale(readings);
+    missing =
+        Stream.concat(absent.stream().filter(before::contains), skipped.stream())
+            .collect(Collectors.toSet());
+    return blocks;
+  }
+
+  /**
+   * Opens the records that have changed. A record may be missing once, while a file sync tool
+   * replaces it.
+   */
+  private List<LogReadState> openChanged(SortedMap<String, String> names, String own) {
+    Set<String> before = missedRecords;
+    missedRecords = new HashSet<>(logs().keySet());
+    List<LogReadState> readings = new ArrayList<>();
+    names.forEach(
+        (name, version) -> {
+          ReadProgress known = logs().get(name);
+          if (known == null ? name.equals(own) : known.version().equals(version)) {
+            missedRecords.remove(name);
+          } else {
+            open(name, name.equals(own)).ifPresent(readings::add);
+          }
+        });
+    readings.forEach(log -> missedRecords.remove(log.name()));
+    isRecordLost |= missedRecords.stream().anyMatch(before::contains);
+    return readings;
+  }
+
+  private Optional<LogReadState> open(String name, boolean isOwn) {
+    Optional<NameSystem.Named> storedRecord = storage.names().read(name);
+    if (storedRecord.isEmpty()) {
+      return Optional.empty(); // it was deleted in the meantime
+    }
+    byte[] bytes = storedRecord.get().bytes();
+    Digest digest = Digest.sha256(bytes);
+    LogRecord record;
+    try {
+      record = LogRecord.read(cipher.decrypt(bytes), folder);
+    } catch (MalformedException e) {
+      withMissingFiles.add(name);
+      findings.add(
+          new StorageFinding.Incomplete(
+              name,
+              Optional.empty(),
+              1,
+              "its record cannot be read ("
+                  + e.getMessage()
+                  + "); its writer will write it again, and if it stays unreadable it can be deleted"));
+      return Optional.empty();
+    }
+    detectRollback(name, record, digest);
+    LogReadState log =
+        new LogReadState(
+            name, isOwn, storedRecord.get().version(), record, digest, logs().values());
+    addPages(log);
+    return Optional.of(log);
+  }
+
+  private void detectRollback(String name, LogRecord record, Digest digest) {
+    Optional<PeerId> writer = Optional.of(new PeerId(record.writer()));
+    ReadProgress before = logs().get(name);
+    if (before != null && before.log().equals(record.log())) {
+      if (before.number() > record.number()) {
+        isRecordLost = true;
+        rollbacks.put(
+            name, new StorageFinding.RolledBack(name, writer, before.number(), record.number()));
+      } else if (before.number() < record.number()) {
+        rollbacks.remove(name);
+      }
+    }
+    boolean isForked =
+        logs().values().stream()
+            .anyMatch(
+                other ->
+                    other.log().equals(record.log())
+                        && other.number() == record.number()
+                        && !other.digest().equals(digest));
+    if (isForked) {
+      rollbacks.put(name, new StorageFinding.Forked(name, writer, record.number()));
+    }
+    logs()
+        .put(
+            name,
+            new ReadProgress(
+                "",
+                record.log(),
+                record.number(),
+                digest,
+                before == null ? List.of() : before.ends(),
+                before == null ? List.of() : before.ingestedAfterGap(),
+                ReadRequest.NONE,
+                0));
+  }
+
+  /** Adds pages back to the entries that were read earlier, or to the start of the log. */
+  private void addPages(LogReadState log) {
+    Set<Digest> visited = new HashSet<>();
+    LogPage page = log.record().page();
+    while (log.add(page)) {
+      Digest older = page.older().orElseThrow();
+      Optional<LogPage> next = visited.add(older) ? page(older) : Optional.empty();
+      if (next.isEmpty()) {
+        absent.add(older);
+        withMissingFiles.add(log.name());
+        return;
+      }
+      page = next.get();
+    }
+  }
+
+  private Optional<LogPage> page(Digest address) {
+    return page(fetcher.get(address));
+  }
+
+  private Optional<LogPage> page(Optional<byte[]> encrypted) {
+    try {
+      return encrypted.flatMap(this::decrypt).map(LogPage::read);
+    } catch (MalformedException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns true if data is missing that this device has read earlier and therefore still counts as
+   * stored.
+   *
+   * @param names the records in the folder
+   * @param reportedMissing the objects that other devices report as missing
+   */
+  boolean hasLostData(Set<String> names, Set<Digest> reportedMissing) {
+    List<Digest> candidates =
+        reportedMissing.stream().filter(one -> !absent.contains(one)).toList();
+    Set<Digest> lost = new HashSet<>();
+    try (ContentFetcher.Prefetcher prefetcher = fetcher.prefetch(candidates)) {
+      candidates.stream().filter(one -> prefetcher.next().isEmpty()).forEach(lost::add);
+    }
+    return isRecordLost || !lost.isEmpty() && names.stream().anyMatch(name -> refersTo(name, lost));
+  }
+
+  private boolean refersTo(String name, Set<Digest> contents) {
+    Set<Digest> visited = new HashSet<>();
+    Optional<LogPage> page = page(storage.names().read(name).map(NameSystem.Named::bytes));
+    while (page.isPresent()) {
+      Optional<Digest> older = page.get().older();
+      if (older.filter(contents::contains).isPresent()
+          || page.get().entries().stream()
+              .anyMatch(entry -> entry.address().filter(contents::contains).isPresent())) {
+        return true;
+      }
+      page = older.filter(visited::add).flatMap(this::page);
+    }
+    return false;
+  }
+
+  private long ingest(List<LogReadState> readings) {
+    List<PendingEntry> pending = new ArrayList<>();
+    readings.forEach(
+        log -> log.remaining().forEach(entry -> pending.add(new PendingEntry(log, entry))));
+    pending.sort(Comparator.comparingLong(one -> one.entry().seconds())); // stable within each log
+    long blocks = 0;
+    try (ContentFetcher.Prefetcher prefetcher =
+        fetcher.prefetch(
+            pending.stream().flatMap(one -> one.entry().address().stream()).toList())) {
+      int since = 0;
+      for (PendingEntry one : pending) {
+        Optional<byte[]> message = one.entry().data();
+        if (message.isEmpty()) {
+          message = prefetcher.next().flatMap(this::decrypt);
+        }
+        if (message.isPresent()) {
+          blocks += ingest(one, message.get());
+        } else {
+          one.entry().address().ifPresent(absent::add);
+          withMissingFiles.add(one.log().name());
+        }
+        if (++since % ENTRIES_PER_CHECKPOINT == 0) {
+          persistProgress(readings);
+        }
+      }
+    }
+    recheckWaiting();
+    readings.stream()
+        .filter(log -> !log.isOwn() && withMissingFiles.contains(log.name()))
+        .forEach(this::skipLostFiles);
+    persistProgress(readings);
+    return blocks;
+  }
+
+  /**
+   * Stops waiting for the missing files of a log that this device has ingested earlier. The blocks
+   * of such a file do not count as stored, so this device still writes the blocks.
+   */
+  private void skipLostFiles(LogReadState log) {
+    if (ingestedRecords.contains(log.digest())) {
+      log.markAllIngested();
+    } else {
+      log.markIngestedUpTo(ingestedRecords.endsOf(log.record().log())).stream()
+          .filter(absent::contains)
+          .forEach(skipped::add);
+    }
+  }
+
+  /** Decrypts an object. An object that cannot be decrypted is treated as missing. */
+  private Optional<byte[]> decrypt(byte[] content) {
+    try {
+      return Optional.of(cipher.decrypt(content));
+    } catch (MalformedException e) {
+      return Optional.empty();
+    }
+  }
+
+  private long ingest(PendingEntry one, byte[] bytes) {
+    List<DocumentPacks.Part> parts;
+    try {
+      parts = LogMessage.read(scope, bytes).parts();
+    } catch (MalformedException e) {
+      findings.add(
+          new StorageFinding.Incomplete(
+              one.log().name(),
+              Optional.of(one.log().writer()),
+              1,
+              "a message cannot be read: " + e.getMessage()));
+      return 0;
+    }
+    long blocks = 0;
+    List<Block> missing = new ArrayList<>();
+    for (List<DocumentPacks.Part> group : splitIntoGroups(parts)) {
+      StorageBlockReceiver.Result result =
+          engineCalls.call(() -> receiver.ingest(group, one.log().writer(), storedBy(one.log())));
+      received.accept(result.added());
+      blocks += result.added();
+      missing.addAll(result.waiting());
+    }
+    if (missing.isEmpty()) {
+      one.log().markIngested(one.entry());
+    } else {
+      waiting.add(new WaitingEntry(one.log(), one.entry(), missing));
+    }
+    return blocks;
+  }
+
+  /** Splits parts into small groups in which no document occurs twice. */
+  private static List<List<DocumentPacks.Part>> splitIntoGroups(List<DocumentPacks.Part> parts) {
+    List<List<DocumentPacks.Part>> groups = new ArrayList<>();
+    Set<DocumentId> documents = new HashSet<>();
+    int blocks = BLOCKS_PER_SLICE;
+    for (DocumentPacks.Part part : parts) {
+      boolean isRepeated = !documents.add(part.name().documentId());
+      if (isRepeated || blocks >= BLOCKS_PER_SLICE) {
+        groups.add(new ArrayList<>());
+        documents.clear();
+        documents.add(part.name().documentId());
+        blocks = 0;
+      }
+      groups.get(groups.size() - 1).add(part);
+      blocks += part.records().size();
+    }
+    return groups;
+  }
+
+  /**
+   * Returns the range sets in which the blocks of a log are recorded as stored. Blocks in this
+   * device's former logs, which exist after a backup was restored, are not recorded: if a part of
+   * such a log were lost, no device would write it again. Blocks in other logs are not recorded
+   * either while this device must not rely on them.
+   */
+  private Function<DocumentId, RangeSet> storedBy(LogReadState log) {
+    return !log.isOwn() && (log.writer().equals(self) || !reliesOnOtherLogs)
+        ? document -> new RangeSet()
+        : document -> unpersisted.computeIfAbsent(document, syncState::stored);
+  }
+
+  /**
+   * Rechecks the waiting entries, because later entries may have supplied the blocks that they
+   * depend on.
+   */
+  private void recheckWaiting() {
+    for (WaitingEntry one : waiting) {
+      if (engineCalls
+          .call(() -> receiver.recordStored(one.blocks(), storedBy(one.log())))
+          .isEmpty()) {
+        one.log().markIngested(one.entry());
+      }
+    }
+  }
+
+  private void persistProgress(List<LogReadState> readings) {
+    engineCalls.run(
+        () -> {
+          List<IndexRow> rows = new ArrayList<>();
+          unpersisted.forEach((document, stored) -> rows.add(syncState.put(document, stored)));
+          for (LogReadState log : readings) {
+            String ownLog = ownRecord.substring(ownRecord.lastIndexOf('/') + 1);
+            ReadProgress read =
+                log.toProgress(
+                    log.writer().equals(self) ? 0 : log.record().seen().getOrDefault(ownLog, 0L));
+            if (!read.equals(logs().put(log.name(), read))) {
+              rows.add(syncState.put(log.name(), read));
+            }
+          }
+          syncState.write(rows);
+          unpersisted.clear();
+        });
+  }
+
+  /**
+   * Returns true if all files of a log have arrived, and only a late join or its writes are left.
+   * Such a join stays in the storage for ever, and is no sign of missing data.
+   */
+  private boolean lacksOnlyAdmission(LogReadState log) {
+    List<WaitingEntry> entries = waiting.stream().filter(one -> one.log() == log).toList();
+    return !entries.isEmpty()
+        && !withMissingFiles.contains(log.name())
+        && entries.stream().map(WaitingEntry::entry).toList().containsAll(log.remaining())
+        && engineCalls.call(
+            () ->
+                entries.stream()
+                    .map(one -> receiver.recordStored(one.blocks(), storedBy(log)))
+                    .allMatch(absent -> absent.isEmpty() || receiver.lackAdmission(absent)));
+  }
+
+  private void reportIncomplete(LogReadState log) {
+    long missing = log.remaining().size();
+    boolean isWaiting = waiting.stream().anyMatch(one -> one.log() == log);
+    findings.add(
+        new StorageFinding.Incomplete(
+            log.name(),
+            Optional.of(log.writer()),
+            missing,
+            isWaiting
+                ? missing + " of its entries depend on data that is not there yet"
+                : Math.max(1, missing) + " of its parts are not there yet, or were lost"));
+  }
+
+  /**
+   * Detects stale records, using the record numbers up to which other writers report to have read
+   * each log.
+   */
+  private void findStale(List<LogReadState> readings) {
+    readings.forEach(
+        log -> log.record().seen().forEach((other, upTo) -> newest.merge(other, upTo, Math::max)));
+    readings.forEach(
+        log ->
+            log.record().missing().stream()
+                .filter(handledRequests::add)
+                .forEach(requestedByOthers::add));
+    Map<String, Long> newestStored =
+        new HashMap<>(); // copies made by sync tools are older, and ignored
+    logs().values().forEach(log -> newestStored.merge(log.log(), log.number(), Math::max));
+    logs()
+        .forEach(
+            (name, log) -> {
+              long known = newest.getOrDefault(log.log(), 0L);
+              if (known > log.number()
+                  && newestStored.getOrDefault(log.log(), 0L) == log.number()) {
+                findings.add(new StorageFinding.Stale(name, Optional.empty(), log.number(), known));
+              }
+            });
+  }
+}

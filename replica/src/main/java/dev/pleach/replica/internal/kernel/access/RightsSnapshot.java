@@ -1,0 +1,42 @@
+package dev.pleach.replica.internal.kernel.access;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.AuthorRights;
+import dev.pleach.dag.member.Keyring;
+import dev.pleach.dag.member.MemberState;
+import java.util.stream.Stream;
+
+/**
+ * The members, rules and keys of a private database at one moment. Together with the stored blocks,
+ * a snapshot determines the state of a document. Must be used only on the engine thread.
+ */
+public final class RightsSnapshot {
+  final MemberState state;
+  final Keyring keys;
+
+  RightsSnapshot(MemberState state, Keyring keys) {
+    this.state = state;
+    this.keys = keys.snapshot();
+  }
+
+  /**
+   * Returns true if the blocks that some authors had written until this snapshot have the same
+   * effect in a later snapshot.
+   */
+  boolean hasSameEffect(RightsSnapshot later, ScopeId scope, Stream<AuthorId> authors) {
+    return keys.missing(state, scope).equals(later.keys.missing(state, scope))
+        && RuleRecords.of(state)
+            .extensionsOf(scope)
+            .equals(RuleRecords.of(later.state).extensionsOf(scope))
+        && authors.allMatch(author -> hasSameRights(later.state, scope, author));
+  }
+
+  private boolean hasSameRights(MemberState later, ScopeId scope, AuthorId author) {
+    AuthorRights before = state.rights(author, scope);
+    AuthorRights after = later.rights(author, scope);
+    return before.writes().equals(after.writes())
+        && before.version().equals(after.version())
+        && state.device(author).equals(later.device(author));
+  }
+}

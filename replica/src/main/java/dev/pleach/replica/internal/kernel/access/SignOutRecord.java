@@ -1,0 +1,97 @@
+package dev.pleach.replica.internal.kernel.access;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Stores that this device has signed out. The member log alone is not enough: the device of a
+ * removed member cannot write its removal, and a concurrent removal of the member voids the entry.
+ * The device would then return when its member is reinstated. Must be used only on the engine
+ * thread.
+ */
+public final class SignOutRecord {
+  private final Store store;
+  private final String name;
+  private final String replacedPrefix;
+  private final PublicKey self;
+  private final AcceptedInvites invites;
+
+  SignOutRecord(Store store, ScopeId logScope, PublicKey self, AcceptedInvites invites) {
+    this.store = store;
+    this.name = StoreSchema.Records.SIGN_OUTS + logScope.hex();
+    this.replacedPrefix = StoreSchema.Records.REPLACED_JOINS + logScope.hex() + "/";
+    this.self = self;
+    this.invites = invites;
+  }
+
+  /** Records durably that the sign-in with a join entry has ended. */
+  public void put(Cid join) {
+    store.commit(Batch.ofStates(List.of(StateRecord.put(name, join.digest().bytes()))));
+  }
+
+  boolean exists() {
+    return store.states().get(name).isPresent();
+  }
+
+  /** Records durably that another invite replaces an unconfirmed join, which a peer may have. */
+  public void putReplaced(Cid join) {
+    store.commit(
+        Batch.ofStates(
+            List.of(StateRecord.put(replacedPrefix + join.digest().hex(), new byte[] {1}))));
+  }
+
+  /** Returns true if the log lists this device as active in a sign-in that has ended. */
+  public boolean isPending(MemberState state) {
+    return new Accounts(state)
+        .joinOf(self)
+        .filter(join -> hasEnded(join, state) || isReplaced(join, state))
+        .isPresent();
+  }
+
+  private boolean hasEnded(Cid join, MemberState state) {
+    return store
+            .states()
+            .get(name)
+            .filter(ended -> Arrays.equals(ended, join.digest().bytes()))
+            .isPresent()
+        && !state.ownerDevices().contains(self);
+  }
+
+  /**
+   * Returns true if this device is active with a replaced join, and no invite since then is known
+   * to be for the same account.
+   */
+  boolean isReplacedByOtherAccount(MemberState state) {
+    Accounts accounts = new Accounts(state);
+    return accounts.joinOf(self).filter(this::wasReplaced).isPresent()
+        && invites.all().stream()
+            .noneMatch(invite -> accounts.idOfInvite(invite.secret()).equals(accounts.idOf(self)));
+  }
+
+  private boolean wasReplaced(Cid join) {
+    return store.states().get(replacedPrefix + join.digest().hex()).isPresent();
+  }
+
+  /** Returns true if a replaced join has won against the later join for another account. */
+  private boolean isReplaced(Cid join, MemberState state) {
+    if (!wasReplaced(join) || state.ownerDevices().stream().allMatch(self::equals)) {
+      return false;
+    }
+    Accounts accounts = new Accounts(state);
+    return invites.all().stream()
+        .map(AcceptedInvites.Invite::secret)
+        .anyMatch(
+            secret ->
+                accounts.isInviteUsedBy(secret, self)
+                    && !accounts.idOfInvite(secret).equals(accounts.idOf(self)));
+  }
+}

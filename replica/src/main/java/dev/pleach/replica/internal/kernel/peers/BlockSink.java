@@ -1,0 +1,20 @@
+package dev.pleach.replica.internal.kernel.peers;
+
+import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.port.PeerId;
+import java.util.List;
+
+/** Validates and stores the blocks that a peer has sent. */
+public interface BlockSink {
+  /** Ingests deliveries, with one disk sync if possible, and returns the result of each. */
+  List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from);
+
+  /**
+   * Returns and clears the faults that were detected in a peer's deliveries since the last call.
+   */
+  default List<SessionOutput.PeerFault> drainFaults(PeerId from) {
+    return List.of();
+  }
+}

@@ -1,0 +1,146 @@
+package dev.pleach.replica.internal.kernel.peers;
+
+import dev.pleach.dag.sync.FrameCodec;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends and answers requests between applications on different peers. A frame consists of the frame
+ * kind 3 (1 byte), 3 for a request or 4 for a response (1), the number of the request (8), and the
+ * payload. The frames use the frame kind of chunks, in which earlier releases ignore unknown
+ * messages.
+ *
+ * <p>Must be used only on the engine thread, except for {@link #setHandler}.
+ */
+public final class RequestExchange {
+  public static final int BYTES_MAX = 1_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(RequestExchange.class);
+  private static final byte REQUEST = 3;
+  private static final byte RESPONSE = 4;
+  private static final int HEADER_BYTES = 2 + Long.BYTES;
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(2_000, 2_000);
+
+  private final Scheduler scheduler;
+  private final Entropy entropy;
+  private final BiConsumer<PeerId, byte[]> send;
+  private final PeerRequests<byte[], Optional<byte[]>> requests;
+  private final Set<PeerId> peersBeingAnswered = new HashSet<>();
+  private volatile Optional<BiFunction<PeerId, byte[], CompletionStage<byte[]>>> handler =
+      Optional.empty();
+
+  /**
+   * Creates an exchange without pending requests.
+   *
+   * @param send sends a frame to a peer, if that is currently possible
+   */
+  RequestExchange(Scheduler scheduler, Entropy entropy, BiConsumer<PeerId, byte[]> send) {
+    this.scheduler = scheduler;
+    this.entropy = entropy;
+    this.requests = new PeerRequests<>(scheduler);
+    this.send = send;
+  }
+
+  public void setHandler(BiFunction<PeerId, byte[], CompletionStage<byte[]>> newHandler) {
+    handler = Optional.of(newHandler);
+  }
+
+  public void sendRequest(
+      PeerId peer, byte[] request, Duration timeout, CompletableFuture<Optional<byte[]>> result) {
+    byte[] random =
+        new byte[Long.BYTES]; // random, so that responses from before a restart never match
+    entropy.fill(random);
+    long number = ByteBuffer.wrap(random).getLong();
+    byte[] frame = frame(REQUEST, number, request);
+    if (timeout.compareTo(Duration.ZERO) <= 0) {
+      result.complete(Optional.empty());
+      return;
+    }
+    // Any thread may cancel the result, but the request must end on the engine thread.
+    CompletableFuture<Optional<byte[]>> ended = new CompletableFuture<>();
+    requests.send(
+        peer,
+        number,
+        DELAYS,
+        () -> send.accept(peer, frame),
+        response -> scheduler.run(() -> result.complete(Optional.of(response))),
+        ended);
+    Scheduler.Cancellation timer =
+        scheduler.runAfter(timeout, () -> result.complete(Optional.empty()));
+    var unused =
+        result.whenComplete(
+            (response, failure) -> {
+              timer.cancel();
+              scheduler.run(() -> ended.complete(Optional.empty()));
+            });
+  }
+
+  /**
+   * Sends the pending requests to a peer as soon as its handshake is complete, without waiting for
+   * the next retry.
+   */
+  void onHandshake(PeerId peer) {
+    requests.repeatNow(peer);
+  }
+
+  private static byte[] frame(byte kind, long number, byte[] bytes) {
+    if (bytes.length > BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "a request or a response has at most " + BYTES_MAX + " bytes, got " + bytes.length);
+    }
+    return ByteBuffer.allocate(HEADER_BYTES + bytes.length)
+        .put((byte) FrameCodec.KIND_CHUNK)
+        .put(kind)
+        .putLong(number)
+        .put(bytes)
+        .array();
+  }
+
+  /** Handles a frame of kind 3 that is not about a chunk. */
+  void receive(PeerId peer, byte[] frame) {
+    if (frame.length < HEADER_BYTES || frame.length > HEADER_BYTES + BYTES_MAX) {
+      return;
+    }
+    long number = ByteBuffer.wrap(frame).getLong(2);
+    byte[] bytes = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
+    if (frame[1] == RESPONSE) {
+      requests.receive(peer, number, bytes);
+    } else if (frame[1] == REQUEST && handler.isPresent() && peersBeingAnswered.add(peer)) {
+      scheduler.run(() -> handleRequest(peer, number, bytes));
+    }
+  }
+
+  private void handleRequest(PeerId peer, long number, byte[] request) {
+    var unused =
+        CompletableFuture.completedFuture(handler.orElseThrow())
+            .thenCompose(function -> function.apply(peer, request))
+            .thenApply(answer -> frame(RESPONSE, number, answer))
+            .whenComplete(
+                (frame, failure) -> scheduler.run(() -> sendResponse(peer, frame, failure)));
+  }
+
+  private void sendResponse(PeerId peer, byte @Nullable [] frame, @Nullable Throwable failure) {
+    peersBeingAnswered.remove(peer);
+    if (frame != null) {
+      send.accept(peer, frame);
+    } else {
+      LOG.warn("a request from {} is not answered: {}", peer, Replicators.messageOf(failure));
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package dev.pleach.replica.internal.kernel.scope;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sketch.SketchKind;
+import dev.pleach.dag.sketch.Symbols;
+import dev.pleach.dag.sync.Sum128;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the summaries of scopes, so that neither the next start nor the first comparison with a
+ * differing peer must scan every document.
+ *
+ * <p>Each state record is named {@code tally/} and the scope id in hexadecimal. It contains the
+ * commit sequence number (8), the number of documents (8), the digest (16) and, for a scope with
+ * many documents, the symbols of its sketch in wire format.
+ *
+ * <p>Only changed summaries are written. The record {@code tally-check} contains the commit
+ * sequence number (8) at which all records are valid, and the sum of their checksums (8). Each
+ * change of a document raises that number, which invalidates the records.
+ */
+final class ScopeSummaryStore {
+  private static final Logger LOG = LoggerFactory.getLogger(ScopeSummaryStore.class);
+  private static final String RECORD = StoreSchema.Records.SCOPE_SUMMARIES;
+
+  private static final String CHECK = StoreSchema.Records.SCOPE_SUMMARY_CHECK;
+
+  private final Map<ScopeId, SavedSummary> loaded = new HashMap<>();
+
+  /** The records in the store. A record with unknown or outdated content has no digest. */
+  private final Map<ScopeId, Written> written = new HashMap<>();
+
+  private byte[] writtenCheck = new byte[0];
+
+  private record Written(Optional<Sum128> digest, boolean hasSketch, long checksum) {
+    static final Written UNKNOWN = new Written(Optional.empty(), false, 0);
+
+    static Written of(ScopeId scope, SavedSummary summary, byte[] value) {
+      return new Written(
+          Optional.of(summary.digest()), summary.sketch().isPresent(), checksumOf(scope, value));
+    }
+  }
+
+  private static final int HEADER_BYTES = 2 * Long.BYTES + Sum128.BYTES;
+
+  /**
+   * The stored summary of one scope. It includes the sketch only if the sketch is slow to build.
+   */
+  record SavedSummary(long documents, Sum128 digest, Optional<Symbols> sketch) {
+    static final SavedSummary NONE = new SavedSummary(0, Sum128.ZERO, Optional.empty());
+  }
+
+  /** Loads the stored summaries if they are intact, and no document has changed since. */
+  void resume(Store store, long commitSequence) {
+    Map<ScopeId, byte[]> values = new HashMap<>();
+    try {
+      store
+          .states()
+          .forEach(
+              RECORD,
+              (name, value) -> values.put(ScopeId.parse(name.substring(RECORD.length())), value));
+      writtenCheck = store.states().get(CHECK).orElse(writtenCheck);
+    } catch (CorruptDataException e) {
+      LOG.warn("the stored summaries are corrupt, so all documents are read: {}", e.getMessage());
+    }
+    long sum =
+        values.entrySet().stream().mapToLong(one -> checksumOf(one.getKey(), one.getValue())).sum();
+    boolean areValid = Arrays.equals(writtenCheck, toCheck(commitSequence, sum));
+    values.forEach(
+        (scope, value) -> {
+          if (areValid) {
+            SavedSummary summary = read(value);
+            loaded.put(scope, summary);
+            written.put(scope, Written.of(scope, summary, value));
+          } else {
+            written.put(scope, Written.UNKNOWN);
+          }
+        });
+  }
+
+  private static long checksumOf(ScopeId scope, byte[] value) {
+    CRC32 crc = new CRC32();
+    crc.update(scope.bytes());
+    crc.update(value);
+    return crc.getValue();
+  }
+
+  private static byte[] toCheck(long commitSequence, long checksums) {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(commitSequence).putLong(checksums).array();
+  }
+
+  /** Discards the summaries that were not taken, which must happen before any document changes. */
+  void discardLoaded() {
+    loaded.clear();
+  }
+
+  /** Passes the records that update the store to a function that commits the records or throws. */
+  void save(
+      Map<ScopeId, JoinedScope> joined, long commitSequence, Consumer<List<StateRecord>> commit) {
+    List<StateRecord> records = new ArrayList<>();
+    Map<ScopeId, Written> next = new HashMap<>();
+    joined.forEach(
+        (id, scope) -> {
+          Written state = written.getOrDefault(id, Written.UNKNOWN);
+          if (!state.digest().equals(Optional.of(scope.digest()))
+              || (!state.hasSketch() && scope.savesSketch())) {
+            SavedSummary summary = scope.savedSummary();
+            byte[] value = encode(commitSequence, summary);
+            records.add(StateRecord.put(RECORD + id.hex(), value));
+            state = Written.of(id, summary, value);
+          }
+          next.put(id, state);
+        });
+    written.keySet().stream()
+        .filter(id -> !joined.containsKey(id))
+        .forEach(id -> records.add(StateRecord.delete(RECORD + id.hex())));
+    byte[] check =
+        toCheck(commitSequence, next.values().stream().mapToLong(Written::checksum).sum());
+    if (!records.isEmpty() || (!joined.isEmpty() && !Arrays.equals(check, writtenCheck))) {
+      records.add(StateRecord.put(CHECK, check));
+    }
+    try {
+      commit.accept(records);
+    } catch (StoreException e) {
+      written.putAll(next); // The failed commit may have reached the store.
+      written.replaceAll((id, state) -> Written.UNKNOWN);
+      throw e;
+    }
+    written.clear();
+    written.putAll(next);
+    writtenCheck = check;
+  }
+
+  /**
+   * Returns the deletion of a scope's record, if there is a record. The caller's commit may fail.
+   */
+  Optional<StateRecord> deletion(ScopeId scope) {
+    return Optional.ofNullable(written.replace(scope, Written.UNKNOWN))
+        .map(any -> StateRecord.delete(RECORD + scope.hex()));
+  }
+
+  private static SavedSummary read(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value, Long.BYTES, HEADER_BYTES - Long.BYTES);
+    long documents = in.getLong();
+    Sum128 digest = new Sum128(in.getLong(), in.getLong());
+    byte[] symbols = Arrays.copyOfRange(value, HEADER_BYTES, value.length);
+    Optional<Symbols> sketch =
+        symbols.length == 0
+            ? Optional.empty()
+            : Symbols.parse(SketchKind.DOCUMENTS, 0, documents, symbols);
+    return new SavedSummary(documents, digest, sketch);
+  }
+
+  /** Removes and returns the loaded summary of a scope. */
+  Optional<SavedSummary> take(ScopeId scope) {
+    return Optional.ofNullable(loaded.remove(scope));
+  }
+
+  private static byte[] encode(long commitSequence, SavedSummary summary) {
+    byte[] symbols =
+        summary.sketch().map(sketch -> sketch.bytes(summary.documents())).orElse(new byte[0]);
+    return ByteBuffer.allocate(HEADER_BYTES + symbols.length)
+        .putLong(commitSequence)
+        .putLong(summary.documents())
+        .put(summary.digest().bytes())
+        .put(symbols)
+        .array();
+  }
+}

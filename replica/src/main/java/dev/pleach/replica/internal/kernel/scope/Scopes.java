@@ -1,0 +1,204 @@
+package dev.pleach.replica.internal.kernel.scope;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
+import dev.pleach.dag.codec.CborReader;
+import dev.pleach.dag.codec.CborWriter;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.UnknownScopeException;
+import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
+import dev.pleach.replica.internal.kernel.access.MemberLogs;
+import dev.pleach.replica.internal.kernel.access.ScopeAccess;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the scopes that this replica has joined, and their access rules. Each scope has a state
+ * record named {@code scope/} and its id. The record is a DAG-CBOR list of the secret (32 bytes)
+ * and the canonical policy (bytes). Must be used only on the engine thread.
+ */
+public final class Scopes {
+  static final String RECORD = StoreSchema.Records.SCOPES;
+  private static final Logger LOG = LoggerFactory.getLogger(Scopes.class);
+  private static final int POLICY_BYTES_MAX = 65_536;
+
+  private final SortedMap<ScopeId, ScopeMembership> memberships = new TreeMap<>();
+  private final Map<ScopeId, ScopeAccess> access = new HashMap<>();
+  private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
+  private final Optional<MemberLogs> logs;
+
+  /** Creates an instance that supports only public scopes. */
+  public Scopes() {
+    this.logs = Optional.empty();
+  }
+
+  public Scopes(MemberLogs logs) {
+    this.logs = Optional.of(logs);
+  }
+
+  /**
+   * Loads the stored memberships. A membership with a policy that this release does not know is
+   * skipped, and remains stored for a later release.
+   */
+  public void resume(Store store) {
+    store
+        .states()
+        .forEach(
+            RECORD,
+            (name, value) -> {
+              if (StoreFormat.isFormatRecord(name)) {
+                return;
+              }
+              StoredMembership stored = read(name, value);
+              ScopeMembership.of(stored.secret(), stored.policy())
+                  .ifPresentOrElse(
+                      this::add,
+                      () ->
+                          LOG.error("{} is skipped: this release does not know its policy", name));
+            });
+    if (byDatabase.size() <= MemberLogs.MAX_EAGERLY_LOADED) {
+      logs.ifPresent(all -> byDatabase.keySet().forEach(database -> all.log(database).state()));
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // used immediately, never compared
+  private record StoredMembership(ScopeSecret secret, byte[] policy) {}
+
+  public void add(ScopeMembership membership) {
+    ScopeId id = membership.scopeId();
+    memberships.put(id, membership);
+    membership
+        .closedDatabase()
+        .ifPresent(one -> byDatabase.computeIfAbsent(one, any -> new TreeSet<>()).add(id));
+  }
+
+  public void remove(ScopeId scope) {
+    Optional.ofNullable(memberships.remove(scope))
+        .flatMap(ScopeMembership::closedDatabase)
+        .ifPresent(
+            one ->
+                byDatabase.computeIfPresent(
+                    one, (any, all) -> all.remove(scope) && all.isEmpty() ? null : all));
+    access.remove(scope);
+  }
+
+  public Optional<ScopeMembership> find(ScopeId scope) {
+    return Optional.ofNullable(memberships.get(scope));
+  }
+
+  public ScopeMembership require(ScopeId scope) {
+    return find(scope).orElseThrow(() -> new UnknownScopeException(scope));
+  }
+
+  /** Returns the access rules of a scope. */
+  public ScopeAccess access(ScopeId scope) {
+    if (byDatabase.isEmpty() || logs.isEmpty()) {
+      return ScopeAccess.PUBLIC;
+    }
+    ScopeAccess known = access.get(scope);
+    if (known == null) {
+      known = find(scope).map(logs.get()::accessFor).orElse(ScopeAccess.PUBLIC);
+      if (known != ScopeAccess.PUBLIC) {
+        access.put(scope, known);
+      }
+    }
+    return known;
+  }
+
+  /** Returns the joined scopes of a private database, ordered by id. */
+  public List<ScopeId> scopesOf(DatabaseId database) {
+    return List.copyOf(byDatabase.getOrDefault(database, Set.of()));
+  }
+
+  /**
+   * Evicts the cached access rules of a private database, except those that cannot be reloaded
+   * because they have a write rule.
+   */
+  public void unload(DatabaseId database) {
+    scopesOf(database)
+        .forEach(id -> access.computeIfPresent(id, (any, one) -> one.hasWriteRule() ? one : null));
+  }
+
+  /**
+   * Returns the member log of a scope's database, or empty if the scope is public or not joined.
+   */
+  public Optional<LocalMemberLog> logOf(ScopeId scope) {
+    return find(scope).flatMap(ScopeMembership::closedDatabase).map(id -> logs().log(id));
+  }
+
+  /** Returns the member logs of private databases. */
+  public MemberLogs logs() {
+    return logs.orElseThrow();
+  }
+
+  /**
+   * Marks the member logs to be reloaded after a batch has failed, because the logs in memory may
+   * be ahead of the store.
+   */
+  public void invalidateMemberLogs() {
+    logs.ifPresent(MemberLogs::invalidateAll);
+  }
+
+  public SortedMap<ScopeId, ScopeMembership> all() {
+    return Collections.unmodifiableSortedMap(memberships);
+  }
+
+  /**
+   * Returns the state record of a membership.
+   *
+   * @throws IllegalArgumentException if {@link #resume} would skip the record
+   */
+  public static StateRecord record(ScopeMembership membership) {
+    byte[] policy = membership.policy().canonicalBytes();
+    if (ScopeMembership.of(membership.secret(), policy).isEmpty()) {
+      throw new IllegalArgumentException(
+          "cannot join with this policy: this release supports only Policy.open() and the"
+              + " members of a private database; restrict writes with roles or a write rule");
+    }
+    byte[] value =
+        CborWriter.write(
+            64,
+            writer ->
+                writer.startList(2).bytes(membership.secret().bytes()).bytes(policy).endList());
+    return StateRecord.put(RECORD + membership.scopeId().hex(), value);
+  }
+
+  /** Returns true if the store has a membership for a scope. Thread-safe. */
+  public static boolean isJoined(Store store, ScopeId scope) {
+    return store.states().get(RECORD + scope.hex()).isPresent();
+  }
+
+  public static StateRecord removal(ScopeId scope) {
+    return StateRecord.delete(RECORD + scope.hex());
+  }
+
+  private static StoredMembership read(String name, byte[] value) {
+    return DagCbor.decodeLenient(value, StateRecord.VALUE_BYTES_MAX, Scopes::readFields)
+        .value()
+        .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
+  }
+
+  private static StoredMembership readFields(CborReader reader) {
+    reader.startList();
+    ScopeSecret secret = ScopeSecret.of(reader.bytesOf("scope secret", 32));
+    byte[] policy = reader.bytes("policy", POLICY_BYTES_MAX);
+    reader.endList();
+    return new StoredMembership(secret, policy);
+  }
+}

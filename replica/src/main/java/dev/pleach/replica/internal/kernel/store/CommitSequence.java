@@ -1,0 +1,55 @@
+package dev.pleach.replica.internal.kernel.store;
+
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.IndexStore;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * The commit sequence number of a store, which increases with each batch that changes documents.
+ * The table {@code time} has one row: the byte 00 → current (8 bytes), changeLogStart (8 bytes).
+ *
+ * @param current the number of batches that have changed documents
+ * @param changeLogStart the number from which {@link ChangeLog} contains all changes
+ */
+public record CommitSequence(long current, long changeLogStart) {
+  private static final String TABLE = StoreSchema.Tables.COMMIT_SEQUENCE;
+  private static final byte[] ONLY_KEY = {0};
+
+  /**
+   * Reads the sequence number. A value of only 8 bytes comes from an earlier release, which did not
+   * write the change log.
+   */
+  public static CommitSequence read(IndexStore index) {
+    return index
+        .get(TABLE, ONLY_KEY)
+        .map(ByteBuffer::wrap)
+        .map(
+            in ->
+                new CommitSequence(in.getLong(), in.hasRemaining() ? in.getLong() : in.getLong(0)))
+        .orElse(new CommitSequence(0, 0));
+  }
+
+  /** Returns the number that a batch stores, or empty if the batch leaves the number unchanged. */
+  static Optional<Long> writtenBy(Batch batch) {
+    for (IndexRow row : batch.indexRows()) {
+      if (row.index().equals(TABLE)) {
+        return row.value().map(value -> ByteBuffer.wrap(value).getLong());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the sequence number of the next batch. */
+  public CommitSequence next() {
+    return new CommitSequence(current + 1, changeLogStart);
+  }
+
+  /** Returns the row that stores this sequence number. */
+  public IndexRow row() {
+    byte[] value =
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(current).putLong(changeLogStart).array();
+    return IndexRow.put(TABLE, ONLY_KEY, value);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.pleach.replica.internal.feature.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.CarBlock;
+import dev.pleach.dag.car.CarReader;
+import dev.pleach.dag.car.CarWriter;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.replica.Histories;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ArchiveStubsTest {
+  private final DocumentName name = Histories.name("purged");
+  private final Histories histories = new Histories(name);
+  private final SignedBlock first = histories.next(1);
+  private final SignedBlock second = histories.next(1);
+  private final SignedBlock stub = new SignedBlock(first.block().toStub(), first.signature());
+
+  private byte[] write(List<SignedBlock> blocks) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new ArchiveWriter(visitor -> blocks.forEach(one -> visitor.accept(name, one)), (at, of) -> {})
+        .write(List.of(), Map.of(), chunks -> {}, blocks.size(), 0, out);
+    return out.toByteArray();
+  }
+
+  private static CarReader open(byte[] archive) throws IOException {
+    return CarReader.open(new ByteArrayInputStream(archive)).orThrow();
+  }
+
+  private static List<CarBlock> sections(byte[] archive) throws IOException {
+    CarReader car = open(archive);
+    List<CarBlock> sections = new ArrayList<>();
+    for (Optional<CarBlock> at = car.next().orThrow(); at.isPresent(); at = car.next().orThrow()) {
+      sections.add(at.get());
+    }
+    return sections;
+  }
+
+  private static int versionOf(byte[] archive) throws IOException {
+    String manifest = new String(sections(archive).get(0).bytes(), StandardCharsets.ISO_8859_1);
+    return manifest.charAt(manifest.indexOf("version") + "version".length());
+  }
+
+  private void assertIsStub(SignedBlock read) {
+    assertThat(read.block().isStub()).isTrue();
+    assertThat(read.block().cid()).isEqualTo(first.block().cid());
+    assertThat(read.signature()).isEqualTo(first.signature());
+  }
+
+  @Test
+  void write_withoutStub_hasVersion1() throws IOException {
+    assertThat(versionOf(write(List.of(first, second)))).isEqualTo(1);
+  }
+
+  @Test
+  void write_withStub_isValidCarOfVersion2() throws IOException {
+    byte[] archive = write(List.of(stub, second));
+    assertThat(versionOf(archive)).isEqualTo(2);
+    assertThat(sections(archive)).allMatch(one -> one.cid().equals(Cid.ofDagCbor(one.bytes())));
+    List<SignedBlock> read = new ArchiveReader(open(archive)).nextList().get(0).blocks();
+    assertIsStub(read.get(0));
+    assertThat(read.get(1)).isEqualTo(second);
+  }
+
+  @Test
+  void read_stubInVersion1_isRejected() throws IOException {
+    List<CarBlock> sections = sections(write(List.of(stub, second)));
+    byte[] root =
+        new ArchiveFormat.Manifest(Optional.of(sections.get(1).cid()), 2, 1, List.of(), 1).encode();
+    sections.set(0, new CarBlock(Cid.ofDagCbor(root), root));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
+    for (CarBlock section : sections) {
+      car.add(section.cid(), section.bytes());
+    }
+    assertThatThrownBy(new ArchiveReader(open(out.toByteArray()))::nextList)
+        .isInstanceOf(MalformedException.class)
+        .hasMessageContaining("is a stub");
+  }
+
+  @Test
+  void spool_stubInTemporaryFile_remainsStub() throws IOException {
+    try (BlockSpool spool = new BlockSpool(bytes -> {})) {
+      spool.add(new BlockRun(name, Collections.nCopies(20_000, second)));
+      long position = spool.end();
+      spool.add(new BlockRun(name, List.of(stub)));
+      assertThat(spool.end() - position).as("bytes in the file").isGreaterThan(1);
+      spool.read(position, run -> assertIsStub(run.blocks().get(0)));
+    }
+  }
+}
