@@ -2,10 +2,10 @@ package dev.pleach.replica;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.replica.internal.engine.DocumentReader;
-import dev.pleach.replica.internal.engine.DocumentWatches;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.commit.LocalEdit;
+import dev.pleach.replica.internal.kernel.read.DocumentReader;
+import dev.pleach.replica.internal.kernel.read.DocumentWatches;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -4,6 +4,8 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
+import dev.pleach.replica.internal.feature.member.RevokedWriteReporter;
+import dev.pleach.replica.internal.feature.member.VoidedEntryReporter;
 import dev.pleach.replica.internal.kernel.event.MemberLogListener;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.List;

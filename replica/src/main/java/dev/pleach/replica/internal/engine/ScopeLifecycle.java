@@ -5,6 +5,8 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
+import dev.pleach.replica.internal.feature.member.AuthorizationReevaluator;
+import dev.pleach.replica.internal.feature.member.MembershipChangeHandler;
 import dev.pleach.replica.internal.feature.partial.PartialSyncService;
 import dev.pleach.replica.internal.kernel.commit.Committer;
 import dev.pleach.replica.internal.kernel.commit.DocumentCache;

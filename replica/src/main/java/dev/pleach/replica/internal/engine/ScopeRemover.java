@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
+import dev.pleach.replica.internal.feature.member.MembershipChangeHandler;
 import dev.pleach.replica.internal.feature.view.ViewManager;
 import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.replica.internal.kernel.commit.DocumentCache;
+import dev.pleach.replica.internal.kernel.read.DocumentReader;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -30,7 +30,7 @@ public final class ChangeLogReader implements CommitListener {
 
   private final HiddenDocuments hidden;
 
-  ChangeLogReader(Scopes scopes, ChangeLog changeLog, HiddenDocuments hidden) {
+  public ChangeLogReader(Scopes scopes, ChangeLog changeLog, HiddenDocuments hidden) {
     this.hidden = hidden;
     this.scopes = scopes;
     this.changeLog = changeLog;
@@ -96,7 +96,7 @@ public final class ChangeLogReader implements CommitListener {
     }
   }
 
-  void close() {
+  public void close() {
     waiting
         .values()
         .forEach(

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -48,7 +48,7 @@ public final class RevocationWriter {
   private final PeerLinks links;
   private final Supplier<TransactionCutoff> cutoffs;
 
-  RevocationWriter(
+  public RevocationWriter(
       LocalStore local,
       Scopes scopes,
       StoredReplica stored,

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -56,7 +56,7 @@ public final class RevokedWriteScan {
   private final Map<ScopeId, List<Finding>> found = new TreeMap<>();
   private final Map<AuthorId, Optional<Cid>> members = new HashMap<>();
 
-  RevokedWriteScan(JobRunner jobs, LocalStore local, Scopes scopes, LocalMemberLog log) {
+  public RevokedWriteScan(JobRunner jobs, LocalStore local, Scopes scopes, LocalMemberLog log) {
     this.jobs = jobs;
     this.local = local;
     this.scopes = scopes;

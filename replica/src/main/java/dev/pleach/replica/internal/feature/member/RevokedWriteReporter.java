@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -33,7 +33,7 @@ import java.util.function.Function;
  * The reporter searches each database once, and afterwards checks only the documents that change.
  * Must be used only on the engine thread.
  */
-final class RevokedWriteReporter
+public final class RevokedWriteReporter
     implements CommitListener, MemberLogListener, ScopeListener, SyncProgressListener {
   /** The number of writes of a member in a collection that get a problem of their own. */
   private static final int NAMED_MAX = 100;
@@ -54,7 +54,7 @@ final class RevokedWriteReporter
   /** The tips that have had a problem of their own, by collection and member. */
   private final Map<ScopeId, Map<Cid, Set<Cid>>> named = new HashMap<>();
 
-  RevokedWriteReporter(
+  public RevokedWriteReporter(
       Scheduler scheduler,
       Scopes scopes,
       Function<DatabaseId, RevokedWriteScan> newScan,

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -76,7 +76,7 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
     }
   }
 
-  RuleChangeHandler(
+  public RuleChangeHandler(
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,

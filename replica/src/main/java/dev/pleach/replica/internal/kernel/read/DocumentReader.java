@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentSnapshot;
@@ -28,7 +28,7 @@ public final class DocumentReader {
   private final PublishedStates published;
   private final LocalStore local;
 
-  DocumentReader(
+  public DocumentReader(
       DocumentCache documents,
       HistoryCompactor compactor,
       TransactionGate gate,
@@ -65,7 +65,7 @@ public final class DocumentReader {
   }
 
   /** Returns the latest state, or empty if the document has no stored block. */
-  Optional<DocumentSnapshot> latest(DocumentId document) {
+  public Optional<DocumentSnapshot> latest(DocumentId document) {
     return local.rows().entry(document).map(compactor::read);
   }
 
@@ -91,7 +91,7 @@ public final class DocumentReader {
   }
 
   /** Returns the latest state of a document. Must not be called during a commit. */
-  Optional<DocumentSnapshot> readLatest(DocumentId document) {
+  public Optional<DocumentSnapshot> readLatest(DocumentId document) {
     documents.trim();
     return latest(document);
   }

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Backports;
@@ -60,7 +60,7 @@ public final class RootHashCalculator implements CommitListener {
   private Map<ScopeId, byte[]> cachedHashes = new HashMap<>();
   private Optional<Computation> last = Optional.empty();
 
-  RootHashCalculator(
+  public RootHashCalculator(
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * the {@link EvaluatedHeads} for which the reevaluation is complete. A scope that was left has such
  * a record of its own, because the scope misses the later reevaluations.
  */
-final class AuthorizationReevaluator {
+public final class AuthorizationReevaluator {
   private static final Logger LOG = LoggerFactory.getLogger(AuthorizationReevaluator.class);
   private static final String RECORD = StoreSchema.Records.EVALUATED_MEMBER_LOGS;
 
@@ -86,7 +86,7 @@ final class AuthorizationReevaluator {
    * @param onUpgrade receives the scope of a member log, and a stage that completes when the
    *     results of an earlier release have been replaced
    */
-  AuthorizationReevaluator(
+  public AuthorizationReevaluator(
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
@@ -248,7 +248,7 @@ final class AuthorizationReevaluator {
    * markers of the stored blocks were unreadable until now. The search takes one task, because no
    * read may come first. A block whose key is missing is checked when the key arrives.
    */
-  void hideIncompleteEdits(ScopeId scope) {
+  public void hideIncompleteEdits(ScopeId scope) {
     ScopeAccess access = scopes.access(scope);
     Predicate<Block> isContinued = block -> TransactionMarker.isContinued(access.decrypt(block));
     try {
@@ -285,7 +285,7 @@ final class AuthorizationReevaluator {
   }
 
   /** Returns the record that lets a scope catch up with its member log when it is joined again. */
-  Optional<StateRecord> recordAtLeave(ScopeId scope) {
+  public Optional<StateRecord> recordAtLeave(ScopeId scope) {
     StateStore states = local.store().states();
     return logOf(scope)
         .filter(log -> states.get(RECORD + scope.hex()).isEmpty())
@@ -305,7 +305,7 @@ final class AuthorizationReevaluator {
   }
 
   /** Applies the changes of rights that a scope has missed while the scope was not joined. */
-  void catchUp(ScopeId scope) {
+  public void catchUp(ScopeId scope) {
     String record = RECORD + scope.hex();
     Optional<LocalMemberLog> found = logOf(scope);
     if (found.isEmpty() || local.store().states().get(record).isEmpty()) {

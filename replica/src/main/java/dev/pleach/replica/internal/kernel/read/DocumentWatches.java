@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentSnapshot;
@@ -34,7 +34,7 @@ public final class DocumentWatches {
   private final DocumentReader reader;
   private final DocumentListeners documentListeners;
 
-  DocumentWatches(
+  public DocumentWatches(
       EngineExecutor executor,
       LocalStore local,
       Scopes scopes,

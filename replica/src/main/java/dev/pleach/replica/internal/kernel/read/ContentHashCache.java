@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
  * Reports each of the {@link VoidedEntries} once to one receiver, in the databases in which this
  * device is an admin. Must be used only on the engine thread.
  */
-final class VoidedEntryReporter implements MemberLogListener {
+public final class VoidedEntryReporter implements MemberLogListener {
   private final MemberLogs logs;
   private final BiConsumer<DatabaseId, Problem> receiver;
 
@@ -37,7 +37,7 @@ final class VoidedEntryReporter implements MemberLogListener {
 
   private final Map<DatabaseId, Set<Problem>> reported = new HashMap<>();
 
-  VoidedEntryReporter(MemberLogs logs, BiConsumer<DatabaseId, Problem> receiver) {
+  public VoidedEntryReporter(MemberLogs logs, BiConsumer<DatabaseId, Problem> receiver) {
     this.logs = logs;
     this.receiver = receiver;
   }

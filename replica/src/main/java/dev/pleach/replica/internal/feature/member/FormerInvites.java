@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  * an invite like those of the application. Such releases have not recorded completeness either.
  * Must be used only on the engine thread.
  */
-final class FormerInvites {
+public final class FormerInvites {
   private final Scopes scopes;
   private final StoredReplica stored;
 
-  FormerInvites(Scopes scopes, StoredReplica stored) {
+  public FormerInvites(Scopes scopes, StoredReplica stored) {
     this.scopes = scopes;
     this.stored = stored;
   }
@@ -34,7 +34,7 @@ final class FormerInvites {
    * Returns the scopes that are synced with the matching peer, or an empty list if no such invite
    * has named the peer.
    */
-  List<ScopeId> scopesOf(Predicate<PeerId> isPeer) {
+  public List<ScopeId> scopesOf(Predicate<PeerId> isPeer) {
     List<ScopeId> shared = new ArrayList<>();
     for (LocalMemberLog log : List.copyOf(scopes.logs().all())) {
       namedPeers(log)

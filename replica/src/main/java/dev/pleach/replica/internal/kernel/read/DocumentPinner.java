@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -22,14 +22,15 @@ public final class DocumentPinner {
   private final DocumentCache documents;
   private final PinnedDocuments pins;
 
-  DocumentPinner(LocalStore local, Scopes scopes, DocumentCache documents, PinnedDocuments pins) {
+  public DocumentPinner(
+      LocalStore local, Scopes scopes, DocumentCache documents, PinnedDocuments pins) {
     this.local = local;
     this.scopes = scopes;
     this.documents = documents;
     this.pins = pins;
   }
 
-  void resume() {
+  public void resume() {
     pins.resume();
     pins.all().forEach(this::load);
   }

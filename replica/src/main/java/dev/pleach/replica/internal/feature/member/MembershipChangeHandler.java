@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
@@ -102,7 +102,7 @@ public final class MembershipChangeHandler
    * @param join joins a scope
    * @param offer announces to peers again which of the given scopes are available to them
    */
-  MembershipChangeHandler(
+  public MembershipChangeHandler(
       Scheduler scheduler,
       Entropy entropy,
       Scopes scopes,
@@ -125,7 +125,7 @@ public final class MembershipChangeHandler
    * Processes the loaded logs again, because the previous process may have ended before it finished
    * processing a change.
    */
-  void resume() {
+  public void resume() {
     scheduler.run(
         () -> {
           isResumed = true;
@@ -238,7 +238,7 @@ public final class MembershipChangeHandler
    * Processes the logs of limited readers again. A reader without access to the catalogue has no
    * other way to learn that a collection was erased.
    */
-  void onScopeErased() {
+  public void onScopeErased() {
     scopes.logs().all().stream()
         .filter(LocalMemberLog::wasLimited)
         .forEach(log -> onLogChanged(log.database()));
@@ -429,7 +429,7 @@ public final class MembershipChangeHandler
     }
   }
 
-  void close() {
+  public void close() {
     isClosed = true;
   }
 

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -30,7 +30,7 @@ import java.util.function.Function;
  * and applies a role assignment to the linked members that the assignment has missed. Must be used
  * only on the engine thread.
  */
-final class AccountTasks implements MemberLogListener, SyncRequestListener {
+public final class AccountTasks implements MemberLogListener, SyncRequestListener {
   /** Lets the remaining entries of a decision arrive. */
   private static final Duration DELAY = Duration.ofMillis(200);
 
@@ -45,7 +45,8 @@ final class AccountTasks implements MemberLogListener, SyncRequestListener {
   private final JobRunner.Handle job;
   private final Set<DatabaseId> due = new LinkedHashSet<>();
 
-  AccountTasks(JobRunner jobs, Scopes scopes, LocalCommitQueue commits, RevocationWriter writer) {
+  public AccountTasks(
+      JobRunner jobs, Scopes scopes, LocalCommitQueue commits, RevocationWriter writer) {
     this.scopes = scopes;
     this.commits = commits;
     this.writer = writer;

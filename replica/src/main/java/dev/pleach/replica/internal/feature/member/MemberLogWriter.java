@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Accounts;
@@ -30,7 +30,7 @@ public final class MemberLogWriter {
   private final LocalCommitQueue commits;
   private final MembershipChangeHandler members;
 
-  MemberLogWriter(
+  public MemberLogWriter(
       EngineExecutor executor,
       LocalStore local,
       Scopes scopes,

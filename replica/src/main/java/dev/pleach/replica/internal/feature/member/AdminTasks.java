@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.engine;
+package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * accepts the late parts of kept transactions, and records the expiry of invites. Must be used only
  * on the engine thread.
  */
-final class AdminTasks
+public final class AdminTasks
     implements CommitListener,
         MemberLogListener,
         PeerListener,
@@ -68,7 +68,7 @@ final class AdminTasks
 
   private final Map<DatabaseId, Scheduler.Cancellation> timers = new HashMap<>();
 
-  AdminTasks(
+  public AdminTasks(
       ReplicaPorts ports,
       JobRunner jobs,
       Scopes scopes,
