@@ -5,6 +5,8 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.feature.question.Questions;
+import dev.pleach.replica.internal.feature.question.ScopeReport;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
@@ -18,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the peers about each incomplete scope, until {@link ScopeReporter} finds a complete source.
+ * Asks the peers about each incomplete scope, until {@code ScopeReporter} finds a complete source.
  * Also tells the relays about each scope that this device has created, because a relay can serve
  * even an empty scope only after a complete source has confirmed the scope. Must be used only on
  * the engine thread.

@@ -3,6 +3,8 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.feature.question.DocumentEntries;
+import dev.pleach.replica.internal.feature.question.Questions;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;

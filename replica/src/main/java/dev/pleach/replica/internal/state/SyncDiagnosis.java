@@ -16,6 +16,7 @@ import dev.pleach.replica.SyncStates;
 import dev.pleach.replica.UploadOutcome;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import dev.pleach.replica.internal.feature.partial.PartialSyncService;
+import dev.pleach.replica.internal.feature.question.ScopeReporter;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.pool.PoolManager;

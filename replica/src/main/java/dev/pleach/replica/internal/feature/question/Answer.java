@@ -1,8 +1,8 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.question;
 
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -14,7 +14,7 @@ import java.util.Set;
  * @param hasAllLocalData true if the peer has all documents of that commit, although a filter or a
  *     direction may apply
  */
-record Answer(
+public record Answer(
     PeerId peer,
     Set<Flag> flags,
     OptionalLong syncedUpTo,
@@ -30,20 +30,20 @@ record Answer(
   }
 
   /** Returns the answer of a peer that has disconnected or does not share the scope. */
-  static Answer none(PeerId peer) {
+  public static Answer none(PeerId peer) {
     return new Answer(peer, Set.of(), OptionalLong.empty(), false);
   }
 
-  boolean has(Flag flag) {
+  public boolean has(Flag flag) {
     return flags.contains(flag);
   }
 
-  boolean isInSync() {
+  public boolean isInSync() {
     return syncedUpTo.isPresent();
   }
 
   /** Returns true if the whole scope is erased, so that the peer needs none of its content. */
-  boolean reportsErasedScope() {
+  public boolean reportsErasedScope() {
     return has(Flag.KEEP) && has(Flag.UNREFERENCED);
   }
 }

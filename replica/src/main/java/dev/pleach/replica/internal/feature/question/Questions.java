@@ -1,10 +1,11 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.question;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.event.NoticeKind;
 import dev.pleach.replica.internal.kernel.event.NoticeListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
@@ -13,7 +14,6 @@ import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.PeerNotices;
 import dev.pleach.replica.internal.kernel.peers.PeerRequests;
 import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
-import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,12 +31,12 @@ import java.util.concurrent.CompletableFuture;
  * Sends questions to peers, and repeats each question until its answer arrives or the connection
  * ends. Must be used only on the engine thread.
  */
-final class Questions implements NoticeListener, PeerListener, ScopeListener {
+public final class Questions implements NoticeListener, PeerListener, ScopeListener {
   /**
    * The maximum number of unanswered questions to one peer. Questions and answers then fit the
    * queue of notices.
    */
-  static final int SENT_MAX = 48;
+  public static final int SENT_MAX = 48;
 
   /** The part of {@link #SENT_MAX} that other questions, such as those of uploads, cannot use. */
   private static final int URGENT_RESERVE = 8;
@@ -86,7 +86,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
    */
   private long lastNumber;
 
-  Questions(
+  public Questions(
       Scheduler scheduler,
       PeerLinks links,
       PeerNotices notices,
@@ -107,12 +107,12 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
     }
   }
 
-  CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
+  public CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
     return ask(peer, scope, flags, Optional.empty());
   }
 
   /** The result never fails. The caller may cancel the result. */
-  CompletableFuture<Answer> ask(
+  public CompletableFuture<Answer> ask(
       PeerId peer, ScopeId scope, Set<Flag> flags, Optional<LocalAttachment> attachment) {
     if (!links.shares(peer, scope) || (attachment.isPresent() && !links.sendsReports(peer))) {
       return CompletableFuture.completedFuture(Answer.none(peer));
@@ -130,7 +130,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
    *
    * @param shared a scope that the peer shares
    */
-  CompletableFuture<Boolean> askWhetherDeclined(PeerId peer, ScopeId scope, ScopeId shared) {
+  public CompletableFuture<Boolean> askWhetherDeclined(PeerId peer, ScopeId scope, ScopeId shared) {
     Set<Flag> flags = Set.of(Flag.WAIT);
     return links.sendsReports(peer)
         ? askAboutUnshared(peer, scope, flags).thenApply(answer -> answer.has(Flag.DECLINES))
@@ -139,7 +139,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
   }
 
   /** Asks a connected peer that sends reports, whether or not the peer shares the scope. */
-  CompletableFuture<Answer> askAboutUnshared(PeerId peer, ScopeId scope, Set<Flag> flags) {
+  public CompletableFuture<Answer> askAboutUnshared(PeerId peer, ScopeId scope, Set<Flag> flags) {
     return enqueue(
         peer,
         new Question(
@@ -147,7 +147,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
   }
 
   /** Sends {@link DocumentEntries} to a member that no longer shares the scope with this device. */
-  CompletableFuture<Answer> askAboutUnsharedDocuments(
+  public CompletableFuture<Answer> askAboutUnsharedDocuments(
       PeerId peer, ScopeId scope, Value.ByteString entries) {
     if (!links.answersAboutDocuments(peer)) {
       return CompletableFuture.completedFuture(Answer.none(peer));
@@ -157,7 +157,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
   }
 
   /** Sends {@link DocumentEntries} to a connected peer that supports them. */
-  CompletableFuture<Answer> askAboutDocuments(
+  public CompletableFuture<Answer> askAboutDocuments(
       PeerId peer, ScopeId scope, Set<Flag> flags, Value.ByteString entries) {
     if (!links.shares(peer, scope)) {
       return CompletableFuture.completedFuture(Answer.none(peer));
@@ -170,7 +170,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
    * Asks a peer to keep an attachment or some documents. A device that has signed out asks about a
    * scope that the peer no longer shares.
    */
-  CompletableFuture<Answer> askToKeep(
+  public CompletableFuture<Answer> askToKeep(
       PeerId peer,
       ScopeId scope,
       Set<Flag> further,
@@ -193,7 +193,7 @@ final class Questions implements NoticeListener, PeerListener, ScopeListener {
   }
 
   /** Returns false while a further question would have to wait for earlier answers. */
-  boolean hasCapacity(PeerId peer) {
+  public boolean hasCapacity(PeerId peer) {
     return Optional.ofNullable(queues.get(peer)).map(PeerQueue::hasCapacity).orElse(true);
   }
 

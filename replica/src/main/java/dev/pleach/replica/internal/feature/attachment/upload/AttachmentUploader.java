@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.attachment.upload;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
@@ -20,6 +20,8 @@ import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostingMessage;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostingRequests;
 import dev.pleach.replica.internal.feature.attachment.hosting.ListedRanges;
+import dev.pleach.replica.internal.feature.question.Questions;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
@@ -31,7 +33,6 @@ import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scheduling.RetryDelays;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
-import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -101,7 +102,7 @@ public final class AttachmentUploader
   private long checkedVersion;
   private boolean isRoundDue;
 
-  AttachmentUploader(
+  public AttachmentUploader(
       Scheduler scheduler,
       JobRunner jobs,
       Scopes scopes,
@@ -146,7 +147,7 @@ public final class AttachmentUploader
   }
 
   /** Returns true if a peer cannot read a scope, and so stores only uploaded attachments. */
-  boolean isRelay(PeerId peer, ScopeId scope) {
+  public boolean isRelay(PeerId peer, ScopeId scope) {
     return keyOf(peer, scope)
         .flatMap(key -> scopes.logs().log(key.database).state().role(peer.key()))
         .equals(Optional.of(Role.RELAY));
@@ -155,7 +156,7 @@ public final class AttachmentUploader
   /**
    * Completes with true if a peer has all attachments that this node hosts for a private database.
    */
-  CompletableFuture<Boolean> hasAllHosted(PeerId peer, ScopeId log) {
+  public CompletableFuture<Boolean> hasAllHosted(PeerId peer, ScopeId log) {
     return uploadOnce(peer, log)
         .thenApply(
             outcome ->
@@ -178,7 +179,8 @@ public final class AttachmentUploader
   }
 
   /** Runs a round, and then completes with those attachments that the host lists as complete. */
-  CompletableFuture<List<Digest>> uploadAndList(PeerId host, ScopeId scope, List<Digest> ids) {
+  public CompletableFuture<List<Digest>> uploadAndList(
+      PeerId host, ScopeId scope, List<Digest> ids) {
     ScopeId log = scopes.logOf(scope).orElseThrow().name().scope();
     HostComparison comparison = new HostClient(requests, host, log).newComparison(Optional.empty());
     ids.forEach(id -> comparison.add(id, true));
@@ -213,12 +215,12 @@ public final class AttachmentUploader
   }
 
   /** Returns true if a peer can get the attachments of a scope only through an upload. */
-  boolean uploadsTo(PeerId peer, ScopeId scope) {
+  public boolean uploadsTo(PeerId peer, ScopeId scope) {
     return keyOf(peer, scope).filter(this::mayUpload).isPresent();
   }
 
   /** Returns the hosts of a scope's private database, or no hosts if this device is one of them. */
-  Set<PublicKey> hostsOf(ScopeId scope) {
+  public Set<PublicKey> hostsOf(ScopeId scope) {
     return scopes
         .logOf(scope)
         .flatMap(
@@ -229,7 +231,7 @@ public final class AttachmentUploader
   }
 
   /** Returns true if the private database of a scope has a host, and this device may write. */
-  boolean mayUploadToHost(ScopeId scope) {
+  public boolean mayUploadToHost(ScopeId scope) {
     return !hostsOf(scope).isEmpty()
         && scopes.logOf(scope).flatMap(LocalMemberLog::role).filter(Role::mayWrite).isPresent();
   }
@@ -249,7 +251,7 @@ public final class AttachmentUploader
   }
 
   /** Returns the outcome of the last round on the current connection. */
-  UploadOutcome lastOutcome(PeerId peer, ScopeId scope) {
+  public UploadOutcome lastOutcome(PeerId peer, ScopeId scope) {
     if (lacksRole(peer, scope)) {
       return UploadOutcome.NOT_A_WRITER;
     }
@@ -299,7 +301,7 @@ public final class AttachmentUploader
    * Uploads all shared databases for a one-time sync. A relay without attachments is a problem only
    * while this device has the only copy of an attachment.
    */
-  CompletableFuture<UploadOutcome> uploadAll(PeerId peer, Collection<ScopeId> shared) {
+  public CompletableFuture<UploadOutcome> uploadAll(PeerId peer, Collection<ScopeId> shared) {
     boolean isRefused =
         shared.stream().anyMatch(scope -> stored.isMemberLog(scope) && lacksRole(peer, scope));
     CompletableFuture<UploadOutcome> all =
@@ -322,7 +324,7 @@ public final class AttachmentUploader
   }
 
   /** Returns true if the private database of a scope has unsent attachments. */
-  boolean hasUnsent(ScopeId anyScope) {
+  public boolean hasUnsent(ScopeId anyScope) {
     LocalAttachments local = collector.get().orElseThrow().localAttachments();
     return scopes
         .find(anyScope)
@@ -438,7 +440,7 @@ public final class AttachmentUploader
   }
 
   /** Starts new rounds soon, because an attachment has become unsent without a commit. */
-  void scheduleRounds() {
+  public void scheduleRounds() {
     if (!targets.isEmpty()) {
       isRoundDue = true;
       referenceCheck.startAfter(DELAY);
@@ -477,7 +479,7 @@ public final class AttachmentUploader
         .forEach(this::remove);
   }
 
-  void close() {
+  public void close() {
     List.copyOf(targets.values()).forEach(this::remove);
   }
 }

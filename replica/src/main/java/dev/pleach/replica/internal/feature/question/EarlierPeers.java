@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.question;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -7,6 +7,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.event.NoticeKind;
 import dev.pleach.replica.internal.kernel.event.NoticeListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
@@ -15,7 +16,6 @@ import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.PeerNotices;
 import dev.pleach.replica.internal.kernel.peers.SharedScopeState;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
-import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  * from the notice STAYING. Such a peer counts as complete unless the peer has subscriptions. Must
  * be used only on the engine thread.
  */
-final class EarlierPeers implements NoticeListener, PeerListener {
+public final class EarlierPeers implements NoticeListener, PeerListener {
   /** The time that such a peer gets to join new scopes or to answer LEAVING. */
   private static final Duration DELAY = Duration.ofSeconds(1);
 
@@ -47,7 +47,7 @@ final class EarlierPeers implements NoticeListener, PeerListener {
   private final ScopeReporter reporter;
   private final Map<Key, List<CompletableFuture<Answer>>> awaitingStaying = new LinkedHashMap<>();
 
-  EarlierPeers(
+  public EarlierPeers(
       Scheduler scheduler,
       PeerLinks links,
       PeerNotices notices,

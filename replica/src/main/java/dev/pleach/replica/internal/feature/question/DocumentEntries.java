@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.question;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Encodes the part of a report that is about single documents (docs/spec/wire.md#reports). */
-final class DocumentEntries {
+public final class DocumentEntries {
   /** The number of entries that fit into one notice. */
-  static final int COUNT_MAX = 14;
+  public static final int COUNT_MAX = 14;
 
   /** The number of documents of a group that fit into one notice. */
-  static final int GROUP_MAX = 112;
+  public static final int GROUP_MAX = 112;
 
-  static final Value.ByteString GROUP_IS_EQUAL = wrap(ByteBuffer.allocate(1).put((byte) 1));
-  static final Value.ByteString NONE = wrap(ByteBuffer.allocate(0));
+  public static final Value.ByteString GROUP_IS_EQUAL = wrap(ByteBuffer.allocate(1).put((byte) 1));
+  public static final Value.ByteString NONE = wrap(ByteBuffer.allocate(0));
 
   private static final byte ENTRIES = 0;
   private static final byte GROUP = 1;
@@ -37,7 +37,7 @@ final class DocumentEntries {
   private static final int MATCHING = 4;
   private static final Cid NO_BLOCK = Cid.ofBlock(Digest.of(new byte[ID_BYTES]));
 
-  record Status(boolean hasBlock, boolean isErased, boolean isMatching, int blocks) {}
+  public record Status(boolean hasBlock, boolean isErased, boolean isMatching, int blocks) {}
 
   private DocumentEntries() {}
 
@@ -47,7 +47,7 @@ final class DocumentEntries {
   }
 
   /** Returns one entry for each head, and one for each absent document. */
-  static List<BlockKey> heads(LocalStore local, List<DocumentId> documents) {
+  public static List<BlockKey> heads(LocalStore local, List<DocumentId> documents) {
     List<BlockKey> entries = new ArrayList<>();
     for (DocumentId document : documents) {
       List<Cid> heads = local.heads(document).heads();
@@ -57,13 +57,13 @@ final class DocumentEntries {
     return entries;
   }
 
-  static Value.ByteString encodeQuestion(List<BlockKey> entries) {
+  public static Value.ByteString encodeQuestion(List<BlockKey> entries) {
     ByteBuffer out = ByteBuffer.allocate(1 + entries.size() * 2 * ID_BYTES).put(ENTRIES);
     entries.forEach(entry -> out.put(entry.document().bytes()).put(entry.cid().digest().bytes()));
     return wrap(out);
   }
 
-  static Value.ByteString encodeGroup(LocalStore local, List<DocumentId> group) {
+  public static Value.ByteString encodeGroup(LocalStore local, List<DocumentId> group) {
     ByteBuffer out =
         ByteBuffer.allocate(1 + ID_BYTES + group.size() * Long.BYTES)
             .put(GROUP)
@@ -79,7 +79,7 @@ final class DocumentEntries {
   }
 
   /** Answers an untrusted question. The documents of other scopes count as absent. */
-  static Value.ByteString answer(
+  public static Value.ByteString answer(
       LocalStore local,
       ScopeView scope,
       Value.ByteString question,
@@ -103,7 +103,7 @@ final class DocumentEntries {
   }
 
   /** Answers a former member, who must not learn whether a document has changed. */
-  static Value.ByteString answerWithoutCounts(
+  public static Value.ByteString answerWithoutCounts(
       LocalStore local, ScopeId scope, Value.ByteString question) {
     byte[] in = question.bytes();
     return in.length > ID_BYTES && in[0] == ENTRIES
@@ -135,7 +135,7 @@ final class DocumentEntries {
     return wrap(out);
   }
 
-  static List<Status> decodeAnswer(Value.ByteString answer) {
+  public static List<Status> decodeAnswer(Value.ByteString answer) {
     ByteBuffer in = ByteBuffer.wrap(answer.bytes());
     List<Status> statuses = new ArrayList<>();
     while (in.remaining() >= ANSWER_BYTES) {

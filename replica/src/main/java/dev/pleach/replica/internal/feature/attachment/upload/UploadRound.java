@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.attachment.upload;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
@@ -15,10 +15,12 @@ import dev.pleach.replica.internal.feature.attachment.hosting.HostingMessage;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostingRequests;
 import dev.pleach.replica.internal.feature.attachment.hosting.ListedRanges;
+import dev.pleach.replica.internal.feature.question.Answer;
+import dev.pleach.replica.internal.feature.question.Questions;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
-import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

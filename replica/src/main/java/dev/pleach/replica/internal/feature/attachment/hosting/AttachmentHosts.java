@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.attachment.hosting;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
@@ -11,7 +11,6 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.feature.attachment.AttachmentGc;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import dev.pleach.replica.internal.feature.attachment.StoredCopy;
-import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.event.AcknowledgementListener;
 import dev.pleach.replica.internal.kernel.ingest.QuotaEnforcer;
@@ -39,7 +38,7 @@ public final class AttachmentHosts implements AcknowledgementListener {
   private final Supplier<Optional<AttachmentGc>> collector;
   private final Function<ScopeMembership, Optional<ScopeId>> commonScopes;
 
-  AttachmentHosts(
+  public AttachmentHosts(
       Store store,
       Scopes scopes,
       QuotaEnforcer quotas,
@@ -65,7 +64,7 @@ public final class AttachmentHosts implements AcknowledgementListener {
   }
 
   /** Returns true if a peer is known to host the public database of a scope. */
-  boolean isPublicHost(PeerId peer, ScopeId scope) {
+  public boolean isPublicHost(PeerId peer, ScopeId scope) {
     return publicHostOf(scope).equals(Optional.of(peer));
   }
 
@@ -82,14 +81,14 @@ public final class AttachmentHosts implements AcknowledgementListener {
   }
 
   /** Returns true if the reports about a scope say that this device hosts the attachments. */
-  boolean isAnnounced(ScopeId scope) {
+  public boolean isAnnounced(ScopeId scope) {
     return scopes.logOf(scope).isPresent()
         ? quotas.attachmentQuota(scope).isPresent()
         : collector.get().filter(AttachmentGc::prefetches).isPresent() && quotas.isHosted(scope);
   }
 
   /** Only a device with a storage limit needs to know the host of a public database. */
-  boolean needsPublicHost(ScopeId scope) {
+  public boolean needsPublicHost(ScopeId scope) {
     return hasLimit()
         && recordOf(scope).equals(Optional.of(RECORD + scope.hex()))
         && publicHostOf(scope).isEmpty();
@@ -99,7 +98,7 @@ public final class AttachmentHosts implements AcknowledgementListener {
     return collector.get().filter(AttachmentGc::hasLimit).isPresent();
   }
 
-  void onReport(PeerId peer, ScopeId scope, boolean isHost) {
+  public void onReport(PeerId peer, ScopeId scope, boolean isHost) {
     if (hasLimit() && isHost && publicHostOf(scope).isEmpty()) {
       recordOf(scope).ifPresent(name -> write(StateRecord.put(name, peer.key().bytes())));
     } else if (hasLimit() && !isHost) {
@@ -119,7 +118,7 @@ public final class AttachmentHosts implements AcknowledgementListener {
   }
 
   /** Returns true if this device hosts an attachment for the private database of a scope. */
-  boolean stores(ScopeId scope, LocalAttachment attachment) {
+  public boolean stores(ScopeId scope, LocalAttachment attachment) {
     return scopes
         .logOf(scope)
         .map(log -> log.name().scope())
@@ -130,7 +129,7 @@ public final class AttachmentHosts implements AcknowledgementListener {
   }
 
   /** Returns the attachments that this device has stored as the host of a member log. */
-  List<StoredCopy> storedCopies(ScopeId log) {
+  public List<StoredCopy> storedCopies(ScopeId log) {
     return hosted.completeIds(log).stream()
         .map(
             id ->

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.question;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Flow;
@@ -6,6 +6,8 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
+import dev.pleach.replica.internal.feature.attachment.hosting.AttachmentHosts;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.event.AcknowledgementListener;
 import dev.pleach.replica.internal.kernel.event.DeliveryFailureListener;
 import dev.pleach.replica.internal.kernel.event.NoticeKind;
@@ -18,7 +20,6 @@ import dev.pleach.replica.internal.kernel.peers.SharedScopeState;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
 import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
-import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ import java.util.Set;
  * Creates the reports of this device, and records what a peer's report proves. Must be used only on
  * the engine thread.
  */
-final class ScopeReporter
+public final class ScopeReporter
     implements AcknowledgementListener, DeliveryFailureListener, PeerListener {
   private final LocalStore local;
   private final StoredReplica stored;
@@ -46,7 +47,7 @@ final class ScopeReporter
   /** For each connected peer, the scopes that have stayed incomplete after a sync. */
   private final Map<PeerId, Set<ScopeId>> incomplete = new HashMap<>();
 
-  ScopeReporter(
+  public ScopeReporter(
       LocalStore local,
       StoredReplica stored,
       PeerLinks links,
@@ -66,7 +67,7 @@ final class ScopeReporter
   }
 
   /** Reveals no state of a scope that the peer does not share. */
-  ScopeReport create(
+  public ScopeReport create(
       long number,
       PeerId peer,
       ScopeId scope,
@@ -101,7 +102,7 @@ final class ScopeReporter
   }
 
   /** Compares a peer's report with the current state. */
-  Answer receive(PeerId peer, ScopeReport theirs) {
+  public Answer receive(PeerId peer, ScopeReport theirs) {
     ScopeReport ours = create(0, peer, theirs.scope(), Set.of(), Optional.empty());
     return receive(peer, theirs, ours, commitSequence());
   }
@@ -150,7 +151,7 @@ final class ScopeReporter
   }
 
   /** Records that a peer may now delete its copy. A subscriber's copy has never counted. */
-  void onReleased(PeerId peer, ScopeId scope) {
+  public void onReleased(PeerId peer, ScopeId scope) {
     if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
       stored.withdrawAgreement(peer, scope, true);
     }
@@ -163,15 +164,15 @@ final class ScopeReporter
   }
 
   /** Returns true if a peer has sent all that it has of an incomplete scope. */
-  boolean cannotComplete(PeerId peer, ScopeId scope) {
+  public boolean cannotComplete(PeerId peer, ScopeId scope) {
     return incomplete.getOrDefault(peer, Set.of()).contains(scope);
   }
 
-  boolean hasStoreFailed(ScopeId scope) {
+  public boolean hasStoreFailed(ScopeId scope) {
     return quotas.hasStoreFailed(scope);
   }
 
-  Optional<SyncReason> refusal(PeerId peer, ScopeId scope) {
+  public Optional<SyncReason> refusal(PeerId peer, ScopeId scope) {
     return Optional.ofNullable(refusals.getOrDefault(peer, Map.of()).get(scope))
         .or(
             () ->

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.state;
+package dev.pleach.replica.internal.feature.question;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -20,7 +20,7 @@ import java.util.Set;
  * @param documents the {@link DocumentEntries}, if the report has the flag {@link Flag#DOCUMENTS}.
  *     After an attachment, the id of a document that references the attachment may follow.
  */
-record ScopeReport(
+public record ScopeReport(
     long number,
     ScopeId scope,
     Set<Flag> flags,
@@ -32,7 +32,7 @@ record ScopeReport(
   private static final int ATTACHMENT_BYTES = ID_BYTES + Long.BYTES;
 
   /** The ordinal of a flag is the number of its bit. */
-  enum Flag {
+  public enum Flag {
     /** The sender syncs the scope with the receiver. */
     SHARES,
     /** The sender's session has found nothing to transfer. */
@@ -68,7 +68,7 @@ record ScopeReport(
      */
     NEEDS_KEY,
     /**
-     * The sender of the question wants the {@link Redirects} of a scope that the receiver has left.
+     * The sender of the question wants the {@code Redirects} of a scope that the receiver has left.
      */
     REDIRECT,
     /**
@@ -94,7 +94,7 @@ record ScopeReport(
     this(number, scope, flags, digest, attachment, DocumentEntries.NONE);
   }
 
-  ScopeReport withDocuments(Value.ByteString entries) {
+  public ScopeReport withDocuments(Value.ByteString entries) {
     Set<Flag> all = EnumSet.of(Flag.DOCUMENTS);
     all.addAll(flags);
     return entries.length() == 0
@@ -104,17 +104,17 @@ record ScopeReport(
   }
 
   /** Returns the document that references the attachment, if the sender has named one. */
-  Optional<DocumentId> referrer() {
+  public Optional<DocumentId> referrer() {
     return attachment
         .filter(any -> documents.length() == ID_BYTES)
         .map(any -> DocumentId.of(documents.bytes()));
   }
 
-  boolean has(Flag flag) {
+  public boolean has(Flag flag) {
     return flags.contains(flag);
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     ByteBuffer out =
         ByteBuffer.allocate(
             BYTES_MIN + (attachment.isPresent() ? ATTACHMENT_BYTES : 0) + documents.length());
@@ -125,7 +125,7 @@ record ScopeReport(
   }
 
   /** Returns empty for a payload that is too short. Ignores unknown flags and further bytes. */
-  static Optional<ScopeReport> decode(byte[] payload) {
+  public static Optional<ScopeReport> decode(byte[] payload) {
     if (payload.length < BYTES_MIN) {
       return Optional.empty();
     }
