@@ -19,6 +19,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.feature.archive.ArchiveFormat;
 import dev.pleach.replica.internal.kernel.commit.PinnedDocuments;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.ingest.OrphanFloodDetector;
 import dev.pleach.replica.internal.kernel.peers.AgreedStates;
 import dev.pleach.replica.internal.kernel.peers.PeerClocks;
@@ -63,7 +64,8 @@ class LimitsTest {
 
   @Test
   void peerSketches_overLimit_evictsOldest() {
-    SyncStateCache cache = new SyncStateCache(store, new PeerClocks(() -> 0, () -> 0));
+    SyncStateCache cache =
+        new SyncStateCache(store, new PeerClocks(() -> 0, () -> 0), new ReplicaEvents());
     Symbols prefix = Symbols.none(SketchKind.DOCUMENTS, 0, ScopeAgreement.PREFIX_SYMBOLS);
     for (int peer = 0; peer <= SyncStateCache.RECORDS_MAX; peer++) {
       cache.forPeer(peer(peer)).remember(SCOPE, new ScopeAgreement(Sum128.ZERO, 1, prefix));

@@ -7,7 +7,6 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.HeadMove;
-import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.simulator.internal.storage.DiskContents;
@@ -15,11 +14,8 @@ import dev.pleach.simulator.internal.storage.DiskSearch;
 import dev.pleach.simulator.internal.storage.DiskUnavailableException;
 import dev.pleach.simulator.internal.storage.PowerCutException;
 import dev.pleach.simulator.internal.storage.SimulatedStore;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -173,14 +169,6 @@ public final class SimulatedDisk {
 
   Frontier heads(DocumentId document) {
     return contents.allHeads.getOrDefault(document, Frontier.EMPTY);
-  }
-
-  /** Returns all state records. */
-  List<StateRecord> states() {
-    List<StateRecord> all = new ArrayList<>();
-    contents.states.forEach(
-        (name, value) -> all.add(StateRecord.put(new String(name, StandardCharsets.UTF_8), value)));
-    return all;
   }
 
   /** Returns a copy of all index rows. */

@@ -267,11 +267,6 @@ public final class UpdateTarget {
     }
   }
 
-  /** Inserts a string with exactly the given marks. The index counts code points. */
-  void insertText(int index, String text, Map<String, Value> marks) {
-    editor.insertText(path, index, text, marks);
-  }
-
   void markText(int index, int count, Map<String, Value> marks) {
     marks.forEach((name, value) -> editor.markText(path, index, count, name, value));
   }

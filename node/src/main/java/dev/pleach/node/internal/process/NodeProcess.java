@@ -67,11 +67,6 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /** Starts {@code pleach join} with an invite link. Otherwise behaves like {@link #start}. */
-  public static NodeProcess join(Path data, Path log, String link) {
-    return join(data, log, link, List.of());
-  }
-
-  /** Starts {@code pleach join} with an invite link and additional options. */
   public static NodeProcess join(Path data, Path log, String link, List<String> options) {
     List<String> all = new ArrayList<>(options);
     all.add(link);

@@ -63,7 +63,7 @@ class JoinCommandTest {
   void join_validLink_syncsDocumentsAndStartResumes() throws IOException {
     Path data = folder.resolve("bob");
     Path log = folder.resolve("bob.log");
-    try (NodeProcess bob = NodeProcess.join(data, log, link)) {
+    try (NodeProcess bob = NodeProcess.join(data, log, link, List.of())) {
       awaitHedge(bob);
     }
     assertThat(Files.readString(log)).contains("joined", "up to date; collections: todos");

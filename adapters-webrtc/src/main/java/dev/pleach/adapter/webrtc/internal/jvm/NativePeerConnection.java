@@ -15,16 +15,12 @@ import dev.onvoid.webrtc.RTCPeerConnection;
 import dev.onvoid.webrtc.RTCPeerConnectionState;
 import dev.onvoid.webrtc.RTCSdpType;
 import dev.onvoid.webrtc.RTCSessionDescription;
-import dev.onvoid.webrtc.RTCStats;
-import dev.onvoid.webrtc.RTCStatsType;
 import dev.onvoid.webrtc.SetSessionDescriptionObserver;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -277,41 +273,6 @@ public final class NativePeerConnection implements PeerConnection {
     synchronized (lock) {
       return closed || channel == null ? 0 : channel.getBufferedAmount();
     }
-  }
-
-  /**
-   * Reports the types of the selected candidate pair with the local type first, such as {@code
-   * host-host} or {@code relay-srflx}. Reports an empty string if the ends are not connected.
-   */
-  public void path(Consumer<String> callback) {
-    connection.getStats(report -> post(() -> callback.accept(path(report.getStats()))));
-  }
-
-  private static String path(Map<String, RTCStats> stats) {
-    return stats.values().stream()
-        .filter(entry -> entry.getType() == RTCStatsType.TRANSPORT)
-        .map(transport -> referencedStats(stats, transport, "selectedCandidatePairId"))
-        .flatMap(Optional::stream)
-        .map(
-            pair ->
-                candidateType(stats, pair, "localCandidateId")
-                    + "-"
-                    + candidateType(stats, pair, "remoteCandidateId"))
-        .findFirst()
-        .orElse("");
-  }
-
-  private static String candidateType(
-      Map<String, RTCStats> stats, RTCStats pair, String attribute) {
-    return referencedStats(stats, pair, attribute)
-        .map(candidate -> String.valueOf(candidate.getAttributes().get("candidateType")))
-        .orElse("");
-  }
-
-  private static Optional<RTCStats> referencedStats(
-      Map<String, RTCStats> stats, RTCStats from, String attribute) {
-    return Optional.ofNullable(from.getAttributes().get(attribute))
-        .flatMap(id -> Optional.ofNullable(stats.get(String.valueOf(id))));
   }
 
   /** Closes and frees the native objects in the order that the library requires. */

@@ -223,7 +223,7 @@ class DocAttachmentsTest {
     Path photo = attachPhoto("ash");
     Path saved = folder.resolve("ash-seen.jpg");
     try (NodeProcess bob =
-        NodeProcess.join(folder.resolve("dave"), folder.resolve("nodes.log"), link)) {
+        NodeProcess.join(folder.resolve("dave"), folder.resolve("nodes.log"), link, List.of())) {
       awaitPhoto(bob, "ash");
       run(bob, "doc", "save", "todos", "ash", "photo", "-o", saved.toString());
     }
@@ -237,7 +237,7 @@ class DocAttachmentsTest {
     Path photo = attachPhoto("oak");
     Path data = folder.resolve("bob");
     Path saved = folder.resolve("oak-seen.jpg");
-    try (NodeProcess bob = NodeProcess.join(data, folder.resolve("nodes.log"), link)) {
+    try (NodeProcess bob = NodeProcess.join(data, folder.resolve("nodes.log"), link, List.of())) {
       awaitPhoto(bob, "oak");
     }
     await("the peer has stored the photo")

@@ -154,7 +154,7 @@ class PrivateDatabaseCommandsTest {
   void reader_joinsByInvite_readsButCannotWriteUntilGranted() {
     String link = invite("--role", " Read", "--name", "Carol", "--expires", "30m");
     Path log = folder.resolve("carol.log");
-    try (NodeProcess carol = NodeProcess.join(folder.resolve("carol"), log, link)) {
+    try (NodeProcess carol = NodeProcess.join(folder.resolve("carol"), log, link, List.of())) {
       await("carol reads")
           .until(() -> run(carol, "doc", "find", "todos").output().contains("hedge"));
       String message = "this device is a member and may read";
@@ -197,7 +197,7 @@ class PrivateDatabaseCommandsTest {
               .path("link")
               .asText();
       try (NodeProcess eve =
-          NodeProcess.join(folder.resolve("eve"), folder.resolve("eve.log"), link)) {
+          NodeProcess.join(folder.resolve("eve"), folder.resolve("eve.log"), link, List.of())) {
         await("eve reads").until(() -> run(eve, "doc", "find", "jobs").output().contains("roof"));
         assertThat(run(eve, "collection", "list").output())
             .contains("jobs")
@@ -211,7 +211,7 @@ class PrivateDatabaseCommandsTest {
   void writeConcurrentWithRevoke_isReportedAndCanBeExported() throws IOException {
     String link = invite("--role", "write", "--name", "Dora");
     try (NodeProcess dora =
-        NodeProcess.join(folder.resolve("dora"), folder.resolve("dora.log"), link)) {
+        NodeProcess.join(folder.resolve("dora"), folder.resolve("dora.log"), link, List.of())) {
       await("dora reads").until(() -> run(dora, "doc", "find", "todos").output().contains("hedge"));
       String replicator = runForValue(dora, "p2p", "replicator", "list").path("address").asText();
       await("she writes").until(() -> run(dora, "doc", "insert", "todos", "{}").exitCode() == 0);

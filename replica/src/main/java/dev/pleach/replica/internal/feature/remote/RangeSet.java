@@ -26,11 +26,6 @@ final class RangeSet {
     return out.array();
   }
 
-  /** Returns the number of ranges. */
-  int count() {
-    return lastByFirst.size();
-  }
-
   boolean contains(long number) {
     Map.Entry<Long, Long> before = lastByFirst.floorEntry(number);
     return before != null && before.getValue() >= number;

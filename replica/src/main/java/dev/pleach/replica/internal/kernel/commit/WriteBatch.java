@@ -552,11 +552,6 @@ public final class WriteBatch {
     states.add(record);
   }
 
-  /** Adds an index row to the batch. */
-  void put(IndexRow row) {
-    indexRows.add(row);
-  }
-
   /**
    * Encodes long runs of added blocks as packs. The caller must call {@link #onWritten} or {@link
    * #onWriteFailed} after the commit.

@@ -64,10 +64,6 @@ public final class BlockValidator {
       return missing;
     }
 
-    int accepted() {
-      return accepted;
-    }
-
     public int duplicates() {
       return duplicates;
     }

@@ -43,10 +43,6 @@ public final class SyncStateCache {
   private final Set<String> names = new LinkedHashSet<>();
   private final Map<String, ScopeAgreement> unwritten = new LinkedHashMap<>();
 
-  public SyncStateCache(Store store, PeerClocks clocks) {
-    this(store, clocks, new ReplicaEvents());
-  }
-
   /** Creates a cache that also publishes an event when a peer is found to have a document. */
   public SyncStateCache(Store store, PeerClocks clocks, ReplicaEvents events) {
     this.events = events;

@@ -295,10 +295,6 @@ public final class CorruptionTracker {
     return idPrefixes.contains(idPrefix);
   }
 
-  int count() {
-    return marks.size();
-  }
-
   public List<DamagedDocument> list() {
     List<DamagedDocument> list = new ArrayList<>();
     marks.forEach(

@@ -426,14 +426,6 @@ public final class DocumentRows {
         .array();
   }
 
-  /** Returns all blocks of an author with their ordinals. */
-  public List<BlockPosition> positionsOf(DocumentId document, AuthorId author) {
-    List<BlockPosition> found =
-        scanPositions(SEQ, RowKeys.concat(document.bytes(), author.bytes()));
-    found.addAll(packs.indexOf(document).positionsOf(author, 0, Block.SEQ_MAX + 1));
-    return found;
-  }
-
   public boolean isTip(DocumentId document, Tip tip) {
     return index.get(TIP, blockKey(tip, document)).isPresent();
   }

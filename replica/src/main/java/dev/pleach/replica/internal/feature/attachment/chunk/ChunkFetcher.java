@@ -123,10 +123,6 @@ public final class ChunkFetcher {
   private long nextNumber;
   private boolean isRoundScheduled;
 
-  public ChunkFetcher(Scheduler scheduler, ChunkTable table) {
-    this(scheduler, table, (peer, name) -> Optional.empty(), name -> Optional.empty());
-  }
-
   /**
    * Creates a fetcher whose exchanges also serve the chunks that only some peers may download.
    *
@@ -145,22 +141,11 @@ public final class ChunkFetcher {
   }
 
   /**
-   * Creates the chunk exchange of one connection.
+   * Creates the exchange for an authenticated peer, which may also download restricted chunks.
    *
    * @param onFrameQueued runs when a frame for the peer has been queued
    * @param onOtherFrame receives the frames that are not about a chunk
    */
-  public ChunkExchange newExchange(
-      int frameBytesMax,
-      LinkMonitor monitor,
-      Ticker ticker,
-      Runnable onFrameQueued,
-      Consumer<byte[]> onOtherFrame) {
-    return new ChunkExchange(
-        table::find, this, frameBytesMax, monitor, ticker, onFrameQueued, onOtherFrame);
-  }
-
-  /** Creates the exchange for an authenticated peer, which may also download restricted chunks. */
   public ChunkExchange newExchange(
       PeerId peer,
       int frameBytesMax,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.replica.ManualScheduler;
 import java.util.HashMap;
 import java.util.List;
@@ -22,13 +21,10 @@ class ChunkFetcherManyPeersTest {
 
   private final ManualScheduler scheduler = new ManualScheduler();
   private final ChunkFetcher fetcher =
-      new ChunkFetcher(scheduler, new ChunkTable(InMemStore.create()));
+      ChunkFetchers.create(scheduler, new ChunkTable(InMemStore.create()));
   private final List<ChunkExchange> peers =
       IntStream.range(0, 2 * ChunkFetcher.MAX_BALANCED_PEERS)
-          .mapToObj(
-              i ->
-                  fetcher.newExchange(
-                      FRAME_BYTES, new LinkMonitor(), () -> 0, () -> {}, frame -> {}))
+          .mapToObj(i -> ChunkFetchers.newExchange(fetcher, FRAME_BYTES))
           .toList();
   private final ChunkExchange provider = peers.get(peers.size() - 1);
   private final Map<Digest, byte[]> chunks = new HashMap<>();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.replica.ChunkUnavailableException;
 import dev.pleach.replica.ManualScheduler;
 import java.nio.ByteBuffer;
@@ -40,11 +39,9 @@ class ChunkFetcherProperties {
     private final ChunkExchange responder;
 
     Link(ChunkFetcher fetcher, ChunkTable remoteTable, int frameBytes) {
-      requester =
-          fetcher.newExchange(frameBytes, new LinkMonitor(), () -> 0, () -> {}, frame -> {});
+      requester = ChunkFetchers.newExchange(fetcher, frameBytes);
       responder =
-          new ChunkFetcher(scheduler, remoteTable)
-              .newExchange(frameBytes, new LinkMonitor(), () -> 0, () -> {}, frame -> {});
+          ChunkFetchers.newExchange(ChunkFetchers.create(scheduler, remoteTable), frameBytes);
     }
 
     /** Transfers one frame in each direction, unless the frame is lost. */
@@ -77,7 +74,7 @@ class ChunkFetcherProperties {
       @ForAll @IntRange(max = 5) int lossPercent,
       @ForAll @IntRange(min = 1_024, max = 65_536) int frameBytes) {
     Random random = new Random(seed);
-    ChunkFetcher fetcher = new ChunkFetcher(scheduler, new ChunkTable(InMemStore.create()));
+    ChunkFetcher fetcher = ChunkFetchers.create(scheduler, new ChunkTable(InMemStore.create()));
     List<byte[]> chunks = chunks(random);
     List<Digest> hashes = chunks.stream().map(Digest::sha256).toList();
     Set<Digest> available = new HashSet<>();
@@ -126,7 +123,7 @@ class ChunkFetcherProperties {
         IntStream.range(0, 20_000).mapToObj(i -> ByteBuffer.allocate(4).putInt(i).array()).toList();
     List<Digest> hashes = chunks.stream().map(Digest::sha256).toList();
     remoteTable.put(hashes, chunks);
-    ChunkFetcher fetcher = new ChunkFetcher(scheduler, new ChunkTable(InMemStore.create()));
+    ChunkFetcher fetcher = ChunkFetchers.create(scheduler, new ChunkTable(InMemStore.create()));
     Link link = new Link(fetcher, remoteTable, 1_024);
     fetcher.connected(link.requester);
     List<CompletableFuture<byte[]>> results = hashes.stream().map(fetcher::fetch).toList();
