@@ -46,7 +46,8 @@ class EarlierProgramsTest {
   void quickTests_todaysJars_passUnlessTheirResultWasCorrected(String module, int passedMin)
       throws Exception {
     assumeTrue(Files.isDirectory(SOURCES), "the earlier build is missing: run .ci/earlier-build");
-    Path classes = SOURCES.resolve(module).resolve("target/test-classes");
+    Path classes = folder.resolve("test-classes");
+    new MovedPackages().copy(SOURCES.resolve(module).resolve("target/test-classes"), classes);
     Path results = folder.resolve("results");
     Path log = folder.resolve("log");
     Process process =
