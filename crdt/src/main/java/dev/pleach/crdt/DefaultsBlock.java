@@ -4,9 +4,17 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
 
 /**
- * Writes values that an application has so far only assumed, in a block before its edit. The block
- * has no time, so it loses against each concurrent write that is later than the previous edit of
- * the document. Undos and reverts keep the block.
+ * Stores default values in a separate block, before an edit that changes one of those values.
+ *
+ * <p>An application's class can have a default for a field that the document lacks, such as {@code
+ * {mail: true, push: true}}. If a user switches {@code mail} off and only that change is stored,
+ * the default stops applying, and {@code push} becomes false. The whole default must therefore be
+ * stored first.
+ *
+ * <p>The user has not chosen the default, so the default must not win against a real change on
+ * another device. The block therefore has no time of its own, and loses against each concurrent
+ * write that is later than the previous edit of the document. Undos and reverts keep the block. See
+ * docs/design/0049-typed-updates.md.
  *
  * @hidden
  */

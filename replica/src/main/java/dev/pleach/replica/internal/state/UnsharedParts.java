@@ -20,8 +20,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Stores the sender of each waiting block that refers to a part in a scope that the sender has not
- * shared (docs/spec/store-format.md). Must be used only on the engine thread.
+ * Remembers which peer has sent one part of a transaction without sharing the scope of another
+ * part.
+ *
+ * <p>For example, a transaction changes a job and the stock, and a peer syncs only the jobs with
+ * this device. The block of the job then waits for a block that this peer will not send. {@link
+ * PartSources} needs the sender to decide whether that wait should end. The sender is stored, so
+ * that the decision is also possible after a restart (docs/spec/store-format.md).
+ *
+ * <p>Must be used only on the engine thread.
  */
 final class UnsharedParts {
   private static final String RECORD = StoreSchema.Records.UNSHARED_PARTS;

@@ -41,9 +41,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the documents whose erasure is revoked, after their scope has synced. Has the {@link
- * HiddenEdits} rebased, and reports the writes that are still missing. The work is derived from the
- * erasure lists, so each start repeats the check. Must be used only on the engine thread.
+ * Checks a document that returns because its erasure is revoked, and reports the writes that the
+ * document still lacks.
+ *
+ * <p>For example, an admin erases a document, and Bob then writes to the same {@code _id} again. An
+ * owner who has not received the erasure removes that admin, which revokes the erasure. The former
+ * document returns, and hides Bob's new writes. After the scope has synced, this class lets {@link
+ * HiddenEdits} merge those writes into the restored document. If only another device can merge a
+ * write, the class reports {@code REVOKED_ERASURE} (docs/spec/erasures.md#revoked-erasures).
+ *
+ * <p>The work is derived from the erasure lists, so each start repeats the check. Must be used only
+ * on the engine thread.
  */
 public final class RestoredDocumentChecker
     implements CommitListener, MemberLogListener, PeerListener {

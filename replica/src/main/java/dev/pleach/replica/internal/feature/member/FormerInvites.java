@@ -17,9 +17,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Recognizes the peers that an invite has named, for releases that have stored the replicators of
- * an invite like those of the application. Such releases have not recorded completeness either.
- * Must be used only on the engine thread.
+ * Recognizes the replicators that an earlier release has added because of an invite.
+ *
+ * <p>The address in an invite is only a way to reach the database, whereas the application expects
+ * a sync with each address that the application has added. Earlier releases have stored both kinds
+ * of replicator in the same way. For example, Bob has joined through Alice's phone with such a
+ * release, and syncs with a host after an upgrade. His sync should be complete although Alice's
+ * phone is offline, but no record says why his device dials that phone. This class infers the
+ * reason from the member log, which names Alice as the inviter.
+ *
+ * <p>A member log without a completeness record was joined with such a release. Must be used only
+ * on the engine thread.
  */
 public final class FormerInvites {
   private final Scopes scopes;

@@ -19,8 +19,16 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Accepts the late parts of transactions that a decision has kept, and withdraws the transactions
- * that stay incomplete, in one database of an admin device. Must be used only on the engine thread.
+ * Completes or withdraws the transactions of which a removal has kept only a part. An admin device
+ * has one instance for each database.
+ *
+ * <p>For example, an admin removes Bob when only one block of his last transaction has arrived. The
+ * removal keeps that block, and records the other block as awaited. If the other block arrives
+ * later, this class accepts the block with a further entry in the member log. If the transaction
+ * stays incomplete, this class withdraws the kept block instead, under the conditions of
+ * docs/spec/members.md.
+ *
+ * <p>Must be used only on the engine thread.
  */
 final class TransactionCompleter {
   /**

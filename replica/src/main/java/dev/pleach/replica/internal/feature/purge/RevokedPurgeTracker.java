@@ -24,8 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the stubs of revoked purges that this device must attest, and reports the documents in
- * which a revoked purge hides valid writes. Must be used only on the engine thread.
+ * Finds the writes that stay hidden after a purge is revoked.
+ *
+ * <p>A purge replaces blocks with stubs, which lack the purged values. A device cannot verify a
+ * stub without the original, so the device trusts the admin who has purged. For example, Alice
+ * purges a document, and an owner who has not received the purge removes Alice. A new device can
+ * then no longer trust her stubs, and skips the valid writes in those stubs.
+ *
+ * <p>If this device has compared a stub with its original, this class queues the document for an
+ * <i>attestation</i>, which confirms the stub to other devices (docs/spec/purges.md). If nobody has
+ * confirmed a stub, the class reports {@code REVOKED_PURGE}. Must be used only on the engine
+ * thread.
  */
 final class RevokedPurgeTracker {
   private static final Logger LOG = LoggerFactory.getLogger(RevokedPurgeTracker.class);

@@ -31,9 +31,15 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Extends a listing to whole transactions. A part that a listed block needs is listed too if
- * possible, and is otherwise recorded as awaited. Must be used only on the engine thread, and for
- * one listing.
+ * Extends the list of blocks that a removal keeps, so that the list contains whole transactions.
+ *
+ * <p>When an admin removes a member, the entry in the member log lists the member's blocks that
+ * stay in effect. For example, Bob has closed a job and lowered the stock in one transaction, and
+ * the list contains the block of the job. This class adds the block of the stock if this device
+ * stores that block and may list its collection. Otherwise the class records the block as
+ * <i>awaited</i>, so that an admin device accepts the block when the block arrives.
+ *
+ * <p>Must be used only on the engine thread, and for one list.
  */
 final class TransactionClosure {
   /** An edit continues in another block only if both blocks together exceed one of these sizes. */
