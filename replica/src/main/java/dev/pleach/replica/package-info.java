@@ -43,25 +43,15 @@
  *
  * <h2>Implementation</h2>
  *
- * <p>The packages below {@code internal} are not part of the API. The main ones are:
+ * <p>The packages below {@code internal} are not part of the API. docs/ARCHITECTURE.md describes
+ * each package.
  *
  * <ul>
- *   <li>{@code engine} connects the components, joins and leaves scopes, and serves reads.
- *   <li>{@code commit} signs, writes, merges and publishes blocks.
- *   <li>{@code ingest} validates the blocks that untrusted peers send.
- *   <li>{@code peers} accepts connections and runs their sync sessions.
- *   <li>{@code dial} dials peers by address, and {@code pool} connects to the peers of a topic.
- *   <li>{@code scheduling} runs the engine thread and shares its time among peers.
- *   <li>{@code erasure} removes documents and scopes from the store.
- *   <li>{@code purge} removes former values from the histories of documents.
- *   <li>{@code chunk} stores and transfers chunks, and {@code attachment} garbage-collects them.
- *   <li>{@code scope} presents the joined scopes to sync sessions.
- *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
- *   <li>{@code event} defines the internal events, and the order in which components receive them.
- *   <li>{@code view} maintains the views, and {@code feed} the change feeds.
- *   <li>{@code archive} reads and writes archives.
- *   <li>{@code legacy} applies the history generations that earlier releases write.
- *   <li>{@code migration} upgrades stores of earlier formats.
+ *   <li>{@code kernel} stores, commits, validates and syncs blocks.
+ *   <li>{@code feature} has one package for each feature above the kernel, such as attachments or
+ *       erasure.
+ *   <li>{@code state} and {@code diagnosis} report whether the device is saved and complete.
+ *   <li>{@code engine} creates and connects the components, and joins and leaves scopes.
  * </ul>
  */
 package dev.pleach.replica;

@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Imports and exports documents as CSV, JSON lines and JSON arrays; docs/how-to/import-export.md
- * has the rules. Importing a file that was exported with the default options restores the documents
- * unchanged. Thread-safe. All methods block, so they must not be called on the engine thread.
+ * Imports and exports documents as CSV, JSON lines and JSON arrays;
+ * docs/reference/import-formats.md has the rules. Importing a file that was exported with the
+ * default options restores the documents unchanged. Thread-safe. All methods block, so they must
+ * not be called on the engine thread.
  */
 public final class DocumentFiles {
   private final Pleach pleach;
