@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -70,6 +71,24 @@ class KnownFaultsTest {
     assertThat(FEATURE_ROW.matcher(page).results().map(row -> row.group(1) + ": " + row.group(2)))
         .containsExactlyElementsOf(
             groups().stream().map(group -> group.feature() + ": " + group.worstEffect()).toList());
+  }
+
+  @Test
+  void readme_givesEachGroupTheMaturityOfItsWorstEffect() {
+    String readme = new DocPage("README.md").text().toLowerCase(Locale.ROOT);
+    for (Group group : groups()) {
+      String maturity =
+          switch (group.worstEffect()) {
+            case "destroys data" -> throw new AssertionError("the README denies such a fault");
+            case "wrong access" -> "experimental";
+            case "hides data" -> "use with care";
+            default -> "minor faults";
+          };
+      assertThat(readme.lines().filter(line -> line.startsWith("| **" + maturity + "** |")))
+          .singleElement()
+          .asString()
+          .contains(group.feature().toLowerCase(Locale.ROOT));
+    }
   }
 
   @Test
