@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
+import dev.pleach.port.NameSystem.Named;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,11 +62,11 @@ class FolderErasureTest extends AlbumFixture {
   }
 
   /** Lets Ann delete the log that the laptop continues offline. The laptop's application stops. */
-  private void eraseWhileLaptopWritesOffline() {
+  private void eraseWhileLaptopWritesOffline(String id) {
     drive.setOnline(laptop, false);
     insertLarge(laptop, "new");
     laptop.stop();
-    notes(ann).eraseById("first");
+    notes(ann).eraseById(id);
     network.settle();
   }
 
@@ -103,7 +106,7 @@ class FolderErasureTest extends AlbumFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void sync_deletedLogWasContinued_isComplete(boolean isRestarted) {
-    eraseWhileLaptopWritesOffline();
+    eraseWhileLaptopWritesOffline("first");
     if (isRestarted) {
       ann.restart();
     }
@@ -118,7 +121,7 @@ class FolderErasureTest extends AlbumFixture {
   @Test
   void sync_newPartOfTheContinuedLogIsMissing_isPartial() {
     List<byte[]> oldFiles = drive.localFolder(laptop).files();
-    eraseWhileLaptopWritesOffline();
+    eraseWhileLaptopWritesOffline("first");
     SharedFolder folder = drive.localFolder(laptop);
     folder.files().stream()
         .filter(file -> !oldFiles.contains(file))
@@ -150,5 +153,64 @@ class FolderErasureTest extends AlbumFixture {
 
     assertThat(next.pleach().sync(TIMEOUT).isComplete()).isTrue();
     assertThat(notes(next).countDocuments()).isEqualTo(2);
+  }
+
+  @Test
+  void restore_deletionsReachedTheWriterAfterTheirReport_laterWorkIsSaved() {
+    DeviceSnapshot backup = ann.snapshot();
+    insertLarge(laptop, "after the backup");
+    deliverDeletionsAfterTheirReport();
+
+    ann.restore(backup);
+    network.settle();
+    notes(laptop).insertOne(Document.of("_id", "later"));
+    network.settle();
+
+    assertThat(state(laptop).isSaved()).isTrue();
+    assertThat(ann.pleach().sync(TIMEOUT).unreachable()).isEmpty();
+    assertThat(notes(ann).countDocuments()).isEqualTo(5);
+    assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void join_deletionsReachedTheWriterAfterTheirReport_findsARepairedLog() {
+    deliverDeletionsAfterTheirReport();
+    Invite invite = ownInvite();
+    ann.stop();
+    laptop.stop();
+
+    TestDevice next = add("next", invite, options -> {});
+    useFolder(next);
+    network.settle();
+
+    assertThat(next.pleach().sync(TIMEOUT).unreachable()).isEmpty();
+    assertThat(notes(next).countDocuments()).isEqualTo(3);
+  }
+
+  /**
+   * Lets the laptop continue a log that Ann has deleted. Ann reports the deleted objects as
+   * missing, and the sync tool of the laptop delivers the report before the deletions.
+   */
+  private void deliverDeletionsAfterTheirReport() {
+    // The laptop would start a new log if its own log contained the erased note.
+    notes(ann).insertOne(Document.of("_id", "only in the log of Ann"));
+    network.settle();
+    SharedFolder folder = drive.localFolder(laptop);
+    Map<String, Named> deleted = new TreeMap<>();
+    for (byte[] file : folder.files()) {
+      String path = "contents/" + Digest.sha256(file).hex();
+      folder.file(path).ifPresent(object -> deleted.put(path, object));
+    }
+    eraseWhileLaptopWritesOffline("only in the log of Ann");
+    drive.setOnline(laptop, true);
+    network.settle();
+    deleted.keySet().removeIf(path -> folder.file(path).isPresent());
+    assertThat(deleted).isNotEmpty();
+
+    deleted.forEach((path, object) -> folder.replace(path, Optional.of(object)));
+    laptop.start();
+    network.settle();
+    deleted.keySet().forEach(path -> folder.replace(path, Optional.empty()));
+    network.settle();
   }
 }

@@ -379,6 +379,19 @@ final class LocalLogPublisher {
   }
 
   /**
+   * Marks the log as suspect if the log references one of the given objects, and the storage lacks
+   * that object. Must be called at each poll, because a sync tool can deliver the deletion of an
+   * object later than the record that reports the object as missing.
+   */
+  void checkReportedObjects(Set<Digest> reported) {
+    Predicate<LogEntry> isIntact =
+        entry -> entry.address().filter(reported::contains).isEmpty() || exists(entry);
+    if (!reported.isEmpty() && !walk(isIntact, older -> {})) {
+      markSuspect();
+    }
+  }
+
+  /**
    * Returns true while the log is being rewritten. The log then relies on no other log, because the
    * other writers may also be rewriting theirs, and each would omit what the other had.
    */

@@ -116,8 +116,11 @@ final class RemoteLogReader {
 
   private record WaitingEntry(LogReadState log, LogEntry entry, List<Block> blocks) {}
 
-  /** The writer of a record, and the record numbers up to which that device has read other logs. */
-  private record ReadReport(PeerId writer, Map<String, Long> seen) {}
+  /**
+   * The writer of a record, the record numbers up to which that device has read other logs, and the
+   * objects that the device could not find.
+   */
+  private record ReadReport(PeerId writer, Map<String, Long> seen, Set<Digest> missing) {}
 
   /** The reports in the records that were read since the start, by record name. */
   private final Map<String, ReadReport> reports = new HashMap<>();
@@ -250,6 +253,13 @@ final class RemoteLogReader {
     return received;
   }
 
+  /** Returns the objects that the records of other devices currently report as missing. */
+  Set<Digest> missingOnOtherDevices() {
+    return reports.values().stream()
+        .flatMap(report -> report.missing().stream())
+        .collect(Collectors.toSet());
+  }
+
   /** Remembers the completely read records. Must be called before the progress is reset. */
   void rememberIngestedRecords() {
     if (logs.isEmpty()) {
@@ -330,7 +340,8 @@ final class RemoteLogReader {
       engineCalls.run(() -> syncState.write(List.of(syncState.delete(own))));
     }
     for (LogReadState log : readings) {
-      reports.put(log.name(), new ReadReport(log.writer(), log.record().seen()));
+      reports.put(
+          log.name(), new ReadReport(log.writer(), log.record().seen(), log.record().missing()));
       if (!log.isComplete() && !lacksOnlyAdmission(log)) {
         reportIncomplete(log);
       }

@@ -739,6 +739,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       chunks.resetProgress();
       in += scopeSync.read(names);
     }
+    scopeSync.log().checkReportedObjects(reader.missingOnOtherDevices());
     return in;
   }
 
