@@ -677,7 +677,7 @@ export interface Database {
     failed?: (error: PleachError) => void): { set (values: V): Promise<void>, stop: Stop }
 }
 
-/** Why a database does not sync: see docs/how-to/troubleshooting.md of Pleach. Later releases may add reasons. */
+/** Why a database does not sync: see docs/reference/sync.md of Pleach. Later releases may add reasons. */
 export type SyncReason = 'removed' | 'invite_expired' | 'invite_used' | 'not_a_member' | 'writes_revoked' | 'offline' |
   'no_route' | 'quota' | 'older_peer' | 'not_accepted' | 'relay_needed' | 'store_failed' | 'missing_key' | 'no_source' |
   'storage_peer_needed' | 'relay_limit' | 'missing_attachments' | 'token_refused'

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * nothing about scopes, documents or heads. If the peer is not approved, the connection is closed.
  *
  * <p>The check does not delay the traffic of the transport itself, such as libp2p's addresses and
- * short messages; see docs/how-to/monitor-sync.md. Thread-safe.
+ * short messages; see docs/reference/sync.md. Thread-safe.
  */
 public final class Admission implements ForwardingTransport {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);

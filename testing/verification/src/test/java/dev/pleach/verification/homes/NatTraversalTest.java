@@ -70,7 +70,7 @@ class NatTraversalTest {
     return peer;
   }
 
-  /** Tests the router combinations of docs/how-to/operate/networking.md. */
+  /** Tests the router combinations of docs/reference/node.md. */
   @ParameterizedTest
   @CsvSource({
     "keeps-ports, keeps-ports, direct",
