@@ -5,8 +5,8 @@ import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.network.InviteCodec;
+import dev.pleach.docdb.internal.network.InviteParser;
 import dev.pleach.docdb.internal.network.InviteRelays;
-import dev.pleach.docdb.internal.network.LegacyInviteParser;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.SignalAddress;
 import dev.pleach.port.Topic;
@@ -72,17 +72,16 @@ public record Invite(
   }
 
   /**
-   * Parses an invite link. The link may be in upper case, split across lines, or surrounded by
-   * brackets, quotes or a full stop. The method also accepts a database address, which yields an
-   * invite without peers, and the {@code pleach://join?database=…} links of earlier versions.
+   * Parses an invite link or a recovery link. The link may be in upper case, contain white space in
+   * any position, or be surrounded by brackets, quotes or a full stop. The method also accepts a
+   * database address, which yields an invite without peers, and the {@code
+   * pleach://join?database=…} links of earlier versions.
    *
    * @throws IllegalArgumentException if the string has none of these forms, or if a character is
    *     wrong or missing. The message never includes the string, which may be a mistyped secret
    */
   public static Invite parse(String text) {
-    return LegacyInviteParser.isLegacyLink(text)
-        ? LegacyInviteParser.parse(text)
-        : InviteCodec.decode(text);
+    return InviteParser.parse(text);
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -23,6 +25,8 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tuple;
+import net.jqwik.api.Tuple.Tuple2;
 
 /**
  * Tests encoding and parsing the links of an {@link Invite}, and joining a database with an invite.
@@ -33,6 +37,19 @@ class InviteTest {
   private static final DatabaseId DATABASE = database((byte) 7);
   private static final Invite INVITE =
       new Invite(DATABASE, List.of(new PeerAddress("/ip4/192.168.1.20/tcp/4001" + ALICE)));
+  private static final Invite RECOVERY =
+      new Invite(DatabaseId.closed(DATABASE.bytes()), List.of())
+          .withSecret(
+              InviteSecret.of(database((byte) 9).bytes()).withKind(InviteSecret.Kind.RECOVERY));
+
+  /** The white space according to the JDK, the next-line character and the zero-width spaces. */
+  private static final List<String> WHITE_SPACE =
+      IntStream.concat(
+              IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+                  .filter(c -> Character.isWhitespace(c) || Character.isSpaceChar(c)),
+              IntStream.of(0x85, 0x180e, 0x200b, 0x2060, 0xfeff))
+          .mapToObj(Character::toString)
+          .toList();
 
   private static DatabaseId database(byte fill) {
     byte[] id = new byte[32];
@@ -66,9 +83,87 @@ class InviteTest {
     assertThat(invite.link()).matches("pleach:[a-z2-7]+");
   }
 
+  @Provide
+  Arbitrary<Invite> invitesAndRecoveryLinks() {
+    return Arbitraries.oneOf(invites(), Arbitraries.just(RECOVERY));
+  }
+
+  /** Provides white space with its position. Half of the positions are near the prefix. */
+  @Provide
+  Arbitrary<List<Tuple2<Integer, String>>> insertions() {
+    Arbitrary<Integer> position =
+        Arbitraries.oneOf(
+            Arbitraries.integers().between(0, 20), Arbitraries.integers().between(0, 2_000));
+    return Combinators.combine(position, Arbitraries.of(WHITE_SPACE))
+        .as(Tuple::of)
+        .list()
+        .ofMaxSize(60);
+  }
+
+  @Property
+  void parse_anyWhiteSpaceAnywhere_returnsTheSameInvite(
+      @ForAll("invitesAndRecoveryLinks") Invite invite,
+      @ForAll("insertions") List<Tuple2<Integer, String>> insertions) {
+    String link = invite.link();
+    for (String form :
+        List.of(link, link.toUpperCase(Locale.ROOT), "Link: " + link, link.replace(":", "%3A"))) {
+      StringBuilder text = new StringBuilder(form);
+      insertions.forEach(one -> text.insert(one.get1() % (text.length() + 1), one.get2()));
+
+      // Unlike equals, the link includes the kind of the secret.
+      assertThat(Invite.parse(text.toString()).link()).isEqualTo(link);
+    }
+  }
+
+  @Example
+  void parse_whiteSpaceAroundEachCharacter_returnsTheSameInvite() {
+    String legacy = "pleach://join?database=" + DATABASE.address() + "&topic=a%20b";
+    for (String form :
+        List.of("Link: " + RECOVERY.link(), "Address: " + DATABASE.address(), legacy)) {
+      for (String space : WHITE_SPACE) {
+        assertThat(Invite.parse(form.replace("", space))).isEqualTo(Invite.parse(form));
+      }
+    }
+  }
+
+  @Example
+  void parse_longInput_doesNotCountWhiteSpace() {
+    assertThat(Invite.parse(RECOVERY.link().replace("", " ".repeat(100)))).isEqualTo(RECOVERY);
+    assertThatThrownBy(() -> Invite.parse(RECOVERY.link() + ". ".repeat(4_096)))
+        .hasMessageContaining("at most 4096 characters");
+  }
+
+  @Example
+  void parse_whiteSpaceWithAMeaning_keepsTheMeaning() {
+    assertThat(Invite.parse("pleach://join?database=" + DATABASE.address() + "&topic=a b").topic())
+        .contains(new Topic("a b"));
+    // Without the space, the percent sign and the first two characters would be an escape.
+    assertThat(Invite.parse(INVITE.link().replace(":ae", ":\n% ae"))).isEqualTo(INVITE);
+  }
+
+  @Example
+  void parse_digitOutsideOfTheAlphabet_namesThePosition() {
+    String characters = RECOVERY.link().substring("pleach:".length());
+    for (int i = 0; i < characters.length(); i++) {
+      for (String digit : List.of("0", "1", "8", "9")) {
+        String typed =
+            "PLEACH: " + characters.substring(0, i) + digit + characters.substring(i + 1);
+        assertThatThrownBy(() -> Invite.parse(typed))
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("character " + (i + 1) + " after 'pleach:'")
+            .hasMessageContaining("0 as o")
+            .hasMessageNotContaining(characters.substring(60, 68));
+      }
+    }
+  }
+
   @Example
   void parse_changedOrMissingCharacter_throwsWithTheRemedy() {
-    String link = INVITE.link();
+    assertTypingErrorsRejected(INVITE.link());
+    assertTypingErrorsRejected(RECOVERY.link());
+  }
+
+  private static void assertTypingErrorsRejected(String link) {
     for (int i = "pleach:".length(); i < link.length(); i++) {
       String before = link.substring(0, i);
       String after = link.substring(i + 1);
@@ -78,6 +173,7 @@ class InviteTest {
         }
       }
       assertRejected(before + after);
+      assertRejected(before + link.charAt(i) + link.substring(i));
       if (!after.isEmpty() && after.charAt(0) != link.charAt(i)) {
         assertRejected(before + after.charAt(0) + link.charAt(i) + after.substring(1));
       }

@@ -29,7 +29,7 @@ public final class InviteCodec {
   private static final String PREFIX = "pleach";
   private static final String ADDRESS_MARKER = "1";
 
-  /** The maximum length of the input string, including line breaks and other ignored characters. */
+  /** The maximum length of the input string, including the ignored characters. */
   private static final int CHARS_MAX = 4_096;
 
   /**
@@ -50,6 +50,9 @@ public final class InviteCodec {
 
   private static final int HEADER_BYTES = 1 + 32;
   private static final int CHECKSUM_BYTES = 4;
+
+  /** The number of characters after the prefix of the shortest link. An address is shorter. */
+  private static final int BASE32_CHARS_MIN = ((HEADER_BYTES + CHECKSUM_BYTES) * 8 + 4) / 5;
 
   // The type byte that starts each entry.
   private static final char PEER = 1;
@@ -192,6 +195,10 @@ public final class InviteCodec {
     String characters = IGNORED.matcher(link).replaceAll("").toLowerCase(Locale.ROOT);
     String rest =
         characters.startsWith(PREFIX) ? characters.substring(PREFIX.length()) : characters;
+    if (rest.length() >= BASE32_CHARS_MIN
+        && link.toLowerCase(Locale.ROOT).startsWith(PREFIX + ":")) {
+      requireBase32Digits(rest);
+    }
     if (rest.startsWith(ADDRESS_MARKER)) {
       return new Invite(DatabaseId.parse(PREFIX + rest), List.of());
     }
@@ -223,6 +230,20 @@ public final class InviteCodec {
         : invite;
   }
 
+  /** Reports the first digit that base32 lacks, which is usually a misread handwritten letter. */
+  private static void requireBase32Digits(String characters) {
+    for (int i = 0; i < characters.length(); i++) {
+      char c = characters.charAt(i);
+      if (c == '0' || c == '1' || c == '8' || c == '9') {
+        throw new IllegalArgumentException(
+            "this is not a valid invite or recovery link: character "
+                + (i + 1)
+                + " after 'pleach:' is one of the digits 0, 1, 8 and 9, which no link contains."
+                + " Copy the link again, and read 0 as o, 1 as l or i, 8 as b, and 9 as g or q");
+      }
+    }
+  }
+
   private static byte[] parseBase32(String characters) {
     try {
       return Multibase.parseBase32(characters);
@@ -233,10 +254,10 @@ public final class InviteCodec {
 
   private static IllegalArgumentException invalidInvite() {
     return new IllegalArgumentException(
-        "this is not a valid invite (pleach:…): a character is changed or missing. Copy"
-            + " the link again, including its last character, or create a new link on the"
-            + " other device: pleach client database share, or invite if the database is"
-            + " private");
+        "this is not a valid invite or recovery link (pleach:…): a character is changed or"
+            + " missing. Copy the link again, including its last character. The other device can"
+            + " also create a new invite: pleach client database share, or invite if the database"
+            + " is private");
   }
 
   private static Invite parseEntries(DatabaseId database, String text) {

@@ -113,6 +113,34 @@ class JoinCommandTest {
   }
 
   @Test
+  void clientJoin_linkWithWhiteSpace_isAcceptedAsOneArgumentOrAsWords() {
+    String expected = client(alice, "database", "join", link).output();
+    String spaced = "Link: " + link.replaceAll("....", "$0\u00a0\t\r\n");
+    String[] words = ("database join " + link.replaceAll("....", "$0 ")).split(" ");
+
+    assertThat(client(alice, "database", "join", spaced).output()).isEqualTo(expected);
+    assertThat(client(alice, words).output()).isEqualTo(expected);
+  }
+
+  @Test
+  void join_wordsWithAWrongDigit_namesThePosition() {
+    String wrong = link.substring(0, 20) + "0" + link.substring(21);
+    String data = folder.resolve("mistyped").toString();
+    for (List<String> command :
+        List.of(
+            List.of("join", "--data", data),
+            List.of("client", "--http", alice.http(), "database", "join"))) {
+      List<String> words = new ArrayList<>(command);
+      words.addAll(List.of(wrong.replaceAll("....", "$0 ").split(" ")));
+
+      CommandRun run = CommandRun.of(words.toArray(String[]::new));
+
+      assertThat(run.exitCode()).isEqualTo(2);
+      assertThat(run.commandMessages().get(0)).contains("character 14 after 'pleach:'");
+    }
+  }
+
+  @Test
   void join_mistypedLink_isRejectedWithRemedy() {
     char last = link.charAt(20);
     String wrong = link.substring(0, 20) + (last == 'a' ? 'b' : 'a') + link.substring(21);
