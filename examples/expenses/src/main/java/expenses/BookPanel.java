@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.*;
+import java.util.function.Consumer;
 import javax.imageio.ImageIO;
 import javax.swing.*;
 
@@ -22,10 +23,6 @@ final class BookPanel extends BookLayout {
     Optional<Path> chooseFile();
 
     void showImage(BufferedImage image);
-  }
-
-  private interface Task<T> {
-    void run(T input) throws IOException;
   }
 
   private final ExecutorService worker = Executors.newSingleThreadExecutor();
@@ -61,7 +58,7 @@ final class BookPanel extends BookLayout {
   }
 
   /** Runs a user's action with a value from the window, and then displays the result. */
-  private <T> void run(T input, Task<T> action) {
+  private <T> void run(T input, Consumer<T> action) {
     error.setText("");
     worker.execute(() -> runOrShowError(input, action));
     refresh();
@@ -78,11 +75,11 @@ final class BookPanel extends BookLayout {
     invokeLater(() -> display(next));
   }
 
-  private <T> void runOrShowError(T input, Task<T> task) {
+  private <T> void runOrShowError(T input, Consumer<T> task) {
     try {
-      task.run(input);
-    } catch (IOException | RuntimeException e) {
-      showError(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+      task.accept(input);
+    } catch (RuntimeException e) {
+      showError(Messages.describe(e));
     }
   }
 
@@ -117,10 +114,14 @@ final class BookPanel extends BookLayout {
   }
 
   private void attachReceipt(Expense expense) {
-    Task<Path> store =
+    Consumer<Path> store =
         file -> {
-          readImage(new FileInputStream(file.toFile()));
-          book.attachReceipt(expense, file);
+          try (InputStream in = Files.newInputStream(file)) {
+            decodeImage(in, "A receipt must be a JPEG or PNG image. Choose another file.");
+            book.attachReceipt(expense, file);
+          } catch (IOException e) {
+            throw new RefusalException("The file cannot be read. Choose another file.", e);
+          }
         };
     dialogs.chooseFile().ifPresent(file -> run(file, store));
   }
@@ -133,16 +134,24 @@ final class BookPanel extends BookLayout {
         .thenRun(() -> invokeLater(() -> showReceipt.setText("Show receipt")));
   }
 
-  private void loadReceipt(Expense expense) throws IOException {
-    BufferedImage image = readImage(book.openReceipt(expense));
-    invokeLater(() -> dialogs.showImage(image));
+  private void loadReceipt(Expense expense) {
+    try (InputStream in = book.openReceipt(expense)) {
+      BufferedImage image =
+          decodeImage(in, "The receipt is not an image. Ask the member who paid for a new photo.");
+      invokeLater(() -> dialogs.showImage(image));
+    } catch (IOException e) {
+      throw new RefusalException(
+          "The receipt has not reached this device. Go online, and try again.", e);
+    }
   }
 
-  private static BufferedImage readImage(InputStream in) throws IOException {
-    try (in) {
-      // ImageIO would hide the reason for a failed download.
-      return Optional.ofNullable(ImageIO.read(new ByteArrayInputStream(in.readAllBytes())))
-          .orElseThrow(() -> new IOException("A receipt must be a JPEG or PNG image."));
+  /** Throws an IOException if the stream fails, and the refusal if the content is no image. */
+  private static BufferedImage decodeImage(InputStream in, String refusal) throws IOException {
+    InputStream content = new ByteArrayInputStream(in.readAllBytes());
+    try {
+      return Optional.ofNullable(ImageIO.read(content)).orElseThrow(IOException::new);
+    } catch (IOException e) {
+      throw new RefusalException(refusal, e);
     }
   }
 

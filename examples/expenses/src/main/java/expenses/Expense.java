@@ -11,12 +11,12 @@ record Expense(
   /** Returns a copy with the values that a user has typed, or throws a message for the user. */
   Expense withInput(String newTitle, String newAmount) {
     if (newTitle.isBlank()) {
-      throw new IllegalArgumentException("Enter what the expense was for.");
+      throw new RefusalException("Enter what the expense was for.");
     }
     // "1,250" is rejected, because its value depends on the country.
     String number = newAmount.strip().replace(',', '.');
     if (!number.matches("\\d{1,9}(\\.\\d{1,2})?")) {
-      throw new IllegalArgumentException("Enter an amount such as 12.50, 12,50 or 1250.");
+      throw new RefusalException("Enter an amount such as 12.50, 12,50 or 1250.");
     }
     return new Expense(id, created, newTitle.strip(), new BigDecimal(number).setScale(2), receipt);
   }

@@ -1,16 +1,18 @@
 package expenses;
 
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.*;
 import dev.pleach.docdb.Invite;
 import dev.pleach.replica.CollectionRules;
-import dev.pleach.replica.Problem;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.SyncReason;
 import java.io.*;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Reads and writes the club's database on one device. The methods block. Not thread-safe. */
 final class ExpenseBook {
@@ -26,6 +28,8 @@ final class ExpenseBook {
       boolean isJoined, boolean isAdmin, boolean canUndo, String status, List<Row> rows) {}
 
   private static final String NAME = "club";
+  private static final String NO_PERMISSION =
+      "This device may not make this change. Sync and try again, or ask the treasurer.";
 
   private final Pleach pleach;
   private Runnable onChange;
@@ -41,7 +45,9 @@ final class ExpenseBook {
   /** Opens or creates the database. The next start completes an interrupted creation. */
   static Database create(Pleach pleach, String owner, Consumer<String> showRecoveryLink) {
     DatabaseOptions options =
-        DatabaseOptions.defaults().withMemberName(owner).withRecoveryLink(showRecoveryLink);
+        DatabaseOptions.defaults()
+            .withMemberName(owner)
+            .withRecoveryLink(link -> showRecoveryLink.accept(RecoveryLinks.formatInGroups(link)));
     Database club = pleach.privateDatabase(NAME, options);
     club.createCollection("expenses");
     club.createCollection("approvals");
@@ -56,29 +62,51 @@ final class ExpenseBook {
   /** Starts to report changes and background failures. The listeners run on Pleach's threads. */
   void start(Runnable onChange, Consumer<String> onProblem) {
     this.onChange = onChange;
-    pleach.watchProblems(
-        problem -> {
-          if (problem.kind() != Problem.Kind.DIAL_FAILED) {
-            onProblem.accept(problem.message());
-          }
-        });
+    pleach.watchProblems(problem -> Messages.describe(problem).ifPresent(onProblem));
     pleach.findDatabase(NAME).ifPresent(this::use);
   }
 
   String invite(String name) {
-    return database.members().invite(InviteTerms.of(Role.WRITE).withName(name)).link();
+    try {
+      return database.members().invite(InviteTerms.of(Role.WRITE).withName(name)).link();
+    } catch (NotAllowedException e) {
+      throw explainRefusal(e, "Only the treasurer can invite members. Ask the treasurer.");
+    }
   }
 
   void join(String link) {
-    Invite invite = Invite.parse(link.strip());
-    if (!invite.database().isPrivate()) {
-      throw new IllegalArgumentException(
-          "This link is no invite to a club. Ask the treasurer for an invite.");
-    }
+    Invite invite = parseInvite(link);
     if (database != null && !database.id().equals(invite.database())) {
+      if (!database.collectionNames().isEmpty()) {
+        throw new RefusalException(
+            "This invite is for another club. Ask the treasurer of your club for an invite.");
+      }
       pleach.leaveDatabase(database.id()); // The former link was wrong.
     }
     use(pleach.join(invite).setName(NAME));
+  }
+
+  /** Parses a link, and refuses the links with which this device would wait forever. */
+  private static Invite parseInvite(String link) {
+    Invite invite;
+    try {
+      invite = Invite.parse(link);
+    } catch (IllegalArgumentException e) {
+      throw new RefusalException(
+          "The invite link is incomplete or mistyped. Copy the whole link again. After"
+              + " \"pleach:\", a link has only letters and the digits 2 to 7.",
+          e);
+    }
+    if (invite.secret().isEmpty()) {
+      throw new RefusalException(
+          "This link is no invite to a club. Ask the treasurer for an invite.");
+    }
+    if (invite.secret().get().kind() == InviteSecret.Kind.RECOVERY) {
+      throw new RefusalException(
+          "This link is the treasurer's recovery link, which must stay secret."
+              + " Ask the treasurer for an invite.");
+    }
+    return invite;
   }
 
   private void use(Database club) {
@@ -93,10 +121,48 @@ final class ExpenseBook {
   /** Inserts an expense, or writes the changed fields, so that edits of other fields stay. */
   void save(Expense seen, Expense changed) {
     if (seen.id() == null) {
-      expenses.insertOne(changed);
-    } else if (expenses.updateOne(seen, changed).matchedCount() == 0) {
-      throw new IllegalStateException("Another member has removed this expense.");
+      write(NO_PERMISSION, () -> expenses.insertOne(changed));
+    } else {
+      update(seen, () -> expenses.updateOne(seen, changed));
     }
+  }
+
+  private void update(Expense seen, Supplier<UpdateResult> update) {
+    boolean isOwn = database.members().self().filter(self -> isPayer(self, seen)).isPresent();
+    String rule =
+        "Only the member who paid and the treasurer can change this expense. Ask one of them.";
+    if (write(isOwn ? NO_PERMISSION : rule, update).matchedCount() == 0) {
+      throw new RefusalException("Another member has removed this expense. Add the expense again.");
+    }
+  }
+
+  /** Runs a write. Pleach enforces the rules, and the book only explains a refusal. */
+  private <T> T write(String rule, Supplier<T> write) {
+    try {
+      return write.get();
+    } catch (NotAllowedException | NotAMemberException e) {
+      throw explainRefusal(e, rule);
+    }
+  }
+
+  /** Names a removal or a role that forbids all writes, and otherwise the rule of the action. */
+  private RefusalException explainRefusal(RuntimeException cause, String rule) {
+    if (isRemoved(database.syncState())) {
+      return new RefusalException(Messages.REMOVED, cause);
+    }
+    if (role().filter(Role::mayWrite).isEmpty()) {
+      return new RefusalException(
+          "You can only read the book. Ask the treasurer for the right to make changes.", cause);
+    }
+    return new RefusalException(rule, cause);
+  }
+
+  private static boolean isRemoved(SyncState state) {
+    return state.reason().equals(Optional.of(SyncReason.REMOVED));
+  }
+
+  private Optional<Role> role() {
+    return database.members().self().flatMap(Member::role);
   }
 
   void attachReceipt(Expense seen, Path file) throws IOException {
@@ -110,19 +176,22 @@ final class ExpenseBook {
   }
 
   void approve(Expense seen) {
-    approvals.insertOne(new Approval(null, seen));
+    write(
+        "Only the treasurer can approve an expense. Ask the treasurer for the approval.",
+        () -> approvals.insertOne(new Approval(null, seen)));
     undo.clear(); // An approval is final, so "Undo" would surprise the user with an earlier step.
   }
 
   void resolve(Expense expense, Choice choice) {
-    expenses.updateOne(
-        Filter.eq("_id", expense.id()), Update.resolve(choice.field(), all -> choice.value()));
+    Update keep = Update.resolve(choice.field(), all -> choice.value());
+    update(expense, () -> expenses.updateOne(Filter.eq("_id", expense.id()), keep));
   }
 
   void undo() {
-    if (undo.undoStep() == UndoResult.NOTHING_TO_REVERT) {
-      throw new IllegalStateException(
-          "Nothing was undone, because another member has edited the expense since.");
+    if (write(NO_PERMISSION, undo::undoStep) == UndoResult.NOTHING_TO_REVERT) {
+      throw new RefusalException(
+          "Nothing was undone, because another member has edited the expense since."
+              + " Select the expense, and enter the values that you want.");
     }
   }
 
@@ -132,12 +201,13 @@ final class ExpenseBook {
       return new Snapshot(false, false, false, "Paste an invite link to join.", List.of());
     }
     SyncState state = database.syncState();
-    String hint = state.reason().map(SyncReason::remedy).orElse("");
-    Optional<Role> role = database.members().self().flatMap(Member::role);
+    String hint = state.reason().map(Messages::describe).orElse("");
+    Optional<Role> role = role();
     if (expenses == null) {
       if (!database.collectionNames().containsAll(List.of("expenses", "approvals"))
           || role.isEmpty()) {
-        return new Snapshot(false, false, false, "Joining. " + hint, List.of());
+        return new Snapshot(
+            false, false, false, (isRemoved(state) ? "" : "Joining. ") + hint, List.of());
       }
       openCollections();
     }
@@ -146,6 +216,9 @@ final class ExpenseBook {
     List<Row> rows = new ArrayList<>();
     for (Expense expense : expenses.find().sort(Sort.ascending("created")).toList()) {
       rows.add(new Row(expense, payer(expense), approved.contains(expense), choices(expense)));
+    }
+    if (isRemoved(state)) {
+      return new Snapshot(false, false, false, hint, rows); // The user can join with a new invite.
     }
     String saved = state.isSaved() ? "All saved. " : "Not saved on the host yet. ";
     String status = (state.isComplete() ? "" : "Loading. ") + saved + hint;
@@ -162,10 +235,14 @@ final class ExpenseBook {
     approvals.documents().watch(event -> onChange.run());
   }
 
-  /** Returns the creator's name. The rules ensure that an id begins with the creator's id. */
+  /** Returns true for the creator. The rules ensure that an id begins with the creator's id. */
+  private static boolean isPayer(Member member, Expense expense) {
+    return expense.id().startsWith(member.id() + ":");
+  }
+
   private String payer(Expense expense) {
     return database.members().list().stream()
-        .filter(member -> expense.id().startsWith(member.id() + ":"))
+        .filter(member -> isPayer(member, expense))
         .map(Member::name)
         .findFirst()
         .orElse("");
@@ -174,9 +251,13 @@ final class ExpenseBook {
   private List<Choice> choices(Expense expense) {
     List<Choice> choices = new ArrayList<>();
     for (Conflict conflict : expenses.conflicts(Filter.eq("_id", expense.id())).toList()) {
+      String field = conflict.path();
+      Map<Value, String> authors = ConflictAuthors.find(expenses.documents(), conflict);
       for (Value value : conflict.values()) {
         Object plain = Document.of("value", value).toMap().get("value");
-        choices.add(new Choice(conflict.path(), value, conflict.path() + ": " + plain));
+        String label = authors.getOrDefault(value, "a member") + "'s " + field;
+        choices.add(
+            new Choice(field, value, field.equals("receipt") ? label : label + ": " + plain));
       }
     }
     return choices;

@@ -32,7 +32,7 @@ public final class Main implements BookPanel.Dialogs {
           "A window needs a display, and a JDK that is not headless. " + e.getMessage());
       System.exit(1);
     } catch (RuntimeException e) {
-      System.err.println("The expense book cannot run. " + e.getMessage());
+      System.err.println("The expense book cannot run. " + Messages.describe(e));
       System.exit(1);
     }
   }
@@ -41,17 +41,20 @@ public final class Main implements BookPanel.Dialogs {
   private static void showRecoveryLink(String link) {
     Runnable dialog =
         () -> {
-          JTextArea text = new JTextArea(link, 4, 40);
-          text.setLineWrap(true);
+          JTextArea text = new JTextArea(link);
+          text.setFont(new Font(Font.MONOSPACED, Font.PLAIN, 20));
           text.setEditable(false);
           Object[] message = {
-            "Alice needs this link if she loses her device. Keep the link on paper.", text
+            "Alice needs this link if she loses her device. Copy the link onto paper.",
+            text,
+            "The link has only letters and the digits 2 to 7, and never 0, 1, 8 or 9.",
+            "Spaces, line breaks and capital letters make no difference."
           };
           int answer =
               JOptionPane.showConfirmDialog(
                   null, message, "Recovery link", JOptionPane.OK_CANCEL_OPTION);
           if (answer != JOptionPane.OK_OPTION) {
-            throw new IllegalStateException(
+            throw new RefusalException(
                 "The recovery link was not saved. Start again for a new link.");
           }
         };

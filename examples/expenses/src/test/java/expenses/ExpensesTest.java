@@ -3,8 +3,14 @@ package expenses;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.*;
 
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.NotAllowedException;
 import java.awt.EventQueue;
@@ -17,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -60,7 +67,7 @@ class ExpensesTest implements BookPanel.Dialogs {
   void approval_needsAnAdmin_andCoversOnlyTheSeenVersion() {
     joinAndAddBalls();
     selectAndClick(bob, bob.approve);
-    awaitText(bob.error, "admin");
+    awaitText(bob.error, "Only the treasurer can approve an expense. Ask");
     selectAndClick(alice, alice.approve);
     awaitBoth("[Balls, Bob, 12.50, , Approved]");
 
@@ -95,13 +102,17 @@ class ExpensesTest implements BookPanel.Dialogs {
     click(bob.offline);
 
     for (BookPanel panel : List.of(alice, bob)) {
-      select(panel);
+      awaitChoices(
+          panel,
+          "Alice's amount: 15.00",
+          "Alice's title: Blue balls",
+          "Bob's amount: 14.00",
+          "Bob's title: Red balls");
       awaitEquals("Conflict", () -> panel.table.getValueAt(0, 4));
-      assertEquals(4, get(panel.choices::getComponentCount));
       assertFalse(get(panel.approve::isEnabled));
     }
-    choose(alice, "Keep amount: 14.00");
-    choose(bob, "Keep title: Blue balls");
+    choose(alice, "Keep Bob's amount: 14.00");
+    choose(bob, "Keep Alice's title: Blue balls");
 
     awaitBoth("[Blue balls, Bob, 14.00, , Open]");
     awaitText(bob.status, "All saved");
@@ -114,11 +125,109 @@ class ExpensesTest implements BookPanel.Dialogs {
   }
 
   @Test
+  void conflict_overwrittenValuesAndReceipts_namesTheAuthorOfEachCurrentValue() throws IOException {
+    joinAndAddBalls();
+    goOffline(bob);
+    change(alice, "Balls", "14");
+    change(alice, "Balls", "15");
+    change(bob, "Balls", "15");
+    change(bob, "Balls", "14");
+    for (BookPanel panel : List.of(alice, bob)) {
+      chosenFile = folder.resolve("receipt.png");
+      int width = panel == alice ? 1 : 2;
+      ImageIO.write(
+          new BufferedImage(width, 1, BufferedImage.TYPE_INT_RGB), "png", chosenFile.toFile());
+      selectAndClick(panel, panel.attach);
+      awaitEquals("yes", () -> panel.table.getValueAt(0, 3));
+    }
+    click(bob.offline);
+
+    for (BookPanel panel : List.of(alice, bob)) {
+      awaitChoices(
+          panel,
+          "Alice's amount: 15.00",
+          "Alice's receipt",
+          "Bob's amount: 14.00",
+          "Bob's receipt");
+    }
+
+    goOffline(bob);
+    choose(alice, "Keep Alice's amount: 15.00");
+    choose(bob, "Keep Bob's amount: 14.00");
+    awaitChoices(alice, "Alice's receipt", "Bob's receipt");
+    awaitChoices(bob, "Alice's receipt", "Bob's receipt");
+    click(bob.offline);
+    awaitChoices(
+        alice, "Alice's amount: 15.00", "Alice's receipt", "Bob's amount: 14.00", "Bob's receipt");
+  }
+
+  @Test
+  void recoveryLink_copiedInGroups_makesANewDeviceAnOwner() {
+    joinAndAddBalls();
+    String paper = recoveryLinks.get(0);
+    assertTrue(paper.matches("pleach:(\n[a-z2-7]{1,4}( [a-z2-7]{1,4}){0,6})+"), paper);
+
+    try (Pleach replacement = Pleach.open(folder.resolve("new"), options -> options.listen())) {
+      Database recovered = replacement.join(paper.toUpperCase(Locale.ROOT));
+      replacement.join(club().invite()); // The recovery link lacks the address of the host.
+
+      awaitEquals(Optional.of(Role.OWNER), () -> recovered.members().self().flatMap(Member::role));
+    }
+  }
+
+  @Test
+  void schemaRoleAndRemoval_areExplainedWithARemedy() {
+    joinAndAddBalls();
+    club()
+        .collection("expenses")
+        .setSchema(Document.parse("{\"properties\": {\"title\": {\"maxLength\": 9}}}"));
+    type(alice, "A very long title", "1");
+    click(alice.add);
+    awaitText(alice.error, "The book does not accept these values");
+
+    club().members().grant("Bob", Role.READ, List.of());
+    Database ofBob = devices.bob().findDatabase("club").orElseThrow();
+    awaitEquals(Optional.of(Role.READ), () -> ofBob.members().self().flatMap(Member::role));
+    select(bob);
+    type(bob, "Net", "40");
+    for (JButton button : List.of(bob.add, bob.change, bob.approve, bob.undo)) {
+      click(button);
+      awaitText(bob.error, "You can only read the book. Ask the treasurer");
+    }
+
+    club().members().revoke("Bob");
+    awaitText(bob.status, "removed from the club. Ask the treasurer for a new invite");
+    assertFalse(get(bob.add::isEnabled));
+    selectAndClick(bob, bob.change);
+    awaitText(bob.error, "removed from the club");
+    join(inviteToAnotherClub());
+    awaitText(bob.error, "This invite is for another club");
+    inviteBob();
+    click(bob.add);
+    awaitBoth("[Balls, Bob, 12.50, , Open]", "[Net, Bob, 40.00, , Open]");
+  }
+
+  @Test
+  void open_folderOrPortInUse_isExplained() {
+    Exception twice =
+        assertThrows(RuntimeException.class, () -> Devices.open(folder, port, link -> {}));
+    assertTrue(Messages.describe(twice).contains("already running"), twice::toString);
+
+    Path other = folder.resolve("other");
+    Exception taken =
+        assertThrows(RuntimeException.class, () -> Devices.open(other, port, link -> {}));
+    assertTrue(Messages.describe(taken).contains("-Dport="), taken::toString);
+  }
+
+  @Test
   void receiptAndOfflineEdit_surviveARestart() throws IOException {
     joinAndAddBalls();
     chosenFile = Files.writeString(folder.resolve("receipt.png"), "no image");
     selectAndClick(bob, bob.attach);
     awaitText(bob.error, "JPEG or PNG");
+    Files.delete(chosenFile);
+    click(bob.attach);
+    awaitText(bob.error, "The file cannot be read");
     BufferedImage photo = new BufferedImage(4, 4, BufferedImage.TYPE_INT_RGB);
     photo.setRGB(0, 0, 0xFF123456);
     ImageIO.write(photo, "png", chosenFile.toFile());
@@ -136,6 +245,11 @@ class ExpensesTest implements BookPanel.Dialogs {
     awaitBoth("[Balls, Bob, 12.50, yes, Approved]", "[Net, Bob, 40.00, , Open]");
     assertEquals(1, recoveryLinks.size());
     goOffline(bob);
+    goOffline(alice);
+    selectAndClick(alice, alice.showReceipt);
+    awaitText(alice.error, "The receipt has not reached this device");
+    click(alice.offline);
+    awaitText(alice.status, "All saved");
     selectAndClick(alice, alice.showReceipt);
     awaitEquals(List.of(0xFF123456), () -> List.copyOf(shownPixels));
   }
@@ -143,10 +257,16 @@ class ExpensesTest implements BookPanel.Dialogs {
   @Test
   void wrongInput_isExplained_andMarkupStaysText() {
     join("hello");
-    awaitText(bob.error, "invite");
+    awaitText(bob.error, "incomplete or mistyped");
+    join(recoveryLinks.get(0));
+    awaitText(bob.error, "the treasurer's recovery link");
+    join(club().invite().link());
+    awaitText(bob.error, "no invite to a club");
+    join(club().members().invite(InviteTerms.of(Role.WRITE)).link().replace(":a", ":0"));
+    awaitText(bob.error, "the digits 2 to 7");
     join(devices.alice().database("public").invite().link());
     awaitText(bob.error, "no invite to a club");
-    join(devices.alice().privateDatabase("another club").invite().link());
+    join(inviteToAnotherClub());
     awaitText(bob.status, "Joining");
     inviteBob();
     click(alice.add);
@@ -172,7 +292,7 @@ class ExpensesTest implements BookPanel.Dialogs {
     select(bob);
     assertEquals("Coffee", get(bob.title::getText));
     click(bob.change);
-    awaitText(bob.error, "creator");
+    awaitText(bob.error, "Only the member who paid and the treasurer can change");
   }
 
   @Override
@@ -191,7 +311,17 @@ class ExpensesTest implements BookPanel.Dialogs {
     bob = get(() -> new BookPanel("Bob", new ExpenseBook(devices.bob()), this));
   }
 
+  private Database club() {
+    return devices.alice().findDatabase("club").orElseThrow();
+  }
+
+  private String inviteToAnotherClub() {
+    Database other = devices.alice().privateDatabase("another club");
+    return other.members().invite(InviteTerms.of(Role.WRITE)).link();
+  }
+
   private void inviteBob() {
+    run(() -> alice.link.setText(""));
     click(alice.invite);
     awaitText(alice.link, "pleach:");
     join(get(alice.link::getText));
@@ -236,6 +366,17 @@ class ExpensesTest implements BookPanel.Dialogs {
   private static void selectAndClick(BookPanel panel, JButton button) {
     select(panel);
     click(button);
+  }
+
+  private static void awaitChoices(BookPanel panel, String... sortedLabels) {
+    select(panel);
+    awaitEquals(
+        Stream.of(sortedLabels).map(label -> "Keep " + label).toList(),
+        () ->
+            Stream.of(panel.choices.getComponents())
+                .map(button -> ((JButton) button).getText())
+                .sorted()
+                .toList());
   }
 
   private static void choose(BookPanel panel, String label) {
