@@ -97,8 +97,9 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--join",
       paramLabel = "LINK",
+      arity = "1..*",
       description = "With --web: runs one node that joins the list of this invite.")
-  private @Nullable String join;
+  private @Nullable List<String> join;
 
   @Option(
       names = "--host",
@@ -159,7 +160,7 @@ public final class DemoCommand implements Callable<Integer> {
       if (join == null) {
         demo.startTwo(kind, signals);
       } else {
-        Invite invite = Invite.parse(join);
+        Invite invite = Invite.parse(String.join("", join));
         System.err.println("joining the list; this may take a moment");
         demo.join("guest", invite);
       }

@@ -129,6 +129,7 @@ class JoinCommandTest {
     for (List<String> command :
         List.of(
             List.of("join", "--data", data),
+            List.of("demo", "--web", "--data", data, "--join"),
             List.of("client", "--http", alice.http(), "database", "join"))) {
       List<String> words = new ArrayList<>(command);
       words.addAll(List.of(wrong.replaceAll("....", "$0 ").split(" ")));
