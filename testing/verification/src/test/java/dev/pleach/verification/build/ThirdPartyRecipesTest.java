@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * an unknown test name, so an outdated row would let a changed recipe pass without its test.
  */
 class ThirdPartyRecipesTest {
-  private static final Pattern ROW = Pattern.compile("(?m)^\\| `(\\w+Test)` \\| .*?]\\((.+?)\\)");
+  private static final Pattern ROW = Pattern.compile("(?m)^\\| `(\\w+Test)` \\| .*?]\\((.+?)[#)]");
 
   @Test
   void listedPaths_exist() throws IOException {
