@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Consumer;
 
 /**
  * Provides what all applications have: a status bar, a list of problems, and photos. Each start of
@@ -23,6 +24,9 @@ abstract class App {
   /** The problems that the user has not read yet. */
   final Queue<Problem> problems = new ArrayDeque<>();
 
+  /** Receives each problem at the moment of its report, after {@link #problems} has the problem. */
+  Consumer<Problem> problemListener = problem -> {};
+
   private Optional<Database> database = Optional.empty();
   private Optional<SyncState> statusBar = Optional.empty();
 
@@ -32,6 +36,7 @@ abstract class App {
         problem -> {
           if (problem.kind() != Problem.Kind.DIAL_FAILED) {
             problems.add(problem);
+            problemListener.accept(problem);
           }
         });
   }

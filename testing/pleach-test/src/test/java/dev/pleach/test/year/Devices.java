@@ -4,11 +4,13 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Problem;
 import dev.pleach.test.TestDevice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,14 +26,21 @@ final class Devices<A extends App> {
   private final World world;
   private final List<Device<A>> inUse = new ArrayList<>();
   private final Consumer<Device<A>> afterStart;
+  private final BiConsumer<Device<A>, Problem> onProblem;
   private Duration suspended = Duration.ZERO;
   private int installed;
   private int starts;
 
-  /** Creates an empty set. The listener runs after each start of a crashed or stopped device. */
-  Devices(World world, Consumer<Device<A>> afterStart) {
+  /**
+   * Creates an empty set.
+   *
+   * @param afterStart runs after each start of a crashed or stopped device
+   * @param onProblem runs at the moment at which a device reports a problem
+   */
+  Devices(World world, Consumer<Device<A>> afterStart, BiConsumer<Device<A>, Problem> onProblem) {
     this.world = world;
     this.afterStart = afterStart;
+    this.onProblem = onProblem;
   }
 
   /** Adds a device without any connection. */
@@ -55,6 +64,7 @@ final class Devices<A extends App> {
           }
           starts++;
           device.app = application.apply(pleach);
+          device.app.problemListener = problem -> onProblem.accept(device, problem);
         });
     inUse.add(device);
     return device;

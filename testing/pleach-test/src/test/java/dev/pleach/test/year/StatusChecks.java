@@ -167,6 +167,19 @@ final class StatusChecks<A extends App> {
     }
   }
 
+  /**
+   * Accepts the report of a split if the screens show half a transaction at the moment of the
+   * report. The missing part can arrive before the user {@linkplain #readProblems reads} the
+   * report.
+   */
+  void confirmSplit(Device<A> device, Problem problem) {
+    if (problem.kind() == Problem.Kind.TRANSACTION_SPLIT
+        && devices.isReady(device)
+        && data.acceptSplitReport(device)) {
+      device.app.problems.remove(problem);
+    }
+  }
+
   /** The screens of a device that is not running cannot refute the report. */
   private boolean isCausedBySplit(Device<A> device, Problem problem) {
     return problem.kind() == Problem.Kind.TRANSACTION_SPLIT

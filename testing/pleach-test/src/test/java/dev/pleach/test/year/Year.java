@@ -1,5 +1,6 @@
 package dev.pleach.test.year;
 
+import dev.pleach.replica.Problem;
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ abstract class Year<A extends App> implements Screens<A> {
     this.world = world;
     ledger = world.ledger;
     findings = world.findings;
-    devices = new Devices<>(world, this::resolveInterruptedWrite);
+    devices = new Devices<>(world, this::resolveInterruptedWrite, this::onProblem);
     data = new DataChecks<>(world, this);
     status = new StatusChecks<>(world, devices, data);
     diagnoses = new DiagnosisChecks<>(world, devices);
@@ -80,6 +81,10 @@ abstract class Year<A extends App> implements Screens<A> {
     devices.all().forEach(device -> device.lastDayAway = -1);
     devices.startCrashed();
     finish();
+  }
+
+  private void onProblem(Device<A> device, Problem problem) {
+    status.confirmSplit(device, problem);
   }
 
   /** Records and makes one write of a user, and returns true if the call has returned. */
