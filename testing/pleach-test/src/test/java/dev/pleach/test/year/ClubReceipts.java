@@ -3,7 +3,9 @@ package dev.pleach.test.year;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.test.TestDevice;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -45,6 +47,9 @@ final class ClubReceipts {
   /** The receipts that had a copy at the last inspection. */
   private final List<Receipt> receipts = new ArrayList<>();
 
+  /** The receipts whose only holder was just reset or restored, each with the resulting finding. */
+  private final Map<Receipt, Finding> possibleLosses = new LinkedHashMap<>();
+
   private int added;
 
   ClubReceipts(Findings findings, Devices<ClubApp> devices) {
@@ -59,6 +64,7 @@ final class ClubReceipts {
 
   /** Looks at all disks, and reports the receipts whose last copy has vanished. */
   void inspect() {
+    resolveLosses();
     List<TestDevice> disks = devices.all().stream().map(device -> device.simulated).toList();
     for (Receipt receipt : List.copyOf(receipts)) {
       List<TestDevice> holders = disks.stream().filter(disk -> stores(disk, receipt)).toList();
@@ -69,6 +75,21 @@ final class ClubReceipts {
       receipt.wasOffered |= !holders.containsAll(receipt.holders);
       receipt.holders = holders;
     }
+  }
+
+  /** Reports the receipts that are lost with a device, unless a restored backup has a copy. */
+  void resolveLosses() {
+    List<TestDevice> disks = devices.all().stream().map(device -> device.simulated).toList();
+    possibleLosses.forEach(
+        (receipt, finding) -> {
+          receipt.holders = disks.stream().filter(disk -> stores(disk, receipt)).toList();
+          if (receipt.holders.isEmpty()) {
+            findings.add(finding);
+          } else {
+            receipts.add(receipt);
+          }
+        });
+    possibleLosses.clear();
   }
 
   private static boolean stores(TestDevice disk, Receipt receipt) {
@@ -106,20 +127,23 @@ final class ClubReceipts {
     for (Receipt receipt : List.copyOf(receipts)) {
       if (receipt.holders.equals(List.of(device.simulated)) && !receipt.isHosted) {
         receipts.remove(receipt);
-        if (isSaved && receipt.author.equals(device) && !receipt.hasLostHolder) {
-          findings.add(
-              Symptom.SAVED_WORK_LOST,
-              receipt,
-              "a peer has deleted its copy of the photo of " + device);
-        } else {
-          findings.add(Symptom.UNSAVED_WORK_LOST, device, "the only copy of " + receipt);
-        }
+        receipt.holders = List.of();
+        possibleLosses.put(receipt, describeLoss(receipt, device, isSaved));
       } else if (receipt.holders.contains(device.simulated)) {
         receipt.hasLostHolder = true;
         receipt.holders =
             receipt.holders.stream().filter(one -> !one.equals(device.simulated)).toList();
       }
     }
+  }
+
+  private static Finding describeLoss(Receipt receipt, Device<ClubApp> device, boolean isSaved) {
+    return isSaved && receipt.author.equals(device) && !receipt.hasLostHolder
+        ? new Finding(
+            Symptom.SAVED_WORK_LOST,
+            receipt.toString(),
+            "a peer has deleted its copy of the photo of " + device)
+        : new Finding(Symptom.UNSAVED_WORK_LOST, device.toString(), "the only copy of " + receipt);
   }
 
   /** Records that a device has had time to upload its receipts to the host. */

@@ -53,6 +53,7 @@ class ClubYear extends Year<ClubApp> {
 
   @Override
   void spendDay() {
+    receipts.resolveLosses();
     host.ifPresent(one -> one.simulated.start());
     // The devices run for four hours a day, so Pleach collects unused receipts after six days.
     devices.suspendUntil(15);
