@@ -181,6 +181,65 @@ class ReceiptsTest extends AlbumFixture {
     assertThat(reasons(bob)).containsExactly(RemovalReason.NO_ACCESS);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logout_anotherWriterWaitsForTheOwner_completes(boolean hasWriterSignedOut) {
+    DatabaseId id = create(true);
+    add("cat", invite(Role.WRITE), options -> {});
+    TestDevice bob = addWriterOfNotesThatTheOwnerEvicts();
+    if (hasWriterSignedOut) {
+      signOut(bob);
+      assertThat(bob.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isFalse();
+    } else {
+      assertThat(database(bob).evictCollection("notes", UnsentChanges.KEEP)).isFalse();
+    }
+    TestDevice tablet = add("tablet", invite(Role.WRITE), options -> {});
+    network.pass(TIMEOUT);
+    assertThat(notes(tablet).countDocuments()).isEqualTo(2);
+    signOut(tablet);
+
+    assertThat(tablet.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isTrue();
+
+    assertThat(reasons(bob)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logout_ownerHasEvictedAnEditedCollection_needsAStoragePeerOrTheOwner(boolean namesPeer) {
+    DatabaseId id = create(true);
+    TestDevice cat = add("cat", invite(Role.WRITE), options -> {});
+    TestDevice bob = addWriterOfNotesThatTheOwnerEvicts();
+    signOut(bob);
+
+    assertThat(bob.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isFalse();
+    network.pass(TIMEOUT);
+    assertThat(reasons(bob)).containsExactly(RemovalReason.STORAGE_PEER_NEEDED);
+
+    if (namesPeer) {
+      bob.pleach().setStoragePeers(Set.of(cat.peerId()));
+    } else {
+      database(ann).createCollection("notes");
+    }
+    network.pass(Duration.ofMinutes(10));
+    assertThat(reasons(bob)).isEmpty();
+    assertThat(notes(cat).findById("bob")).isPresent();
+  }
+
+  private TestDevice addWriterOfNotesThatTheOwnerEvicts() {
+    TestDevice bob = add("bob", invite(Role.WRITE), options -> {});
+    notes(bob).insertOne(Document.of("_id", "bob"));
+    network.settle();
+    assertThat(database(ann).evictCollection("notes", UnsentChanges.KEEP)).isTrue();
+    network.settle();
+    return bob;
+  }
+
+  private static void signOut(TestDevice device) {
+    device.pleach().sync(TIMEOUT);
+    database(device).members().signOut();
+    device.pleach().sync(TIMEOUT);
+  }
+
   @Test
   void deleteDatabase_removedDevice_namesTheRemoval() {
     DatabaseId id = create(true);

@@ -215,6 +215,7 @@ public final class DeferredLeaves
                     .removalReason(
                         scope,
                         request.handOver.filter(AttachmentHandOver::lacksReceipts).isPresent(),
+                        request.acceptance.filter(Acceptance.Request::needsStoragePeer).isPresent(),
                         hasStorage));
           }
         });
@@ -376,7 +377,16 @@ public final class DeferredLeaves
   private void askPeers(ScopeId scope, Request request) {
     stopAsking(request);
     request.acceptance =
-        Optional.of(state.request(scope, acceptance -> onAccepted(scope, request, acceptance)));
+        Optional.of(
+            state.request(
+                scope,
+                () -> lacksOnlyCopies(scope),
+                acceptance -> onAccepted(scope, request, acceptance)));
+  }
+
+  private CompletionStage<Boolean> lacksOnlyCopies(ScopeId scope) {
+    return changes.isUnchanged(
+        scope, NEVER, document -> state.policy().mayBeOnlyCopy(scope, document));
   }
 
   private static void stopAsking(Request request) {

@@ -13,10 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Asks the peers that count to keep the data of one scope. Must be used only on the engine thread.
+ * Asks the peers that count to keep the data of one scope. A peer that may not take an only copy is
+ * asked for a promise only if the scope has no such copy. The promise would otherwise be useless,
+ * but would still restrict the deletions of that peer. Must be used only on the engine thread.
  */
 final class DeletionRequest implements Acceptance.Request {
   /** The longest time for which a call waits for connected peers before it defers the deletion. */
@@ -25,9 +28,15 @@ final class DeletionRequest implements Acceptance.Request {
   private final ScopeId scope;
   private final DeletionPolicy policy;
   private final Function<Acceptance, CompletionStage<?>> listener;
+  private final Supplier<CompletionStage<Boolean>> lacksOnlyCopies;
   private final Inquiries.Inquiry inquiry;
+
+  /** Asks the remaining peers without KEEP. Each answer repeats the search for only copies. */
+  private final Inquiries.Inquiry withoutPromise;
+
   private final Set<PeerId> awaited;
   private final CompletableFuture<Void> answered = new CompletableFuture<>();
+  private boolean mayHaveOnlyCopies = true;
 
   DeletionRequest(
       ScopeId scope,
@@ -35,20 +44,41 @@ final class DeletionRequest implements Acceptance.Request {
       PeerLinks links,
       Inquiries inquiries,
       DeletionPolicy policy,
+      Supplier<CompletionStage<Boolean>> lacksOnlyCopies,
       Function<Acceptance, CompletionStage<?>> listener) {
     this.scope = scope;
     this.policy = policy;
+    this.lacksOnlyCopies = lacksOnlyCopies;
     this.listener = listener;
     Predicate<PeerId> counts = peer -> policy.counts(peer, scope);
     awaited = links.peersSharing(scope).stream().filter(counts).collect(Collectors.toSet());
-    inquiry = inquiries.start(scope, Set.of(Flag.KEEP), counts, this::onAnswer);
+    Predicate<PeerId> suffices =
+        peer -> !mayHaveOnlyCopies || policy.countsForOnlyCopy(peer, scope);
+    inquiry = inquiries.start(scope, Set.of(Flag.KEEP), counts.and(suffices), this::onAnswer);
+    withoutPromise =
+        inquiries.start(scope, Set.of(), counts.and(suffices.negate()), this::searchOnlyCopies);
     inquiry.askAll();
+    withoutPromise.askAll();
     if (awaited.isEmpty()) {
       answered.complete(null);
     } else {
       Scheduler.Cancellation timer = scheduler.runAfter(WAIT_MAX, () -> answered.complete(null));
       var unused = answered.thenRun(timer::cancel);
     }
+  }
+
+  private void searchOnlyCopies(Answer answer) {
+    lacksOnlyCopies
+        .get()
+        .whenComplete(
+            (hasNone, failure) -> {
+              if (failure != null || !hasNone) {
+                onFinished(answer.peer());
+              } else if (mayHaveOnlyCopies) {
+                mayHaveOnlyCopies = false;
+                inquiry.askAll();
+              }
+            });
   }
 
   private void onAnswer(Answer answer) {
@@ -78,6 +108,7 @@ final class DeletionRequest implements Acceptance.Request {
   @Override
   public void close() {
     inquiry.close();
+    withoutPromise.close();
     answered.complete(null);
   }
 }

@@ -22,25 +22,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Asks the members to keep the data of one scope after this device has signed out, or has lost its
  * access to the scope. The members no longer sync the scope with this device, so the request names
- * the heads of each document. Must be used only on the engine thread.
+ * the heads of each document. Like a {@link DeletionRequest}, the request asks no peer whose
+ * promise would be useless. Must be used only on the engine thread.
  */
 final class SignedOutRequest implements Acceptance.Request {
   private static final int DOCUMENTS_PER_PAGE = 256;
 
   private final ScopeId scope;
   private final LocalStore local;
+  private final PeerLinks links;
   private final Questions questions;
   private final DeletionPolicy policy;
+  private final Supplier<CompletionStage<Boolean>> lacksOnlyCopies;
   private final Function<Acceptance, CompletionStage<?>> listener;
   private final Inquiries.Inquiry inquiry;
   private final Set<PeerId> awaited;
   private final Set<PeerId> running = new HashSet<>();
   private final CompletableFuture<Void> answered = new CompletableFuture<>();
+
+  /** The peers that were last omitted because they may not take an only copy. */
+  private final Set<PeerId> omitted = new HashSet<>();
+
+  /** The peers whose last answer has said that they keep the scope. */
+  private final Set<PeerId> keepers = new HashSet<>();
+
   private boolean isClosed;
 
   /**
@@ -59,11 +70,14 @@ final class SignedOutRequest implements Acceptance.Request {
       Questions questions,
       Inquiries inquiries,
       DeletionPolicy policy,
+      Supplier<CompletionStage<Boolean>> lacksOnlyCopies,
       Function<Acceptance, CompletionStage<?>> listener) {
     this.scope = scope;
     this.local = local;
     this.questions = questions;
     this.policy = policy;
+    this.links = links;
+    this.lacksOnlyCopies = lacksOnlyCopies;
     this.listener = listener;
     Predicate<PeerId> counts =
         isMember.and(peer -> links.answersAboutDocuments(peer) && policy.counts(peer, scope));
@@ -84,8 +98,9 @@ final class SignedOutRequest implements Acceptance.Request {
     if (answer.isInSync() && running.add(peer)) {
       long upTo = CommitSequence.read(local.store().indexes()).current();
       var unused =
-          CompletableFuture.completedFuture(new byte[0])
-              .thenCompose(from -> checkHeads(local, scope, from, heads -> askToKeep(peer, heads)))
+          CompletableFuture.completedFuture(peer)
+              .thenCompose(this::isSufficient)
+              .thenCompose(isSufficient -> askIfSufficient(peer, isSufficient))
               .thenCompose(
                   hasAll ->
                       hasAll && !isClosed
@@ -96,6 +111,22 @@ final class SignedOutRequest implements Acceptance.Request {
                           : CompletableFuture.completedFuture(null))
               .whenComplete((done, failure) -> onFinished(peer));
     }
+  }
+
+  private CompletionStage<Boolean> isSufficient(PeerId peer) {
+    return policy.countsForOnlyCopy(peer, scope)
+        ? CompletableFuture.completedFuture(true)
+        : lacksOnlyCopies.get();
+  }
+
+  private CompletableFuture<Boolean> askIfSufficient(PeerId peer, boolean isSufficient) {
+    if (!isSufficient) {
+      keepers.remove(peer);
+      omitted.add(peer);
+      return CompletableFuture.completedFuture(false);
+    }
+    omitted.remove(peer);
+    return checkHeads(local, scope, new byte[0], heads -> askToKeep(peer, heads));
   }
 
   /**
@@ -130,9 +161,15 @@ final class SignedOutRequest implements Acceptance.Request {
     return questions
         .askToKeep(peer, scope, Set.of(), Optional.empty(), DocumentEntries.encodeQuestion(heads))
         .thenApply(
-            answer ->
-                answer.reportsErasedScope()
-                    || (answer.has(Flag.KEEP) && hasAll(answer, heads.size())));
+            answer -> {
+              if (answer.has(Flag.KEEP)) {
+                keepers.add(peer);
+              } else {
+                keepers.remove(peer);
+              }
+              return answer.reportsErasedScope()
+                  || (answer.has(Flag.KEEP) && hasAll(answer, heads.size()));
+            });
   }
 
   /** Returns true if a peer has or has erased each of the heads in a question. */
@@ -153,6 +190,12 @@ final class SignedOutRequest implements Acceptance.Request {
   @Override
   public CompletionStage<Void> answered() {
     return answered;
+  }
+
+  @Override
+  public boolean needsStoragePeer() {
+    return omitted.stream().anyMatch(links::isLinked)
+        && keepers.stream().noneMatch(links::isLinked);
   }
 
   @Override

@@ -242,9 +242,11 @@ public final class SyncDiagnosis {
    * Returns the reason why a scope is still leaving.
    *
    * @param lacksReceipts true if the last attempt has lacked only receipts for attachments
+   * @param needsStoragePeer true if the answers of the peers show that a storage peer is missing
    * @param hasStorage true if a remote storage is working
    */
-  public RemovalReason removalReason(ScopeId scope, boolean lacksReceipts, boolean hasStorage) {
+  public RemovalReason removalReason(
+      ScopeId scope, boolean lacksReceipts, boolean needsStoragePeer, boolean hasStorage) {
     boolean hasAccess = logs.scopeForRequests(scope).equals(scope);
     List<PeerId> peers = links.peersSharing(logs.scopeForRequests(scope));
     boolean isRemoved =
@@ -276,6 +278,9 @@ public final class SyncDiagnosis {
               .isEmpty()
           ? RemovalReason.NO_PEER
           : RemovalReason.NOT_ACCEPTED;
+    }
+    if (needsStoragePeer) {
+      return RemovalReason.STORAGE_PEER_NEEDED;
     }
     if (lacksReceipts) {
       return RemovalReason.ATTACHMENTS_NOT_ACCEPTED;

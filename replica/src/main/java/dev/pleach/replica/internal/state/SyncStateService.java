@@ -327,12 +327,17 @@ public final class SyncStateService {
   /**
    * Asks the peers to keep a scope. The stage of the listener completes when the listener has
    * acted.
+   *
+   * @param lacksOnlyCopies searches the scope, and completes with true if no document may exist
+   *     only on this device
    */
   public Acceptance.Request request(
-      ScopeId scope, Function<Acceptance, CompletionStage<?>> listener) {
+      ScopeId scope,
+      Supplier<CompletionStage<Boolean>> lacksOnlyCopies,
+      Function<Acceptance, CompletionStage<?>> listener) {
     ScopeId shared = logs.scopeForRequests(scope);
     return shared.equals(scope)
-        ? new DeletionRequest(scope, executor, links, inquiries, policy, listener)
+        ? new DeletionRequest(scope, executor, links, inquiries, policy, lacksOnlyCopies, listener)
         : new SignedOutRequest(
             scope,
             shared,
@@ -343,6 +348,7 @@ public final class SyncStateService {
             questions,
             inquiries,
             policy,
+            lacksOnlyCopies,
             listener);
   }
 

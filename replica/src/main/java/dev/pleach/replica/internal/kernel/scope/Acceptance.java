@@ -22,6 +22,15 @@ public record Acceptance(PeerId peer, long upTo, boolean coversOnlyCopies) {
      */
     CompletionStage<Void> answered();
 
+    /**
+     * Returns true if the answers show that no connected peer both keeps the scope and may take an
+     * only copy. Only a device without access needs the answers, because that device cannot see
+     * which peers sync the scope.
+     */
+    default boolean needsStoragePeer() {
+      return false;
+    }
+
     void close();
   }
 }
