@@ -225,6 +225,37 @@ class ReceiptsTest extends AlbumFixture {
     assertThat(notes(cat).findById("bob")).isPresent();
   }
 
+  @Test
+  void evict_slowLinkToAnOrdinaryMember_completesInTheCall() {
+    create(true);
+    add("cat", invite(Role.WRITE), options -> {});
+    TestDevice bob = add("bob", invite(Role.WRITE), options -> {});
+    ann.stop();
+    network.settle();
+    network.setFrameDelay(Duration.ofSeconds(2), Duration.ofSeconds(2));
+
+    assertThat(database(bob).evictCollection("notes", UnsentChanges.KEEP)).isTrue();
+  }
+
+  @Test
+  void logout_ownerHasNoRoomAndAMemberIsConnected_alwaysNamesTheAttachments() throws IOException {
+    DatabaseId id = create(true);
+    add("next", ownInvite(), options -> options.roomForAttachments(() -> false));
+    add("cat", invite(Role.WRITE), options -> {});
+    TestDevice bob = add("bob", invite(Role.WRITE), options -> {});
+    ann.stop();
+    addPhotos(bob, 2);
+    network.settle();
+    signOut(bob);
+
+    assertThat(bob.pleach().deleteDatabase(id, UnsentChanges.KEEP)).isFalse();
+
+    for (int step = 0; step < 1_000; step++) {
+      network.pass(Duration.ofMillis(5));
+      assertThat(reasons(bob)).containsExactly(RemovalReason.ATTACHMENTS_NOT_ACCEPTED);
+    }
+  }
+
   private TestDevice addWriterOfNotesThatTheOwnerEvicts() {
     TestDevice bob = add("bob", invite(Role.WRITE), options -> {});
     notes(bob).insertOne(Document.of("_id", "bob"));

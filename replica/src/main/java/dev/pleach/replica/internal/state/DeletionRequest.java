@@ -56,9 +56,13 @@ final class DeletionRequest implements Acceptance.Request {
         peer -> !mayHaveOnlyCopies || policy.countsForOnlyCopy(peer, scope);
     inquiry = inquiries.start(scope, Set.of(Flag.KEEP), counts.and(suffices), this::onAnswer);
     withoutPromise =
-        inquiries.start(scope, Set.of(), counts.and(suffices.negate()), this::searchOnlyCopies);
+        inquiries.start(
+            scope, Set.of(), counts.and(suffices.negate()), this::onAnswerWithoutPromise);
     inquiry.askAll();
     withoutPromise.askAll();
+    if (!awaited.stream().allMatch(suffices)) {
+      var unused = askAllUnlessOnlyCopies(); // Waiting for an answer would add a round trip.
+    }
     if (awaited.isEmpty()) {
       answered.complete(null);
     } else {
@@ -67,16 +71,26 @@ final class DeletionRequest implements Acceptance.Request {
     }
   }
 
-  private void searchOnlyCopies(Answer answer) {
-    lacksOnlyCopies
+  /** Completes with true if the scope has no only copy, so that all peers are asked. */
+  private CompletionStage<Boolean> askAllUnlessOnlyCopies() {
+    return lacksOnlyCopies
         .get()
-        .whenComplete(
-            (hasNone, failure) -> {
-              if (failure != null || !hasNone) {
-                onFinished(answer.peer());
-              } else if (mayHaveOnlyCopies) {
+        .thenApply(
+            hasNone -> {
+              if (hasNone && mayHaveOnlyCopies) {
                 mayHaveOnlyCopies = false;
                 inquiry.askAll();
+              }
+              return hasNone;
+            });
+  }
+
+  private void onAnswerWithoutPromise(Answer answer) {
+    askAllUnlessOnlyCopies()
+        .whenComplete(
+            (isAsked, failure) -> {
+              if (failure != null || !isAsked) {
+                onFinished(answer.peer());
               }
             });
   }

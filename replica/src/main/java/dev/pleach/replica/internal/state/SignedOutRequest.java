@@ -194,7 +194,8 @@ final class SignedOutRequest implements Acceptance.Request {
 
   @Override
   public boolean needsStoragePeer() {
-    return omitted.stream().anyMatch(links::isLinked)
+    return answered.isDone()
+        && omitted.stream().anyMatch(links::isLinked)
         && keepers.stream().noneMatch(links::isLinked);
   }
 
