@@ -13,7 +13,7 @@ public enum SyncReason {
   INVITE_USED("The invite was already used or revoked. Ask for a new invite."),
   /** No member has accepted this device yet. */
   NOT_A_MEMBER(
-      "No member has accepted this device yet. Join with an invite, and connect to a member."),
+      "No member has accepted this device yet. Connect to a member, or start a member's device that uses the same sync folder. Without an invite, join with one first."),
   /** This device has writes that a change of its role has revoked. */
   WRITES_REVOKED(
       "Some writes of this device have no effect. Export the writes, or ask an admin for write access."),
@@ -21,7 +21,7 @@ public enum SyncReason {
   OFFLINE("This device is set to offline. Set the device online to sync."),
   /** No connected peer and no working remote storage has the database. */
   NO_ROUTE(
-      "No device with this database is reachable. Check the network, or start another device. Devices in different networks need a relay."),
+      "No device with this database is reachable. Check the network or the sync folder, or start another device. Devices in different networks need a relay."),
   /** A peer refuses the unsent documents or attachments, because of a quota or a failing disk. */
   QUOTA(
       "The quota or disk of a host or another device is full. Give that device more space, or ask its operator. Erasing or purging data also frees quota."),

@@ -142,6 +142,23 @@ class StartAfterJoinTest {
   }
 
   @Test
+  void join_folderLacksTheDatabase_showsAReasonUntilTheFolderArrives() {
+    String address = "folder:/cloud/notes";
+    CloudFolder drive = network.cloudFolder(address);
+    TestDevice bob = install("bob");
+    network.disconnectAll();
+    drive.setOnline(bob, false);
+    network.devices().forEach(device -> device.onStart(pleach -> pleach.syncThrough(address)));
+    app.onJoinClicked(invite());
+    assertWaits(SyncReason.NO_ROUTE);
+
+    drive.setOnline(bob, true);
+
+    assertShowsTheSharedNotes();
+    assertThat(app.screen().reason).isEmpty();
+  }
+
+  @Test
   void start_afterARemoval_showsTheNotesAndTheReason() {
     TestDevice bob = install("bob");
     app.onJoinClicked(invite());

@@ -85,6 +85,11 @@ final class MemberLogStatus
   }
 
   /** Returns the keys that this device should have for a scope, but lacks. */
+  /** Returns true if a scope is a member log of which no entry has arrived since the join. */
+  boolean isEmptyLog(ScopeId scope) {
+    return asLog(scope).filter(log -> log.log().heads().isEmpty()).isPresent();
+  }
+
   private static List<Integer> missingKeys(LocalMemberLog log, ScopeId scope) {
     boolean mayRead =
         log.role().filter(Role::mayRead).isPresent()

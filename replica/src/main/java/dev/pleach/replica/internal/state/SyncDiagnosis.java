@@ -333,9 +333,13 @@ public final class SyncDiagnosis {
   }
 
   private Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {
-    if (!hasStorage
-        && all.stream()
-            .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded))) {
+    boolean lacksPeer =
+        all.stream()
+            .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded));
+    if (lacksPeer && hasStorage && all.stream().anyMatch(logs::isEmptyLog)) {
+      return Optional.of(SyncReason.NO_ROUTE); // The storage has not delivered the database.
+    }
+    if (lacksPeer && !hasStorage) {
       if (!pools.isOnline()) {
         return Optional.of(SyncReason.OFFLINE);
       }
