@@ -16,6 +16,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.replica.NotAllowedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +41,7 @@ class BinRecipeTest {
     List<DeletedNote> list() {
       List<DeletedNote> bin = new ArrayList<>();
       for (Value id : notes.deletedIds(Filter.all())) {
-        List<Revision> history = notes.history(id);
+        List<Revision> history = notes.history(id).stream().filter(Revision::counts).toList();
         Revision delete = history.get(history.size() - 1);
         String title =
             notes.at(id, delete.parents()).flatMap(note -> note.text("title")).orElse("");
@@ -161,6 +162,29 @@ class BinRecipeTest {
     restore(bob, "Cut the beech hedge");
 
     assertNotesAndEmptyBins(RENAMED_HEDGE, SEEDS);
+  }
+
+  @Test
+  void restore_laterEditsOfARemovedMemberAreRevoked_restoresTheNote() {
+    Database database = bin(alice).database();
+    TestDevice laptop = network.device("laptop");
+    laptop
+        .pleach()
+        .join(database.members().inviteOwnDevice(Optional.empty()).link())
+        .setName("notes");
+    network.settle();
+    network.partition(alice);
+    deleteHedge(alice);
+    database.members().removeDevice(bob.peerId());
+    rename(bob, "First");
+    rename(bob, "Second");
+    network.settle();
+    network.heal();
+    network.settle();
+
+    restore(laptop, "Cut the hedge");
+
+    assertThat(notes(laptop).find().toList()).containsExactly(HEDGE, SEEDS);
   }
 
   @Test
