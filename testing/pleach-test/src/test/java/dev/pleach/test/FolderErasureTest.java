@@ -187,11 +187,37 @@ class FolderErasureTest extends AlbumFixture {
     assertThat(notes(next).countDocuments()).isEqualTo(3);
   }
 
+  @Test
+  void join_writerHasRestartedBeforeTheDeletions_isCompleteWhenTheWriterRuns() {
+    deliverDeletionsAfterTheirReport(
+        () -> {
+          laptop.restart();
+          network.settle();
+        });
+    Invite invite = ownInvite();
+    ann.stop();
+    laptop.stop();
+    TestDevice next = add("next", invite, options -> {});
+    useFolder(next);
+    network.pass(Duration.ofMinutes(20));
+    assertThat(next.pleach().sync(TIMEOUT).unreachable()).as("KF-153").containsKey(ADDRESS);
+
+    laptop.start();
+    network.pass(Duration.ofMinutes(20));
+
+    assertThat(next.pleach().sync(TIMEOUT).unreachable()).doesNotContainKey(ADDRESS);
+    assertThat(notes(next).countDocuments()).isEqualTo(3);
+  }
+
+  private void deliverDeletionsAfterTheirReport() {
+    deliverDeletionsAfterTheirReport(() -> {});
+  }
+
   /**
    * Lets the laptop continue a log that Ann has deleted. Ann reports the deleted objects as
    * missing, and the sync tool of the laptop delivers the report before the deletions.
    */
-  private void deliverDeletionsAfterTheirReport() {
+  private void deliverDeletionsAfterTheirReport(Runnable beforeDeletions) {
     // The laptop would start a new log if its own log contained the erased note.
     notes(ann).insertOne(Document.of("_id", "only in the log of Ann"));
     network.settle();
@@ -210,6 +236,7 @@ class FolderErasureTest extends AlbumFixture {
     deleted.forEach((path, object) -> folder.replace(path, Optional.of(object)));
     laptop.start();
     network.settle();
+    beforeDeletions.run();
     deleted.keySet().forEach(path -> folder.replace(path, Optional.empty()));
     network.settle();
   }
