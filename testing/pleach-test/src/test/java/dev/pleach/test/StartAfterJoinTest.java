@@ -15,6 +15,8 @@ import dev.pleach.simulator.ProcessEndedException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -156,6 +158,23 @@ class StartAfterJoinTest {
 
     assertShowsTheSharedNotes();
     assertThat(app.screen().reason).isEmpty();
+  }
+
+  @Test
+  void join_folderHasTheDatabase_neverReportsNoRoute() {
+    String address = "folder:/cloud/notes";
+    network.cloudFolder(address);
+    TestDevice bob = network.device("bob");
+    network.disconnectAll();
+    network.devices().forEach(device -> device.onStart(pleach -> pleach.syncThrough(address)));
+    String link = invite();
+    network.settle();
+    List<SyncReason> reasons = new ArrayList<>();
+
+    bob.pleach().join(link).watchSyncState(state -> state.reason().ifPresent(reasons::add));
+    network.settle();
+
+    assertThat(reasons).containsOnly(SyncReason.NOT_A_MEMBER);
   }
 
   @Test

@@ -84,12 +84,12 @@ final class MemberLogStatus
     return scopes.logOf(scope).filter(log -> log.name().scope().equals(scope));
   }
 
-  /** Returns the keys that this device should have for a scope, but lacks. */
   /** Returns true if a scope is a member log of which no entry has arrived since the join. */
   boolean isEmptyLog(ScopeId scope) {
     return asLog(scope).filter(log -> log.log().heads().isEmpty()).isPresent();
   }
 
+  /** Returns the keys that this device should have for a scope, but lacks. */
   private static List<Integer> missingKeys(LocalMemberLog log, ScopeId scope) {
     boolean mayRead =
         log.role().filter(Role::mayRead).isPresent()

@@ -336,8 +336,8 @@ public final class SyncDiagnosis {
     boolean lacksPeer =
         all.stream()
             .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded));
-    if (lacksPeer && hasStorage && all.stream().anyMatch(logs::isEmptyLog)) {
-      return Optional.of(SyncReason.NO_ROUTE); // The storage has not delivered the database.
+    if (lacksPeer && hasStorage && all.stream().anyMatch(this::isMissingInStorage)) {
+      return Optional.of(SyncReason.NO_ROUTE);
     }
     if (lacksPeer && !hasStorage) {
       if (!pools.isOnline()) {
@@ -356,6 +356,13 @@ public final class SyncDiagnosis {
         .filter(scope -> !hasStorage || partial.isPartial(scope))
         .flatMap(scope -> scopeReason(scope).stream())
         .min(Comparator.naturalOrder());
+  }
+
+  /** A sync with a storage reads the storage first, and then records an upload, even of nothing. */
+  private boolean isMissingInStorage(ScopeId scope) {
+    return logs.isEmptyLog(scope)
+        && (stored.sentUpTo(scope).isPresent()
+            || stored.writtenToLocalFolderUpTo(scope).isPresent());
   }
 
   private Optional<SyncReason> scopeReason(ScopeId scope) {
