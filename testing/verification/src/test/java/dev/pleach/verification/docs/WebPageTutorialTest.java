@@ -1,5 +1,6 @@
 package dev.pleach.verification.docs;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -31,6 +32,9 @@ class WebPageTutorialTest {
 
   private static final String TITLES =
       "[...document.querySelectorAll('li')].map(item => item.textContent).sort().join()";
+
+  private static final String TYPE_A_NOTE =
+      "document.querySelector('textarea').focus(); document.execCommand('insertText', false, 'typed')";
 
   @TempDir private Path folder;
 
@@ -66,7 +70,24 @@ class WebPageTutorialTest {
 
       ann.await(TITLES, "ann offline,bob offline,online");
       bob.await(TITLES, "ann offline,bob offline,online");
+
+      addEditor();
+      for (BrowserTab tab : List.of(ann, bob)) {
+        tab.awaitValue("document.querySelector('output')?.textContent", "All saved");
+      }
+      ann.run(TYPE_A_NOTE);
+      bob.await("document.querySelector('textarea').value", "typed");
     }
+  }
+
+  /** Vite reloads the pages after each change. */
+  private void addEditor() throws IOException {
+    Files.writeString(
+        folder.resolve("list/index.html"), "<textarea></textarea> <output></output>", APPEND);
+    Files.writeString(
+        folder.resolve("list/src/main.js"),
+        "\n" + CodeBlocks.read(PAGE, "Edit a text, and show the status").get(0),
+        APPEND);
   }
 
   private void createPage(Shell shell, String link) throws IOException {
