@@ -40,8 +40,13 @@ class Antichain<T> {
 
   /** Copies all entries into an empty antichain. */
   final void copyInto(Antichain<T> copy, UnaryOperator<T> copyOf) {
-    for (int i = 0; i < size; i++) {
-      copy.append(op(i), copyOf.apply(content(i)));
+    copy.size = size;
+    copy.firstOp = firstOp;
+    copy.firstContent = size == 0 ? null : copyOf.apply(content(0));
+    if (otherOps.length > 0) {
+      copy.otherOps = otherOps.clone();
+      copy.otherContents = new ArrayList<>(otherContents);
+      copy.otherContents.replaceAll(copyOf);
     }
   }
 
