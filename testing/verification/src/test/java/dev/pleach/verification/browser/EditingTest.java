@@ -168,8 +168,10 @@ class EditingTest {
   @ParameterizedTest
   @ValueSource(strings = {"tiptap", "codeMirror", "quill", "textArea"})
   void caretKeys_remoteEditBeforeSelectionEvent_moveLikeTwin(String kind) throws Exception {
+    // For 200 ms after the focus, ProseMirror undoes a move of the caret to the start.
     List<String> keys =
-        List.of("ArrowLeft", "ArrowLeft", "Shift+ArrowLeft", "End", "Control+ArrowLeft", "Home");
+        List.of(
+            "ArrowLeft", "ArrowLeft", "Shift+ArrowLeft", "End", "Control+ArrowLeft", "Shift+Home");
     openEditor(kind, "null");
     List<String> expected = new ArrayList<>();
     for (String key : keys) {
