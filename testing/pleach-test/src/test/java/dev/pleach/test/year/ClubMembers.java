@@ -144,15 +144,11 @@ final class ClubMembers {
       return false;
     }
     year.meet(devices.all());
-    String situation =
-        host.isEmpty() && !treasurer.copy.evictedCollections.isEmpty()
-            ? "after a sign-out, while no owner or host has all books: "
-            : "after a sign-out: ";
     if (devices.run(device, "deleteDatabase", () -> device.app.deleteLocalData())) {
       year.reportUnlessLate(
           () ->
               device.app.pleach.pendingRemovals().stream()
-                  .map(pending -> situation + pending)
+                  .map(pending -> "after a sign-out: " + pending)
                   .map(detail -> new Finding(Symptom.REMOVAL_PENDING, device.toString(), detail))
                   .toList());
     }

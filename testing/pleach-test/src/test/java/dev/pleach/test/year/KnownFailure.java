@@ -11,11 +11,7 @@ import java.util.regex.Pattern;
  * constant when you fix the fault.
  */
 enum KnownFailure {
-  DELETION_AWAITS_OWNER(
-      "KF-152",
-      Symptom.REMOVAL_PENDING,
-      "while no owner or host has all books: .*reason=STORAGE_PEER_NEEDED",
-      Application.CLUB);
+  ;
 
   final String id;
   private final Symptom symptom;
@@ -23,6 +19,7 @@ enum KnownFailure {
   private final Set<Application> applications;
 
   /** Describes the findings with a symptom whose detail contains a regular expression. */
+  @SuppressWarnings("UnusedMethod") // The list is empty while no known fault occurs.
   KnownFailure(String id, Symptom symptom, String detail, Application... applications) {
     this.id = id;
     this.symptom = symptom;

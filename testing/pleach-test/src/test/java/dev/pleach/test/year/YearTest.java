@@ -25,7 +25,7 @@ class YearTest {
 
   /** The plans do not meet these failures. The list of known faults names another run. */
   private static final EnumSet<KnownFailure> ONLY_IN_OTHER_RUNS =
-      EnumSet.of(KnownFailure.DELETION_AWAITS_OWNER);
+      EnumSet.noneOf(KnownFailure.class);
 
   private static Report report;
 
