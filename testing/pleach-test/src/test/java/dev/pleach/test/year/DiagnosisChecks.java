@@ -63,7 +63,7 @@ final class DiagnosisChecks<A extends App> {
     }
     return switch (write.reason()) {
       case "author_revoked", "writes_revoked" -> world.ledger.hasRevokedWrites();
-      case "quota", "refused_here" ->
+      case "quota", "refused_here", "refused_by_peer" ->
           devices.all().stream().anyMatch(one -> one.lastDayWithFullDisk >= world.day() - 1);
       default -> false;
     };
