@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
@@ -309,6 +310,29 @@ class DeliveredAndCurrentTest {
     network.pass(Duration.ofMinutes(5));
     assertThat(state(server).isComplete()).isTrue();
     assertThat(state(server).reason()).isEmpty();
+  }
+
+  @Test
+  void watchSyncState_scheduledRetryEndsTheWaitForAnAttachment_reportsTheCompleteState()
+      throws IOException {
+    TestDevice bob = team.join("bob");
+    TestDevice server = team.joinServer();
+    List<SyncState> states = new ArrayList<>();
+    team.database(server).watchSyncState(states::add);
+    Attachment photo = team.addPhoto(bob);
+    network.meet(bob, ann);
+    network.meet(ann, server);
+    network.pass(Duration.ofMinutes(20));
+    assertThat(states.get(states.size() - 1).missingAttachments()).isOne();
+
+    server.pleach().attachments().erase(photo);
+    for (int second = 0; second < 3_600 && !state(server).isComplete(); second++) {
+      network.pass(Duration.ofSeconds(1));
+    }
+    network.pass(Duration.ofSeconds(1));
+
+    assertThat(state(server).isComplete()).isTrue();
+    assertThat(states).last().isEqualTo(state(server));
   }
 
   @Test

@@ -269,6 +269,10 @@ public final class AttachmentPrefetcher implements MissingChunkListener, AutoClo
       }
     } finally {
       attempted.ifPresent(one -> one.complete(null));
+      if (attempted.isEmpty() && !missing.containsKey(ApiBridge.chunk(attachment))) {
+        // A scheduled retry is not tracked while it runs, but its success changes the sync state.
+        replica.syncStates().trackDownloads(any -> false, CompletableFuture.completedFuture(null));
+      }
     }
   }
 
