@@ -182,7 +182,8 @@ public final class AttachmentInventory {
   public Optional<ChunkSet> setOf(Reference reference) {
     return currentSets.apply(reference.document).stream()
         .filter(set -> set.id().equals(reference.id))
-        .findFirst();
+        .findFirst()
+        .or(() -> referrers.findRevoked(reference.document, reference.id));
   }
 
   /** Tries to download an attachment. Never fails. */

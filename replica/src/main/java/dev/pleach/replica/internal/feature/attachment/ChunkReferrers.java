@@ -40,9 +40,9 @@ import java.util.stream.Collectors;
  * Tracks which documents reference which chunk sets, across all scopes of the store.
  *
  * <p>The blocks of a document determine which sets it has ever referenced. Only for documents that
- * have referenced a set is the state read, to find the current references. If the state cannot be
- * read, the document is assumed to reference all of those sets. Must be used only on the engine
- * thread.
+ * have referenced a set is the state read, to find the current references, which include the
+ * {@linkplain RevokedReferences references of revoked writes}. If the state cannot be read, the
+ * document is assumed to reference all of those sets. Must be used only on the engine thread.
  *
  * <ul>
  *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
@@ -81,7 +81,7 @@ final class ChunkReferrers {
   private final LocalAttachments attachments;
   private final Scopes scopes;
   private final HistoryReader histories;
-
+  private final RevokedReferences revoked;
   private final Function<DocumentId, Optional<DocumentSnapshot>> states;
   private final ChunkSet.Finder finder;
   private final ReplicaEvents events;
@@ -116,7 +116,7 @@ final class ChunkReferrers {
     this.attachments = attachments;
     this.scopes = scopes;
     this.histories = histories;
-
+    this.revoked = new RevokedReferences(histories, finder);
     this.states = states;
     this.finder = finder;
     this.events = events;
@@ -355,7 +355,9 @@ final class ChunkReferrers {
     hasRows = true;
     filter.add(document);
     scan.mentioned.values().forEach(chunkSets::adoptIfStored);
-    Optional<Map<Digest, ChunkSet>> known = name.flatMap(this::currentReferences);
+    Optional<Map<Digest, ChunkSet>> inState = name.flatMap(this::referencesInState);
+    Optional<Map<Digest, ChunkSet>> known =
+        inState.flatMap(sets -> withRevoked(name.orElseThrow(), sets, before, scan));
     Optional<Set<Digest>> current =
         name.map(one -> known.map(Map::keySet).orElse(everReferenced))
             .filter(named -> named.isEmpty() || !local.hidden().contains(document));
@@ -380,8 +382,38 @@ final class ChunkReferrers {
       }
     }
     if (reportsMissing) {
-      reportMissing(document, current.flatMap(any -> known).orElse(Map.of()));
+      // A device is complete without the attachments of revoked writes.
+      reportMissing(document, current.flatMap(any -> inState).orElse(Map.of()));
     }
+  }
+
+  /**
+   * Adds the references of revoked writes to the references in the state. Reads the history only if
+   * the state lacks a reference that is new or has been current. Returns empty if the history is
+   * corrupt.
+   */
+  private Optional<Map<Digest, ChunkSet>> withRevoked(
+      DocumentName name,
+      Map<Digest, ChunkSet> inState,
+      Map<Digest, byte[]> before,
+      PendingScan scan) {
+    if (inState.keySet().containsAll(scan.mentioned.keySet())
+        && before.entrySet().stream()
+            .noneMatch(row -> row.getValue()[0] == 1 && !inState.containsKey(row.getKey()))) {
+      return Optional.of(inState);
+    }
+    try {
+      Map<Digest, ChunkSet> all = new HashMap<>(revoked.in(name));
+      all.putAll(inState);
+      return Optional.of(all);
+    } catch (CorruptDataException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the set of a current reference that the state of a joined document lacks. */
+  Optional<ChunkSet> findRevoked(DocumentId document, Digest id) {
+    return local.name(document).filter(this::isJoined).map(name -> revoked.in(name).get(id));
   }
 
   private void reportMissing(DocumentId document, Map<Digest, ChunkSet> current) {
@@ -448,10 +480,10 @@ final class ChunkReferrers {
   }
 
   /**
-   * Returns the sets that a document currently references, or empty if they cannot be determined.
-   * The canonical state also includes the values that lost a conflict.
+   * Returns the sets that the state of a document references, or empty if they cannot be
+   * determined. The canonical state also includes the values that lost a conflict.
    */
-  private Optional<Map<Digest, ChunkSet>> currentReferences(DocumentName name) {
+  private Optional<Map<Digest, ChunkSet>> referencesInState(DocumentName name) {
     DocumentId document = name.documentId();
     if (name.rootType() != ContainerType.MAP.number()
         || !isJoined(name)
