@@ -1,6 +1,7 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
@@ -10,6 +11,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.simulator.CrashPoint;
 import dev.pleach.simulator.ProcessEndedException;
 import java.io.ByteArrayInputStream;
@@ -45,6 +47,27 @@ class InactiveCollectionsTest extends AlbumFixture {
 
     assertThat(state(bob).isSaved()).isTrue();
     assertThat(state(bob).isComplete()).isTrue();
+    bob.stop();
+    assertThat(countAfterCreating(ann, "notes")).isEqualTo(2);
+  }
+
+  @Test
+  void createCollection_refusedAfterADrop_stillCountsAndDeliversTheUnsentWrites() {
+    create(true);
+    TestDevice bob = add("bob");
+    network.disconnectAll();
+    notes(bob).insertOne(Document.of("_id", "unsent"));
+    database(bob).dropCollectionEverywhere("notes");
+    database(bob).members().signOut();
+
+    assertThatThrownBy(() -> database(bob).createCollection("notes"))
+        .isInstanceOf(NotAllowedException.class);
+    network.settle();
+
+    assertThat(database(bob).localCollections()).containsExactly("album");
+    assertThat(state(bob).unsentDocuments()).isOne();
+    network.heal();
+    network.settle();
     bob.stop();
     assertThat(countAfterCreating(ann, "notes")).isEqualTo(2);
   }

@@ -79,6 +79,7 @@ public final class CollectionOpener {
     if (!secrets.known().has(name)) {
       throw KnownSecrets.limitedReaderException();
     }
+    boolean wasJoined = replica.hasJoined(secrets.membership(name).scopeId());
     return selector
         .joinWithinLimit(name, originOf(name))
         .thenCompose(local -> addToList(name))
@@ -86,7 +87,7 @@ public final class CollectionOpener {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                replica.scheduler().run(() -> selector.leaveUnlessListed(name));
+                replica.scheduler().run(() -> selector.undoJoinUnlessListed(name, wasJoined));
               }
             });
   }

@@ -414,11 +414,19 @@ public final class CollectionSelector {
   }
 
   /**
-   * Leaves a collection unless it is listed. Another writer may have listed the collection in the
-   * meantime, and that change would not be reported a second time.
+   * Closes a collection whose creation has failed, unless the collection is listed. Another writer
+   * may have listed the collection in the meantime, and that change would not be reported a second
+   * time.
+   *
+   * @param wasJoined true if the scope has synced before the creation, and so may have stored data
    */
-  void leaveUnlessListed(String name) {
-    if (!catalogue.contains(name)) {
+  void undoJoinUnlessListed(String name, boolean wasJoined) {
+    if (catalogue.contains(name)) {
+      return;
+    }
+    if (wasJoined) {
+      deactivate(name);
+    } else {
       leaveCollection(name);
     }
   }
