@@ -213,7 +213,9 @@ final class CopyChecks {
               run.rights.isContested(edit)
                   && !edit.document
                       .scope()
-                      .equals(run.owner().database().scope(edit.location().collection()))),
+                      .scopeId()
+                      .equals(
+                          run.owner().database().scope(edit.location().collection()).scopeId())),
           edit + " followed a revoked erasure, and is missing in " + shown);
     }
   }

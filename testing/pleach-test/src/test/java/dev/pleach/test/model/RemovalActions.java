@@ -39,7 +39,8 @@ final class RemovalActions {
     Set<TrackedDocument> documents = new HashSet<>(Set.of(current));
     run.ledger.editsOn(peer.device).stream()
         .map(edit -> edit.document)
-        .filter(one -> one.location().equals(location) && one.scope().equals(current.scope()))
+        .filter(one -> one.location().equals(location))
+        .filter(one -> one.scope().scopeId().equals(current.scope().scopeId()))
         .forEach(documents::add);
     int earlier = run.recorder.blocksSince(0).size();
     boolean isRefused = false;
