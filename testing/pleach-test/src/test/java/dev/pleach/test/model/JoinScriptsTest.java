@@ -39,6 +39,22 @@ class JoinScriptsTest {
     assertNoViolation("LONG_PAUSES+DELAYED_JOINS", JoinScriptsTest::joinAfterMeetingRefusedDevice);
   }
 
+  @Test
+  void expiredInvites_twoDevicesReadOneFolder_newInvitesAdmitBoth() {
+    assertNoViolation("LONG_PAUSES+FOLDER_JOINS", JoinScriptsTest::useExpiredInvitesThroughFolder);
+  }
+
+  private static void useExpiredInvitesThroughFolder(Script script) {
+    Run run = script.run;
+    for (int guests = 0; guests < 2; guests++) {
+      SignIns.Invitation expired = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
+      DeviceActions.pause(run, 8);
+      Peer guest = JoinActions.join(run, expired);
+      JoinActions.shareFolder(run, guest, script.owner);
+      script.meet(guest, script.owner);
+    }
+  }
+
   private static void replaceReceivedJoin(Script script) {
     Run run = script.run;
     run.log("phone joins with an invite from " + script.owner);

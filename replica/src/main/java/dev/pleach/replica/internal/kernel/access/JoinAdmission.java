@@ -19,8 +19,11 @@ final class JoinAdmission implements BlockAdmission {
   private final LocalMemberLog log;
   private final PublicKey sender;
   private final Set<Cid> delivered;
+  private final boolean trustsSender;
 
-  private JoinAdmission(LocalMemberLog log, PublicKey sender, List<SignedBlock> delivered) {
+  private JoinAdmission(
+      LocalMemberLog log, PublicKey sender, List<SignedBlock> delivered, boolean trustsSender) {
+    this.trustsSender = trustsSender;
     this.log = log;
     this.sender = sender;
     this.delivered =
@@ -35,13 +38,17 @@ final class JoinAdmission implements BlockAdmission {
   static BlockAdmission of(
       LocalMemberLog log, Source source, PublicKey sender, List<SignedBlock> delivered) {
     boolean isNewDevice = log.log().now().member(log.self()).isEmpty();
-    return source == Source.ARCHIVE || (source == Source.PEER && isNewDevice)
+    return source == Source.ARCHIVE
         ? ALL
-        : new JoinAdmission(log, sender, delivered);
+        : new JoinAdmission(log, sender, delivered, source == Source.PEER && isNewDevice);
   }
 
   @Override
   public boolean admits(Block block, Supplier<List<Block>> descendants) {
+    // The trust does not extend to a waiting join that has come from a storage.
+    if (trustsSender && delivered.contains(block.cid())) {
+      return true;
+    }
     return ReceivedJoin.of(log.log(), block)
         .map(
             join ->
