@@ -38,6 +38,18 @@ enum Cause {
   VOIDED_SIGN_OUT,
 
   /**
+   * A device whose invite was voided has joined again, and its earlier write takes effect although
+   * its member was demoted in the meantime.
+   */
+  VOIDED_INVITE_WRITE,
+
+  /**
+   * A new invite has replaced a late join through a folder, which has hidden the documents without
+   * an event of the replica.
+   */
+  REPLACED_LATE_JOIN,
+
+  /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */

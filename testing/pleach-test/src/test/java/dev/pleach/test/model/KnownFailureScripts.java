@@ -16,6 +16,7 @@ final class KnownFailureScripts {
       case COPIED_CHARACTER -> revertDeletionTwice(script);
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
+      case REPLACED_LATE_JOIN -> useExpiredInviteThroughFolder(script);
       case REVOKED_BASE -> replaceTagBesideDemotion(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
@@ -69,6 +70,16 @@ final class KnownFailureScripts {
     script.write(script.writer);
     script.meet(script.writer, script.admin);
     script.meet(script.owner, script.admin);
+  }
+
+  private static void useExpiredInviteThroughFolder(Script script) {
+    Run run = script.run;
+    SignIns.Invitation expired = JoinActions.invite(run, script.admin, Duration.ofHours(2));
+    DeviceActions.pause(run, 3);
+    Peer guest = JoinActions.join(run, expired);
+    JoinActions.shareFolder(run, guest, script.admin);
+    script.meet(guest, script.owner);
+    run.observe(guest);
   }
 
   private static void replaceTagBesideDemotion(Script script) {

@@ -38,7 +38,7 @@ final class LiveQueries {
   private final Collection collection;
   private final Map<Value, Document> watched = new HashMap<>();
   private final Map<DocumentId, DocumentSnapshot> states = new HashMap<>();
-  private final List<String> wrongChanges = new ArrayList<>();
+  private final Map<Optional<Cause>, String> wrongChanges = new LinkedHashMap<>();
   private final List<Document> list = new ArrayList<>();
 
   /** The texts that the patches of {@link Collection#watchText} have built, by {@code _id}. */
@@ -124,8 +124,18 @@ final class LiveQueries {
     Optional<Value> last = content(states.put(change.document(), change.after()));
     Optional<Value> before = content(change.before());
     if (!last.equals(before) && change.cause() != ChangeCause.REPLACED) {
-      wrongChanges.add(peer + " had " + last + ", and gets " + change.cause() + " from " + before);
+      wrongChanges.putIfAbsent(
+          Cause.REPLACED_LATE_JOIN.when(
+              before.isEmpty()
+                  && change.cause() == ChangeCause.REEVALUATED
+                  && hasReplacedLateJoin()),
+          peer + " had " + last + ", and gets " + change.cause() + " from " + before);
     }
+  }
+
+  private boolean hasReplacedLateJoin() {
+    List<SignIn> signIns = run.signIns.ofDevice(peer.name());
+    return run.usesFolder() && signIns.size() > 1 && run.expiries.mayHaveExpired(signIns.get(0));
   }
 
   /**
@@ -133,7 +143,7 @@ final class LiveQueries {
    * events.
    */
   private void checkChanges() {
-    require(wrongChanges.isEmpty(), Invariant.EVENT_SEQUENCE, () -> wrongChanges.get(0));
+    wrongChanges.forEach((cause, message) -> run.fail(Invariant.EVENT_SEQUENCE, cause, message));
   }
 
   private static Optional<Value> content(DocumentSnapshot state) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dpleach.soak.brief=true} prints one line for a failure, instead of shrinking the
  * scenario.
  *
- * <p>Without a count and a time, the test runs 10,000 scenarios, which take about an hour.
+ * <p>Without a count and a time, the test runs 10,000 scenarios, which take more than two hours.
  */
 @Tag("soak")
 class ModelSoakTest {

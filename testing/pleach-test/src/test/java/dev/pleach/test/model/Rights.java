@@ -433,7 +433,11 @@ final class Rights {
           && !known.isEmpty()
           && !isAccepted(edit)
           && known.stream().allMatch(decision -> mustRevoke(view.peer(), decision, edit))) {
-        run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
+        run.fail(
+            Invariant.RIGHTS,
+            Cause.VOIDED_INVITE_WRITE.when(
+                mayLoseInvite(signIn) && !run.signIns.current(signIn.peer()).equals(signIn)),
+            view + ": " + edit + " is not revoked");
       }
     }
   }
