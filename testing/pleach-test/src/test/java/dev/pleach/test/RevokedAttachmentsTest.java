@@ -67,6 +67,7 @@ class RevokedAttachmentsTest {
 
     assertThat(server.pleach().pendingRemovals()).isEmpty();
     assertThat(server.pleach().attachments().isLocal(photo)).isFalse();
+    assertThat(team.database(ann).syncState().unsentAttachments()).isZero();
     acceptAndRead(photo);
   }
 

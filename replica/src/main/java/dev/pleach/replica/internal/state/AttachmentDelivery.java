@@ -162,6 +162,18 @@ public final class AttachmentDelivery
     return hasAny() ? local().unsent(scope) : List.of();
   }
 
+  /**
+   * Returns the unsent attachments that a status reports. No peer prefetches the attachment of a
+   * revoked write, and no visible document would explain why the device is not saved.
+   */
+  List<LocalAttachment> reportedUnsent(ScopeId scope) {
+    return unsent(scope).stream()
+        .filter(
+            one ->
+                !collector.get().orElseThrow().inventory().isOnlyInRevokedWrites(scope, one.id()))
+        .toList();
+  }
+
   @Override
   public void agreementWithdrawn(PeerId peer, ScopeId scope) {
     if (hasAny()) {

@@ -129,7 +129,7 @@ public final class SyncDiagnosis {
                           countUnsent(scope, joined, revoked.getOrDefault(scope, List.of()))));
               long unsentAttachments =
                   all.stream()
-                      .flatMap(scope -> attachments.unsent(scope).stream())
+                      .flatMap(scope -> attachments.reportedUnsent(scope).stream())
                       .collect(Collectors.toSet())
                       .size();
               Optional<SyncReason> reason =
@@ -188,7 +188,7 @@ public final class SyncDiagnosis {
               ScopeId common = commonScopeOf(scope);
               return new Unsent(
                   documents,
-                  attachments.unsent(scope).stream().map(LocalAttachment::id).toList(),
+                  attachments.reportedUnsent(scope).stream().map(LocalAttachment::id).toList(),
                   isInLocalFolder(Set.of(scope), Map.of(scope, (long) documents.size())),
                   membershipReason(common)
                       .or(() -> networkReason(List.of(common, scope), hasStorage))
@@ -234,7 +234,7 @@ public final class SyncDiagnosis {
     return unsentDocuments.entrySet().stream()
             .allMatch(one -> one.getValue() == unsent.countInLocalFolder(one.getKey()))
         && all.stream()
-            .flatMap(scope -> attachments.unsent(scope).stream())
+            .flatMap(scope -> attachments.reportedUnsent(scope).stream())
             .allMatch(storages::isInLocalFolder);
   }
 
@@ -378,7 +378,7 @@ public final class SyncDiagnosis {
     if ((partial.isPartial(scope) && partial.requests().coverage(scope) == Coverage.PEER_TOO_OLD)
         || (!receivers.isEmpty()
             && receivers.stream().noneMatch(links::sendsReports)
-            && !attachments.unsent(scope).isEmpty())) {
+            && !attachments.reportedUnsent(scope).isEmpty())) {
       return Optional.of(SyncReason.OLDER_PEER);
     }
     List<UploadOutcome> refusedUploads =
@@ -386,7 +386,7 @@ public final class SyncDiagnosis {
             .map(peer -> attachments.uploader().lastOutcome(peer, scope))
             .filter(one -> one != UploadOutcome.STORED && one != UploadOutcome.INTERRUPTED)
             .toList();
-    if (!refusedUploads.isEmpty() && !attachments.unsent(scope).isEmpty()) {
+    if (!refusedUploads.isEmpty() && !attachments.reportedUnsent(scope).isEmpty()) {
       return Optional.of(
           refusedUploads.contains(UploadOutcome.NO_SPACE)
               ? SyncReason.QUOTA
@@ -525,7 +525,7 @@ public final class SyncDiagnosis {
                 isDelivered &=
                     !wasEverShared(scope)
                         || (exclusion.isEmpty()
-                            && attachments.unsent(scope).isEmpty()
+                            && attachments.reportedUnsent(scope).isEmpty()
                             && !logs.owesEntries(scope));
               }
               for (ScopeId scope : unconfirmed) {

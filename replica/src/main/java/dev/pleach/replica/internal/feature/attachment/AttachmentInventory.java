@@ -158,6 +158,13 @@ public final class AttachmentInventory {
     return refCounts.find(id).filter(set -> set.everReferencing > 0).isPresent();
   }
 
+  /** Returns true if only revoked writes reference a local attachment in a scope. */
+  public boolean isOnlyInRevokedWrites(ScopeId scope, Digest id) {
+    List<DocumentId> documents = attachments.referrersOf(scope, id);
+    return !documents.isEmpty()
+        && documents.stream().allMatch(document -> referrers.isRevoked(document, id));
+  }
+
   /** Returns the total length of the stored chunks, or 0 if the attachment is being deleted. */
   public long storedBytes(Digest id) {
     return refCounts

@@ -416,6 +416,16 @@ final class ChunkReferrers {
     return local.name(document).filter(this::isJoined).map(name -> revoked.in(name).get(id));
   }
 
+  /** Returns true if the current reference of a document is not in the state of the document. */
+  boolean isRevoked(DocumentId document, Digest id) {
+    return local
+        .name(document)
+        .filter(name -> isJoined(name) && histories.hasRestrictedAuthor(name))
+        .flatMap(this::referencesInState)
+        .filter(sets -> !sets.containsKey(id))
+        .isPresent();
+  }
+
   private void reportMissing(DocumentId document, Map<Digest, ChunkSet> current) {
     List<ChunkSet> missing =
         current.values().stream()

@@ -322,6 +322,13 @@ public final class LocalAttachments {
         || documents.stream().anyMatch(one -> isReferencedBy(scope, one, id));
   }
 
+  /** Returns the documents that are known to reference a local attachment now. */
+  List<DocumentId> referrersOf(ScopeId scope, Digest id) {
+    return byScope.getOrDefault(scope, Map.of()).getOrDefault(id, Set.of()).stream()
+        .filter(document -> isReferencedBy(scope, document, id))
+        .toList();
+  }
+
   private boolean isReferencedBy(ScopeId scope, DocumentId document, Digest id) {
     return refCounts
         .get(ChunkReferrers.REFERENCES_TABLE, RowKeys.concat(document.bytes(), id.bytes()))
