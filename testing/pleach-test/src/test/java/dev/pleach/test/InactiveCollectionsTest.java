@@ -51,13 +51,17 @@ class InactiveCollectionsTest extends AlbumFixture {
     assertThat(countAfterCreating(ann, "notes")).isEqualTo(2);
   }
 
-  @Test
-  void createCollection_refusedAfterADrop_stillCountsAndDeliversTheUnsentWrites() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void createCollection_refusedAfterADrop_stillCountsAndDeliversTheUnsentWrites(boolean evicts) {
     create(true);
     TestDevice bob = add("bob");
     network.disconnectAll();
     notes(bob).insertOne(Document.of("_id", "unsent"));
     database(bob).dropCollectionEverywhere("notes");
+    if (evicts) {
+      database(bob).evictCollection("notes", UnsentChanges.KEEP);
+    }
     database(bob).members().signOut();
 
     assertThatThrownBy(() -> database(bob).createCollection("notes"))

@@ -79,7 +79,7 @@ public final class CollectionOpener {
     if (!secrets.known().has(name)) {
       throw KnownSecrets.limitedReaderException();
     }
-    boolean wasJoined = replica.hasJoined(secrets.membership(name).scopeId());
+    boolean wasJoined = replica.syncStates().isSyncing(secrets.membership(name).scopeId());
     return selector
         .joinWithinLimit(name, originOf(name))
         .thenCompose(local -> addToList(name))
