@@ -436,7 +436,10 @@ final class Rights {
         run.fail(
             Invariant.RIGHTS,
             Cause.VOIDED_INVITE_WRITE.when(
-                mayLoseInvite(signIn) && !run.signIns.current(signIn.peer()).equals(signIn)),
+                signIn.kind() == SignIn.Kind.ADDED_DEVICE
+                    && known.stream().allMatch(decision -> decision.role() == Role.READ)
+                    && mayLoseInvite(signIn)
+                    && !run.signIns.current(signIn.peer()).equals(signIn)),
             view + ": " + edit + " is not revoked");
       }
     }
