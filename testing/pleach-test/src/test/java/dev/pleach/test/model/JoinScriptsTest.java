@@ -45,14 +45,18 @@ class JoinScriptsTest {
   }
 
   private static void useExpiredInvitesThroughFolder(Script script) {
+    useExpiredInviteThroughFolder(script, script.admin, script.owner);
+    useExpiredInviteThroughFolder(script, script.owner, script.writer);
+  }
+
+  /** The new device reads the folder first, and then meets a member other than its inviter. */
+  private static void useExpiredInviteThroughFolder(Script script, Peer inviter, Peer member) {
     Run run = script.run;
-    for (int guests = 0; guests < 2; guests++) {
-      SignIns.Invitation expired = JoinActions.invite(run, script.owner, InviteTerms.USUAL);
-      DeviceActions.pause(run, 8);
-      Peer guest = JoinActions.join(run, expired);
-      JoinActions.shareFolder(run, guest, script.owner);
-      script.meet(guest, script.owner);
-    }
+    SignIns.Invitation expired = JoinActions.invite(run, inviter, InviteTerms.USUAL);
+    DeviceActions.pause(run, 8);
+    Peer guest = JoinActions.join(run, expired);
+    JoinActions.shareFolder(run, guest, inviter);
+    script.meet(guest, member);
   }
 
   private static void replaceReceivedJoin(Script script) {
