@@ -45,12 +45,12 @@ class JoinScriptsTest {
   }
 
   private static void useExpiredInvitesThroughFolder(Script script) {
-    useExpiredInviteThroughFolder(script, script.admin, script.owner);
-    useExpiredInviteThroughFolder(script, script.owner, script.writer);
+    joinLateAndMeet(script, script.admin, script.owner);
+    joinLateAndMeet(script, script.owner, script.writer);
   }
 
   /** The new device reads the folder first, and then meets a member other than its inviter. */
-  private static void useExpiredInviteThroughFolder(Script script, Peer inviter, Peer member) {
+  private static void joinLateAndMeet(Script script, Peer inviter, Peer member) {
     Run run = script.run;
     SignIns.Invitation expired = JoinActions.invite(run, inviter, InviteTerms.USUAL);
     DeviceActions.pause(run, 8);
