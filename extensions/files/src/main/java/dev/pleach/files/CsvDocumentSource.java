@@ -77,8 +77,9 @@ final class CsvDocumentSource implements DocumentSource {
             }
           }
         });
-    NumberStyle style = options.style().orElseGet(() -> styles.style(file.name()));
-    Optional<NumberStyle> knownStyle = styles.impliedStyle().or(() -> commonStyle(amounts));
+    Optional<NumberStyle> amountStyle = commonStyle(amounts);
+    NumberStyle style = options.style().orElseGet(() -> styles.style(file.name(), amountStyle));
+    Optional<NumberStyle> knownStyle = styles.impliedStyle().or(() -> amountStyle);
     List<String> notes = headerNotes(layout, columns);
     notes.addAll(conflictNotes(layout, filter, columns));
     notes.addAll(filter.notes());
@@ -94,7 +95,7 @@ final class CsvDocumentSource implements DocumentSource {
     }
     notes.addAll(mixed.notes(typed));
     if (options.decimal().isEmpty()) {
-      notes.addAll(styles.notes(style));
+      notes.addAll(styles.notes(style, amountStyle));
     }
     detected = Optional.of(new DetectedFormat(layout, typed, style, filter, mayConflict(columns)));
     notes.addAll(numberNotes(detected.orElseThrow()));

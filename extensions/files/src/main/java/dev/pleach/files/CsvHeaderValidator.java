@@ -70,7 +70,8 @@ final class CsvHeaderValidator {
     return header.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate());
   }
 
-  private static boolean isValue(String cell) {
+  /** Returns true if a cell resembles a number, a date or another value, and not a name. */
+  static boolean isValue(String cell) {
     return (!cell.isEmpty() && Character.isDigit(cell.charAt(0)))
         || Amount.resemblesAmount(cell)
         || CellCodec.isNonStringValue(cell)

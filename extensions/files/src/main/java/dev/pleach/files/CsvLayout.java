@@ -1,20 +1,15 @@
 package dev.pleach.files;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
  * The cell separator and the header row of a CSV file, detected from the first rows. The header may
- * be preceded by titles and empty rows.
+ * be preceded by titles, empty rows and a {@link CsvPreamble}.
  *
  * @param sample the first rows below the header
  * @param isExport whether the file begins as {@link CsvWriter} begins a file. Every row of an
@@ -30,24 +25,8 @@ record CsvLayout(
     boolean isExport,
     boolean keepsLongTexts,
     List<String> notes) {
-  /** Matches the start of R's {@code write.table} output, in which spaces separate quoted cells. */
-  private static final Pattern SPACE_SEPARATED =
-      Pattern.compile("(?:\"[^\"\\v]*\"\\R)?\"[^\"\\v]*\" [-\"\\w]");
-
   /** The prefix of the first row by which programs declare the separator to Excel. */
   private static final String SEPARATOR_ROW = "sep=";
-
-  /**
-   * The candidate separators. The comma is last, because commas also occur in names, strings and
-   * numbers.
-   */
-  private static final char[] SEPARATORS = {'\t', ';', '|', ','};
-
-  /**
-   * The percentage of rows that must have the usual number of cells in a table that is preceded by
-   * titles. Titles may be lines of free text.
-   */
-  private static final int REGULAR_ROWS_PERCENT = 75;
 
   /**
    * Detects the layout.
@@ -62,8 +41,11 @@ record CsvLayout(
     Optional<Character> declaredSeparator =
         hasSeparatorRow ? Optional.of(sample.charAt(SEPARATOR_ROW.length())) : Optional.empty();
     char separator =
-        options.separator().or(() -> declaredSeparator).orElseGet(() -> separator(sample));
-    List<CsvRowReader.Row> rows = rows(sample, separator);
+        options
+            .separator()
+            .or(() -> declaredSeparator)
+            .orElseGet(() -> CsvSeparatorDetector.detect(sample));
+    List<CsvRowReader.Row> rows = CsvRowReader.readSample(sample, separator);
     if (isTruncated && rows.size() > 2) {
       rows.remove(rows.size() - 1);
     }
@@ -108,7 +90,7 @@ record CsvLayout(
       }
       if (header.cells().size() == 1
           && header.cell(0).contains(" ")
-          && tableLength(rows(sample, ' ')) > 1) {
+          && CsvSeparatorDetector.tableLength(sample, ' ') > 1) {
         notes.add(
             "the file is read as one column; if spaces separate the cells, use --separator ' ' (Java: separator(' '))");
       }
@@ -155,6 +137,10 @@ record CsvLayout(
       return row -> false;
     }
     CsvRowReader.Row full = rows.get(index);
+    Optional<CsvRowReader.Row> belowPreamble = CsvPreamble.findHeader(rows, full);
+    if (belowPreamble.isPresent()) {
+      return belowPreamble.get()::equals;
+    }
     while (index > 0
         && rows.get(index - 1).line() == rows.get(index).line() - 1
         && rows.get(index - 1).cells().size() == full.cells().size()) {
@@ -216,67 +202,9 @@ record CsvLayout(
     }
   }
 
-  private static List<CsvRowReader.Row> rows(String text, char separator) {
-    List<CsvRowReader.Row> rows = new ArrayList<>();
-    try (CsvRowReader all = new CsvRowReader("", new StringReader(text), separator)) {
-      for (Optional<CsvRowReader.Row> row = all.next(); row.isPresent(); row = all.next()) {
-        rows.add(row.get());
-      }
-      return rows;
-    } catch (IOException | InvalidFileException e) {
-      return rows; // truncated inside quotes, or not CSV; the full read reports it
-    }
-  }
-
-  /** Returns the separator that yields the longest table. */
-  private static char separator(String text) {
-    char best = ',';
-    int longest = 0;
-    for (char separator : SEPARATORS) {
-      int length = tableLength(rows(text, separator));
-      if (length > longest) {
-        best = separator;
-        longest = length;
-      }
-    }
-    return longest == 0 && SPACE_SEPARATED.matcher(text).lookingAt() ? ' ' : best;
-  }
-
-  /**
-   * Returns the number of rows in the table, or 0 if the rows do not form a table with several
-   * columns. The table starts at the first of two consecutive rows that have the most common number
-   * of cells.
-   */
-  private static int tableLength(List<CsvRowReader.Row> rows) {
-    int width = mostCommonCellCount(rows);
-    int[] lengths = rows.stream().mapToInt(row -> row.cells().size()).toArray();
-    int first = 0;
-    while (first < lengths.length
-        && (lengths[first] != width || first + 1 < lengths.length && lengths[first + 1] != width)) {
-      first++;
-    }
-    int length = lengths.length - first;
-    long regularRows =
-        Arrays.stream(lengths, first, lengths.length)
-            .filter(cellCount -> cellCount == width)
-            .count();
-    boolean isTable = first == 0 || regularRows * 100 >= length * REGULAR_ROWS_PERCENT;
-    return width > 1 && isTable ? length : 0;
-  }
-
-  /** Returns the most common number of cells per row. */
-  private static int mostCommonCellCount(List<CsvRowReader.Row> rows) {
-    Map<Integer, Integer> counts = new HashMap<>();
-    rows.forEach(row -> counts.merge(row.cells().size(), 1, Integer::sum));
-    return counts.entrySet().stream()
-        .max(Map.Entry.<Integer, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
-        .map(Map.Entry::getKey)
-        .orElse(0);
-  }
-
   /** Returns the number of columns that have a non-blank cell. */
   private static long width(List<CsvRowReader.Row> rows) {
-    return IntStream.range(0, mostCommonCellCount(rows))
+    return IntStream.range(0, CsvRowReader.mostCommonCellCount(rows))
         .filter(
             i ->
                 rows.stream()

@@ -9,8 +9,11 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import dev.pleach.docdb.Json;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Parses CSV text row by row, and skips blank rows. */
@@ -60,6 +63,29 @@ final class CsvRowReader implements AutoCloseable {
     this.fileName = fileName;
     this.parser = FACTORY.createParser(in);
     parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+  }
+
+  /** Returns the rows of the first part of a file, up to the first syntax error. */
+  static List<Row> readSample(String text, char separator) {
+    List<Row> rows = new ArrayList<>();
+    try (CsvRowReader all = new CsvRowReader("", new StringReader(text), separator)) {
+      for (Optional<Row> row = all.next(); row.isPresent(); row = all.next()) {
+        rows.add(row.get());
+      }
+      return rows;
+    } catch (IOException | InvalidFileException e) {
+      return rows; // truncated inside quotes, or not CSV; the full read reports it
+    }
+  }
+
+  /** Returns the most common number of cells per row, or 0 if there are no rows. */
+  static int mostCommonCellCount(List<Row> rows) {
+    Map<Integer, Integer> counts = new HashMap<>();
+    rows.forEach(row -> counts.merge(row.cells().size(), 1, Integer::sum));
+    return counts.entrySet().stream()
+        .max(Map.Entry.<Integer, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
+        .map(Map.Entry::getKey)
+        .orElse(0);
   }
 
   /** Returns the next row, or empty at the end. */

@@ -169,6 +169,11 @@ public final class ImportOptions {
      * Sets the dotted path of the documents in a JSON file, such as {@code data.items}. The path
      * may continue into the elements of an array, as {@code rows.doc} does. The path {@code "."}
      * imports the outer object as one document.
+     *
+     * <p>A {@code *} matches every key of an object, so {@code users.*} imports records that are
+     * keyed by their ids, as in an export of Firebase. The key becomes the {@code _id} of a record
+     * that has none. The keys of several wildcards are joined with {@code /}. A record that is not
+     * an object is stored in the field {@code value}.
      */
     public Builder array(String path) {
       array = Optional.of(path);

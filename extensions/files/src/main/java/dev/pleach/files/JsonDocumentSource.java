@@ -2,8 +2,8 @@ package dev.pleach.files;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidJsonException;
@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads documents from a JSON file. The file contains one document per line, a sequence of
- * pretty-printed documents, or one array, which an object may wrap. Except in an array, a malformed
- * document does not affect the other documents.
+ * pretty-printed documents, or one array or object of {@link KeyedRecords}, which other objects may
+ * wrap. A malformed document of a sequence does not affect the other documents.
  */
 final class JsonDocumentSource implements DocumentSource {
   /** The maximum number of characters in one document. */
@@ -29,17 +29,16 @@ final class JsonDocumentSource implements DocumentSource {
   private static final ObjectReader ELEMENT =
       JsonFault.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /** The path that selects the outer value. */
-  static final String ROOT = ".";
-
   private final InputFile file;
   private final boolean isArray;
   private final boolean isJsonLines;
+  private final boolean isPathSpecified;
   private final DecimalFields decimalFields;
 
   /** The path of the documents, which the user specified or {@link #check} detected. */
   private Optional<String> path;
 
+  private boolean usesWildcards;
   private boolean isExport;
 
   JsonDocumentSource(
@@ -52,7 +51,8 @@ final class JsonDocumentSource implements DocumentSource {
     this.file = file;
     this.isArray = isArray;
     this.isJsonLines = isJsonLines;
-    this.path = isArray ? Optional.of(path.orElse(ROOT)) : path;
+    this.path = isArray ? Optional.of(path.orElse(JsonSelector.ROOT)) : path;
+    this.isPathSpecified = path.isPresent();
   }
 
   private JsonCommentFilter open() throws IOException {
@@ -66,14 +66,10 @@ final class JsonDocumentSource implements DocumentSource {
       isExport = hasLargeExportedDocument(in);
       notes.addAll(in.finish(file.name()));
     }
-    if (!path.equals(Optional.of(ROOT))) {
+    if (!path.equals(Optional.of(JsonSelector.ROOT))) {
       rejectPouchDbDump();
     }
-    if (path.isEmpty()) {
-      try (Reader in = open()) {
-        path = JsonWrapperDetector.detect(in, isJsonLines, notes);
-      }
-    }
+    notes.addAll(choosePath());
     notes.addAll(readTexts((text, line) -> {}));
     if (!decimalFields.isEmpty()) {
       read(decimalFields);
@@ -81,6 +77,48 @@ final class JsonDocumentSource implements DocumentSource {
       notes.addAll(decimalFields.notes());
     }
     return notes;
+  }
+
+  /** Decides which values are the documents, and returns the notes about that decision. */
+  private List<String> choosePath() throws IOException {
+    if (path.filter(JsonSelector::hasWildcard).isPresent()) {
+      usesWildcards = !canSelect(path.get(), (line, keys, parser) -> parser.skipChildren());
+      return usesWildcards
+          ? List.of()
+          : List.of("'*' is read as the name of a field, because no value lacks that field");
+    }
+    Optional<String> keyedRecords = findKeyedRecords();
+    List<String> notes = new ArrayList<>();
+    if (path.isEmpty()) {
+      try (Reader in = open()) {
+        path = JsonWrapperDetector.detect(in, isJsonLines, keyedRecords, notes);
+      }
+    } else {
+      keyedRecords.ifPresent(notes::add);
+    }
+    return notes;
+  }
+
+  /**
+   * Returns a note if the file has keyed records, and the user has not asked for the outer value.
+   */
+  private Optional<String> findKeyedRecords() throws IOException {
+    String selected = path.orElse(JsonSelector.ROOT);
+    if (isPathSpecified ? selected.equals(JsonSelector.ROOT) : isJsonLines) {
+      return Optional.empty();
+    }
+    KeyedRecordDetector detector = new KeyedRecordDetector(selected);
+    return canSelect(selected, detector) ? detector.note() : Optional.empty();
+  }
+
+  /** Reads the values at a path, and returns false if the file is invalid or lacks the path. */
+  private boolean canSelect(String dotted, JsonSelector.Handler handler) throws IOException {
+    try {
+      List<String> unused = readPath(dotted, handler);
+      return true;
+    } catch (InvalidFileException e) {
+      return false; // The pass that reads the documents reports the error.
+    }
   }
 
   /** Reads the entire input, and returns true if a line begins like a large exported document. */
@@ -124,28 +162,40 @@ final class JsonDocumentSource implements DocumentSource {
     TypeKeyEscaper keys = new TypeKeyEscaper();
     ObjLongConsumer<String> documents =
         (text, line) -> receiver.accept(rewriter.rewrite(keys.escape(text, line), "", line), line);
+    List<String> notes = new ArrayList<>();
     if (path.isPresent()) {
-      readPath(
-          path.get(),
-          (line, parser) -> documents.accept(ELEMENT.readTree(parser).toString(), line));
+      notes.addAll(readSelected(path.get(), documents));
     } else {
       try (BufferedReader in = new BufferedReader(open())) {
         readLines(in, documents);
       }
     }
-    return Stream.concat(numbers.notes().stream(), keys.notes().stream()).toList();
+    notes.addAll(numbers.notes());
+    notes.addAll(keys.notes());
+    return notes;
   }
 
-  private interface ElementHandler {
-    void read(long line, JsonParser parser) throws IOException;
+  private List<String> readSelected(String dotted, ObjLongConsumer<String> documents)
+      throws IOException {
+    KeyedRecords records = new KeyedRecords();
+    List<String> notes =
+        readPath(
+            dotted,
+            (line, keys, parser) -> {
+              JsonNode value = ELEMENT.readTree(parser);
+              JsonNode document = keys.isEmpty() ? value : records.toDocument(keys, value, line);
+              documents.accept(document.toString(), line);
+            });
+    return Stream.concat(notes.stream(), records.notes().stream()).toList();
   }
 
-  private void readPath(String dotted, ElementHandler handler) throws IOException {
-    List<String> names = dotted.equals(ROOT) ? List.of() : List.of(dotted.split("\\.", -1));
+  /** Passes the values at a path to the handler, and returns the notes about skipped values. */
+  private List<String> readPath(String dotted, JsonSelector.Handler handler) throws IOException {
+    JsonSelector selector = new JsonSelector(file.name(), dotted, usesWildcards, handler);
     try (Reader in = open();
         JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
       while (parser.nextToken() != null) {
-        readElements(parser, names, handler);
+        selector.select(parser);
         if (isArray && parser.nextToken() != null) {
           throw new InvalidFileException(
               file.name()
@@ -157,44 +207,7 @@ final class JsonDocumentSource implements DocumentSource {
     } catch (JsonProcessingException e) {
       throw new InvalidFileException(file.name() + " is not JSON" + JsonFault.of(e));
     }
-  }
-
-  /** Follows the remaining field names in the current value, or in each element of an array. */
-  private void readElements(JsonParser parser, List<String> names, ElementHandler handler)
-      throws IOException {
-    if (!parser.isExpectedStartArrayToken()) {
-      readElement(parser, names, handler);
-      return;
-    }
-    while (parser.nextToken() != JsonToken.END_ARRAY) {
-      readElement(parser, names, handler);
-    }
-  }
-
-  private void readElement(JsonParser parser, List<String> names, ElementHandler handler)
-      throws IOException {
-    long line = parser.currentTokenLocation().getLineNr();
-    if (names.isEmpty()) {
-      handler.read(line, parser);
-      return;
-    }
-    boolean isObject = parser.isExpectedStartObjectToken();
-    boolean isFound = false;
-    while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
-      boolean isWanted = parser.currentName().equals(names.get(0));
-      JsonToken unused = parser.nextToken();
-      if (isWanted) {
-        isFound = true;
-        readElements(parser, names.subList(1, names.size()), handler);
-      } else {
-        parser.skipChildren();
-      }
-    }
-    if (!isFound) {
-      throw new InvalidFileException(
-          "%s: the value in line %s has no field '%s'; give the path of the documents with %s"
-              .formatted(file.name(), line, names.get(0), OptionNames.array("PATH")));
-    }
+    return selector.finish();
   }
 
   /**

@@ -35,6 +35,11 @@ final class JsonWrapperDetector {
   private static final Pattern SUCCESS_STATUS =
       Pattern.compile("(?i)(?:status|code|message)=(?:ok|success|200)");
 
+  private static final String ONE_OBJECT_NOTE =
+      "the file is one object, which is imported as one document; "
+          + OptionNames.array("PATH")
+          + " selects an array of documents, and --array 'PATH.*' or --array '*' selects records that are keyed by their ids";
+
   private final List<String> arrays = new ArrayList<>();
   private boolean hasOwnData;
   private boolean hasId;
@@ -77,8 +82,10 @@ final class JsonWrapperDetector {
    *
    * @param isJsonLines whether the input is declared as JSON lines, in which each line is a
    *     document
+   * @param keyedRecords the note to add if the outer object is imported as one document
    */
-  static Optional<String> detect(Reader in, boolean isJsonLines, List<String> notes)
+  static Optional<String> detect(
+      Reader in, boolean isJsonLines, Optional<String> keyedRecords, List<String> notes)
       throws IOException {
     JsonWrapperDetector found = new JsonWrapperDetector();
     boolean isSingle;
@@ -93,7 +100,7 @@ final class JsonWrapperDetector {
     } catch (JsonProcessingException e) {
       // The caller reports the error: for the whole file if a path is returned, otherwise by line.
       boolean isWrapper = found.isInUsualArray && !found.hasOwnData && !isJsonLines;
-      return isWrapper ? Optional.of(JsonDocumentSource.ROOT) : Optional.empty();
+      return isWrapper ? Optional.of(JsonSelector.ROOT) : Optional.empty();
     }
     if (found.hasId || (found.hasOwnData && !isSingle)) {
       return Optional.empty();
@@ -101,10 +108,7 @@ final class JsonWrapperDetector {
     boolean isOneObject = isSingle && !isJsonLines;
     if (found.arrays.isEmpty()) {
       if (isOneObject) {
-        notes.add(
-            "the file is one object, which is imported as one document; several documents need an array of objects, which "
-                + OptionNames.array("PATH")
-                + " selects");
+        notes.add(keyedRecords.orElse(ONE_OBJECT_NOTE));
       }
       return Optional.empty();
     }
@@ -113,16 +117,17 @@ final class JsonWrapperDetector {
       notes.add(
           ("the documents are read from '%s', and the other fields are skipped; %s imports the"
                   + " whole object as one document")
-              .formatted(path, OptionNames.array(JsonDocumentSource.ROOT)));
+              .formatted(path, OptionNames.array(JsonSelector.ROOT)));
       return Optional.of(path);
     }
+    keyedRecords.ifPresent(notes::add);
     notes.add(
         ("the outer object is imported as one document, but has an array of objects in '%s'; %s"
                 + " imports the elements of an array instead")
             .formatted(String.join("' and '", found.arrays), OptionNames.array(path)));
     // Reading by line rejects an oversized object without loading the object into memory.
     return isOneObject && chars <= Json.CHARS_MAX
-        ? Optional.of(JsonDocumentSource.ROOT)
+        ? Optional.of(JsonSelector.ROOT)
         : Optional.empty();
   }
 

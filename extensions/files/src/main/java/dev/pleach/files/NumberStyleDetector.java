@@ -20,6 +20,9 @@ final class NumberStyleDetector {
   private Optional<String> ambiguous = Optional.empty();
   private String ambiguousCell = "";
 
+  /** The first number such as 1.234 that is a fraction only because commas separate the cells. */
+  private Optional<String> assumedFraction = Optional.empty();
+
   NumberStyleDetector(List<CsvColumn> columns, boolean isCommaSeparated) {
     this.columns = columns;
     this.isCommaSeparated = isCommaSeparated;
@@ -39,6 +42,9 @@ final class NumberStyleDetector {
       String column = columns.get(i).name();
       if (style.isPresent()) {
         examples.computeIfAbsent(style.get(), any -> location(cell, row, column));
+        if (isAmbiguous && assumedFraction.isEmpty() && style.get().hasNumber(cell)) {
+          assumedFraction = Optional.of(location(cell, row, column));
+        }
         continue;
       }
       NumberStyle.impliedBy(cell).ifPresent(groupedStyles::add);
@@ -57,7 +63,7 @@ final class NumberStyleDetector {
     return examples.getOrDefault(style, "");
   }
 
-  List<String> notes(NumberStyle style) {
+  List<String> notes(NumberStyle style, Optional<NumberStyle> amountStyle) {
     List<String> notes = new ArrayList<>();
     if (examples.containsKey(NumberStyle.COMMA)) {
       notes.add("numbers have a decimal comma, such as " + example(style) + " (--decimal)");
@@ -69,6 +75,11 @@ final class NumberStyleDetector {
     ambiguous.ifPresent(
         location ->
             notes.add(location + ", is read as " + reading + " (--decimal, --text COLUMN)"));
+    if (assumedFraction.isPresent() && amountStyle.equals(Optional.of(NumberStyle.COMMA))) {
+      notes.add(
+          assumedFraction.get()
+              + ", is read as a fraction, although amounts have a decimal comma (--decimal)");
+    }
     return notes;
   }
 
@@ -78,7 +89,14 @@ final class NumberStyleDetector {
     return styles.size() == 1 ? styles.stream().findFirst() : Optional.empty();
   }
 
-  NumberStyle style(String fileName) {
+  /**
+   * Returns the style of the plain numbers.
+   *
+   * @param amountStyle the style of the amounts with a unit, which decides if all plain numbers are
+   *     ambiguous
+   * @throws InvalidFileException if the numbers show both styles, or if nothing shows the style
+   */
+  NumberStyle style(String fileName, Optional<NumberStyle> amountStyle) {
     boolean isComma = examples.containsKey(NumberStyle.COMMA);
     boolean isPoint = examples.containsKey(NumberStyle.POINT);
     if (isComma && isPoint) {
@@ -87,8 +105,8 @@ final class NumberStyleDetector {
               .formatted(fileName, example(NumberStyle.POINT), example(NumberStyle.COMMA)));
     }
     if (ambiguous.isPresent() && impliedStyle().isEmpty()) {
-      throw ambiguityError(
-          fileName + ": " + ambiguous.get() + ", could have either thousands or decimals");
+      String problem = ambiguous.get() + ", could have either thousands or decimals";
+      return amountStyle.orElseThrow(() -> ambiguityError(fileName + ": " + problem));
     }
     return impliedStyle().orElse(NumberStyle.POINT);
   }

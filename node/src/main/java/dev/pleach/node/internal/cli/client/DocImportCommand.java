@@ -134,7 +134,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
       names = "--array",
       paramLabel = "PATH",
       description =
-          "JSON: the path of the documents, such as data.items, or . to import the outer object.")
+          "JSON: the path of the documents, such as data.items, or 'users.*' for records that are keyed by their ids, or . to import the outer object.")
   private @Nullable String array;
 
   @Override

@@ -1,0 +1,168 @@
+package dev.pleach.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Json;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.Chars;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.Size;
+import net.jqwik.api.constraints.StringLength;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the import of JSON records that are keyed by their ids. An apostrophe is a quote. */
+class KeyedRecordsTest {
+  private static ParsedFile read(String json, String path) {
+    ImportOptions.Builder options = ImportOptions.builder();
+    return ParsedFile.of(json.replace('\'', '"'), path.isEmpty() ? options : options.array(path));
+  }
+
+  private static List<Document> documents(String... json) {
+    return Stream.of(json).map(text -> Document.parse(text.replace('\'', '"'))).toList();
+  }
+
+  @Property(tries = 200)
+  void wildcard_anyKeysAtAnyDepth_yieldsEachRecordWithItsKey(
+      @ForAll @Size(max = 5)
+          Map<
+                  @StringLength(min = 1, max = 4) @Chars({'a', '1', '-', '.', '"', 'é'}) String,
+                  Integer>
+              numbers,
+      @ForAll @IntRange(max = 3) int depth) {
+    Map<String, Object> records = new LinkedHashMap<>();
+    numbers.forEach((key, number) -> records.put(key, Document.of("n", number)));
+    String json = Document.of(records).toJson();
+    String file = "{\"other\": {\"x\": {}}, \"in\": ".repeat(depth) + json + "}".repeat(depth);
+
+    ParsedFile parsed =
+        ParsedFile.of(file, ImportOptions.builder().array("in.".repeat(depth) + "*"));
+
+    assertThat(parsed.notes()).isEmpty();
+    assertThat(parsed.documents())
+        .containsExactlyInAnyOrderElementsOf(
+            numbers.entrySet().stream()
+                .map(entry -> Document.of("_id", entry.getKey(), "n", entry.getValue()))
+                .toList());
+  }
+
+  @Test
+  void wildcard_nestedRecords_haveTheKeysOfTheirParentsInTheId() {
+    assertThat(read("{'a': {'m': {'n': 1}}, 'b': {'m': {'n': 2}}}", "*.*").documents())
+        .isEqualTo(documents("{'_id': 'a/m', 'n': 1}", "{'_id': 'b/m', 'n': 2}"));
+    assertThat(read("{'a': {'orders': [{'n': 1}, {'n': 2}]}}", "*.orders").documents())
+        .isEqualTo(documents("{'_id': 'a/0', 'n': 1}", "{'_id': 'a/1', 'n': 2}"));
+  }
+
+  @Test
+  void wildcard_parentWithoutThePath_isSkippedWithANote() {
+    String json = "{'a': {'orders': {'x': {'n': 1}}},\n'b': {'name': 'Bob'}, 'c': 7, 'd': [[1]]}";
+
+    ParsedFile parsed = read(json, "*.orders.*");
+
+    assertThat(parsed.documents()).isEqualTo(documents("{'_id': 'a/x', 'n': 1}"));
+    assertThat(parsed.allNotes()).contains("skipped", "'b' in line 2", "'c'", "'d/0'");
+    assertThatThrownBy(() -> read(json, "*.order.*"))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining("no field 'order'");
+  }
+
+  @Test
+  void wildcard_arrayWithGaps_takesTheIndexesAsIds() {
+    assertThat(read("{'users': [null, {'n': 1}, null, {'n': 3}]}", "users.*").documents())
+        .isEqualTo(documents("{'_id': '1', 'n': 1}", "{'_id': '3', 'n': 3}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "'x'", "null", "[{'n': 1}]", "{'$date': '2026-05-01T00:00:00Z'}"})
+  void wildcard_valueThatIsNoObject_isStoredInAField(String value) {
+    ParsedFile parsed = read("{'a': " + value + "}", "*");
+
+    assertThat(parsed.documents()).isEqualTo(documents("{'_id': 'a', 'value': " + value + "}"));
+    assertThat(parsed.allNotes()).contains("field 'value'", "'a' in line 1");
+  }
+
+  @Test
+  void wildcard_recordWithAnId_keepsTheId() {
+    ParsedFile parsed = read("{'a': {'_id': 'a'}, '7': {'_id': 7}, 'c': {'_id': 'x'}}", "*");
+
+    assertThat(parsed.documents())
+        .isEqualTo(documents("{'_id': 'a'}", "{'_id': 7}", "{'_id': 'x'}"));
+    assertThat(parsed.allNotes()).endsWith("not stored: 'c' in line 1");
+  }
+
+  @Test
+  void wildcard_fieldWithThatName_selectsOnlyTheField() {
+    assertThat(read("{'*': [{'n': 1}], 'count': 1}", "*").documents())
+        .isEqualTo(documents("{'n': 1}"));
+    assertThat(read("{'*': [{'n': 1}], 'count': 1}", "").documents())
+        .isEqualTo(documents("{'n': 1}"));
+  }
+
+  @Test
+  @Tag("long")
+  void wildcard_objectAboveTheLimitOfADocument_yieldsAllRecords() {
+    String record = "{'text': '" + "x".repeat(Json.CHARS_MAX / 100) + "'}";
+    String json =
+        IntStream.rangeClosed(0, 100)
+            .mapToObj(i -> "'-Nx" + i + "A1': " + record)
+            .collect(Collectors.joining(",", "{'users': {", "}}"));
+
+    assertThat(read(json, "users.*").documents()).hasSize(101);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          {'-NxA1': {'n': 1}, '-NxB2': {'m': 2}}                                | ""    | *
+          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                     | ""    | users.*
+          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                     | users | users.*
+          {'v': 3, 'users': {'ann': {'n': 1}, 'bob': {'n': 2, 'a': [{}]}}}      | ""    | users.*
+          {'users': {'1': {'n': 1}, '2': {'n': 2}}, 'on': {'1': true}}          | ""    | users.*
+          {'users': {'1': {'n': 1}}, 'on': {'1': true, '2': true}}              | on    | on.*
+          {'chats': {'-NxA1': {'-NxB2': {'n': 1}, '-NxC3': {'n': 2}}}}          | chats | chats.*.*
+          {'__collections__': {'a': {'x': {'n': 1}, 'y': {'n': 2}}}}            | ""    | __collections__.a.*
+          {'users': [null, {'n': 1}, {'n': 2}]}                                 | ""    | users.*
+          {'users': [null, {'n': 1}, {'n': 2}]}                                 | users | users.*
+          [null, {'n': 1}, {'n': 2}]                                            | ""    | *
+          """)
+  void noWildcard_keyedRecords_noteNamesTheOptionThatImportsThem(
+      String json, String given, String suggested) {
+    assertThat(read(json, given).allNotes()).contains(OptionNames.array(suggested));
+    assertThat(read(json, suggested).documents())
+        .hasSize(2)
+        .allMatch(found -> found.id().isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          {'total': 3, 'billing': {'city': 'Ulm'}, 'shipping': {'city': 'Bonn'}} | ""
+          {'_id': 1, 'users': {'-NxA1': {'n': 1}}}                               | ""
+          {'users': {'-NxA1': {'n': 1}}}                                         | .
+          """)
+  void noWildcard_oneDocument_isImportedWithoutThatNote(String json, String given) {
+    ParsedFile parsed = read(json, given);
+
+    assertThat(parsed.documents()).isEqualTo(documents(json));
+    assertThat(parsed.allNotes()).doesNotContain("seems to have records");
+  }
+}

@@ -1,0 +1,180 @@
+package dev.pleach.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Document;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests CSV files with the layouts of statements from banks, brokers and payment services. */
+class StatementLayoutTest {
+  private static final List<String> NAMES = List.of("Date", "Payee", "Amount", "Order");
+
+  private static List<String> cells(int row) {
+    return List.of("2026-01-1" + row, "Baker", (row + 3) + ".25", "A" + row);
+  }
+
+  private static List<Document> documents(int rows) {
+    return IntStream.range(0, rows)
+        .mapToObj(
+            row ->
+                Document.of(
+                    "Date",
+                    "2026-01-1" + row,
+                    "Payee",
+                    "Baker",
+                    "Amount",
+                    row + 3.25,
+                    "Order",
+                    "A" + row))
+        .toList();
+  }
+
+  /** Joins the cells, and appends a tab to each cell whose bit is set. */
+  private static String line(List<String> cells, String separator, int tabs) {
+    return IntStream.range(0, cells.size())
+        .mapToObj(i -> cells.get(i) + ((tabs >> i & 1) == 1 ? "\t" : ""))
+        .collect(Collectors.joining(separator));
+  }
+
+  private static String rows(int count, String separator, int tabs, String end) {
+    return IntStream.range(0, count)
+        .mapToObj(row -> line(cells(row), separator, tabs) + end + "\n")
+        .collect(Collectors.joining());
+  }
+
+  @Provide
+  Arbitrary<String> separators() {
+    return Arbitraries.of(",", ";", "|", "\t");
+  }
+
+  /** A tilde stands for the separator. */
+  @Provide
+  Arbitrary<List<String>> preambles() {
+    return Arbitraries.of("Statement", "Name: Ann", "Account~12", "From~2026-01-01", "----", "")
+        .list()
+        .ofMaxSize(30);
+  }
+
+  @Property(tries = 500)
+  void preamble_ofAnyLength_doesNotChangeTheDocuments(
+      @ForAll("preambles") List<String> preamble,
+      @ForAll("separators") String separator,
+      @ForAll @IntRange(min = 1, max = 9) int count,
+      @ForAll boolean endsWithSeparator) {
+    String text =
+        (String.join("\n", preamble) + "\n").replace("~", separator)
+            + (line(NAMES, separator, 0) + "\n")
+            + rows(count, separator, 0, endsWithSeparator ? separator : "");
+
+    ParsedFile parsed = ParsedFile.of(text);
+
+    assertThat(parsed.documents()).as(text).isEqualTo(documents(count));
+    assertThat(parsed.refused()).isEmpty();
+    assertThat(parsed.allNotes()).contains("the lines above it are skipped");
+  }
+
+  @Property(tries = 500)
+  void tabs_atTheEndOfAnyCells_doNotChangeTheDocuments(
+      @ForAll @IntRange(max = 15) int tabs,
+      @ForAll boolean isHeaderPadded,
+      @ForAll boolean usesCommas,
+      @ForAll @IntRange(max = 6) int titles,
+      @ForAll @IntRange(min = 1, max = 9) int count,
+      @ForAll boolean endsWithSeparator) {
+    String separator = usesCommas ? "," : ";";
+    String text =
+        "Statement\n".repeat(titles)
+            + (line(NAMES, separator, isHeaderPadded ? tabs : 0) + "\n")
+            + rows(count, separator, tabs, endsWithSeparator ? separator : "");
+
+    assertThat(ParsedFile.of(text).documents()).as(text).isEqualTo(documents(count));
+  }
+
+  @Test
+  void preamble_withCommasInSentences_isSkipped() {
+    for (int count : List.of(1, 9)) {
+      String text =
+          "Dear Ann, hello\nKeep this, please, safe\n\n"
+              + line(NAMES, ",", 0)
+              + "\n"
+              + rows(count, ",", 0, "");
+      assertThat(ParsedFile.of(text).documents()).isEqualTo(documents(count));
+    }
+  }
+
+  @Test
+  void preamble_aboveTableWithoutNumbers_isSkipped() {
+    assertThat(
+            ParsedFile.of("Report\nBy Ann\nDraft\n\nCity;Land;River\nUlm;BW;Donau\n").documents())
+        .containsExactly(Document.of("City", "Ulm", "Land", "BW", "River", "Donau"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tags\na\nb\nc\nd;e\nf;1\n",
+        "tags\na\nb\n\nd|e\nf|g\n",
+        "tags\na\nb;c;d\ne;f;1\ng\n",
+        "tags\na\nb\nc\n\nd;e;f\nd;e;g\n",
+        "name\na\nb\nc;d;e\nf;g;1\n",
+        "tags\t\nSmith, John\t\nDoe, Jane\t\nRoe, Ann\t\nPoe, Al\t\n"
+      })
+  void oneColumn_separatorsInSomeCells_staysOneColumn(String text) {
+    assertThat(ParsedFile.of(text).documents())
+        .hasSize((int) text.lines().filter(line -> !line.isEmpty()).count() - 1)
+        .allMatch(document -> document.fields().size() == 1);
+  }
+
+  @Test
+  void narrowTable_unquotedSeparatorsInLastRows_refusesOnlyThoseRows() {
+    ParsedFile parsed = ParsedFile.of("who,note\nAnn,a\nBob,b\nCy,likes a,b\nDi,has,2\n");
+
+    assertThat(parsed.documents()).hasSize(2);
+    assertThat(parsed.refused()).hasSize(2);
+  }
+
+  @Test
+  void tabs_beforeCellsThatBeginWithAComma_stillSeparate() {
+    assertThat(ParsedFile.of("n\tv\n1\t,5\n2\t,25\n").documents())
+        .containsExactly(Document.of("n", 1, "v", 0.5), Document.of("n", 2, "v", 0.25));
+  }
+
+  @Test
+  void ambiguousNumber_besideAmounts_hasTheSeparatorsOfTheAmounts() {
+    ParsedFile dollars = ParsedFile.of("Value,Volume\n\"$9,758.10\",\"431,291\"\n");
+
+    assertThat(dollars.documents())
+        .containsExactly(Document.of("Value", 9758.1, "Volume", 431_291));
+    assertThat(dollars.allNotes()).contains("'431,291' in line 2", "read as thousands");
+    assertThat(ParsedFile.of("Wert;Menge;Gewicht\n7,10 €;1.200;1,250\n").documents())
+        .containsExactly(Document.of("Wert", 7.1, "Menge", 1200, "Gewicht", 1.25));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$9,758;$5", "$7.10;7,10 €"})
+  void ambiguousNumber_amountsShowNoSingleStyle_isRefused(String amounts) {
+    assertThatThrownBy(() -> ParsedFile.of("A;B;Volume\n" + amounts + ";431,291\n"))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining("either thousands or decimals");
+  }
+
+  @Test
+  void assumedFraction_besideAmountsWithDecimalCommas_isReported() {
+    ParsedFile parsed = ParsedFile.of("Wert,Menge\n\"7,10 €\",1.234\n");
+
+    assertThat(parsed.documents()).containsExactly(Document.of("Wert", 7.1, "Menge", 1.234));
+    assertThat(parsed.allNotes()).contains("'1.234' in line 2", "amounts have a decimal comma");
+  }
+}
