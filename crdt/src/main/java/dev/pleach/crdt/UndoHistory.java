@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes and redoes the edits of one {@link LocalDocument} instance, and preserves the changes of
- * other replicas ({@linkplain Reversible#undo rules}). An undo is a new edit, which peers receive
- * like any other edit. The steps are not saved. Not thread-safe.
+ * Undoes and redoes the edits of one {@link LocalDocument} instance, and preserves the changes that
+ * have arrived from other replicas ({@linkplain Reversible#undo rules}). An undo is a new edit,
+ * which peers receive like any other edit. The steps are not saved. Not thread-safe.
  */
 public final class UndoHistory {
   private final LocalDocument document;

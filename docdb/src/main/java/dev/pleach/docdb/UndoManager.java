@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides undo and redo for the writes that this device has made since the manager was created,
- * without reverting the writes of other devices. Obtain an instance from {@link
- * Database#undoManager}. See docs/how-to/history-and-undo.md.
+ * without reverting the writes that this device has received from others. Obtain an instance from
+ * {@link Database#undoManager}. See docs/how-to/history-and-undo.md.
  *
  * <p><b>Steps.</b> Each undo reverts one step. A step is one write call, one {@linkplain
  * Database#runInTransaction transaction}, or all writes since {@link #beginStep}, regardless of the
@@ -42,6 +42,11 @@ import org.jspecify.annotations.Nullable;
  * transaction. A document that was erased is left unchanged. A purge does not affect the steps. A
  * step that contains a transaction is undone either in all documents that the step changed, or in
  * none.
+ *
+ * <p><b>Concurrent edits.</b> An undo merges like any other edit with the writes that have not
+ * arrived yet. A restored value therefore hides a value that another device has set concurrently
+ * before the undo. The hidden value stays as a {@linkplain Collection#conflicts(Object, String)
+ * conflict}. To keep the other value visible, sync before the undo.
  *
  * <p>Thread-safe. The methods that undo and redo throw {@link IllegalStateException} if they are
  * called on the engine thread or inside a transaction.
