@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import org.slf4j.LoggerFactory;
+import dev.pleach.replica.ApplicationWarnings;
 
 /**
  * Receives an event for each change to the documents that a {@linkplain Collection#watch watch}
@@ -23,6 +23,6 @@ public interface ChangeListener {
    * the end.
    */
   default void failed(RuntimeException failure) {
-    LoggerFactory.getLogger(ChangeListener.class).error("a watch has ended", failure);
+    ApplicationWarnings.of(ChangeListener.class).error("a watch has ended", failure);
   }
 }

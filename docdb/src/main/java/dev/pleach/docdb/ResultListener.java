@@ -1,7 +1,7 @@
 package dev.pleach.docdb;
 
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives the result of a {@linkplain Find#watch watched query} each time the result changes.
@@ -25,6 +25,6 @@ public interface ResultListener {
    * default implementation logs the failure.
    */
   default void failed(RuntimeException failure) {
-    LoggerFactory.getLogger(ResultListener.class).error("a watched query has ended", failure);
+    ApplicationWarnings.of(ResultListener.class).error("a watched query has ended", failure);
   }
 }

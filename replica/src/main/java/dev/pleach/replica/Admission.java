@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Admission implements ForwardingTransport {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Admission.class);
 
   /** The default time limit for the check of one peer. */
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -170,10 +171,11 @@ public final class Admission implements ForwardingTransport {
               .whenComplete(
                   (result, failure) -> {
                     if (failure != null) {
-                      LOG.warn(
-                          "the admission check of peer {} failed: {}",
-                          connection.remote(),
-                          failure.toString());
+                      WARNINGS.warn(
+                          "the admission check of peer "
+                              + connection.remote()
+                              + " failed: "
+                              + failure);
                     }
                     scheduler.run(
                         () -> {

@@ -42,23 +42,32 @@ public final class ApplicationWarnings {
   /** Reports a call that probably does not do what the programmer intends. */
   public void warn(String message) {
     Logger logger = loggers.get();
-    if (!(logger instanceof NOPLogger)) {
-      logger.warn(message);
-    } else if (shouldPrint(message)) {
+    logger.warn(message);
+    if (logger instanceof NOPLogger && shouldPrint(message)) {
       System.err.println("pleach: " + message);
     }
   }
 
+  /** Works like {@link #error}, but logs a warning. */
+  public void warn(String message, Throwable failure) {
+    Logger logger = loggers.get();
+    logger.warn(message, failure);
+    printIfDiscarded(logger, message, failure);
+  }
+
   /**
-   * Reports an exception of the application's code. Two reports are the same if they have the same
-   * message, class of exception and stack trace.
+   * Reports an exception of the application's code. Two reports are the same if their exceptions
+   * have the same class and stack trace, so the message may name a document or a peer.
    */
   public void error(String message, Throwable failure) {
     Logger logger = loggers.get();
-    if (!(logger instanceof NOPLogger)) {
-      logger.error(message, failure);
-    } else if (shouldPrint(
-        message + failure.getClass().getName() + Arrays.hashCode(failure.getStackTrace()))) {
+    logger.error(message, failure);
+    printIfDiscarded(logger, message, failure);
+  }
+
+  private void printIfDiscarded(Logger logger, String message, Throwable failure) {
+    if (logger instanceof NOPLogger
+        && shouldPrint(failure.getClass().getName() + Arrays.hashCode(failure.getStackTrace()))) {
       System.err.println("pleach: " + message + "; add an SLF4J provider to see repetitions");
       failure.printStackTrace(System.err);
     }

@@ -60,7 +60,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the documents of the joined scopes durably, merges their changes and syncs them with
@@ -1115,11 +1114,12 @@ public final class Replica implements AutoCloseable {
         transports.stream()
             .anyMatch(each -> each.discovery().isPresent() || each.broadcaster().isPresent());
     if (!transports.isEmpty() && !isSupported && featuresWithoutDiscovery.add(feature)) {
-      LoggerFactory.getLogger(Replica.class)
+      ApplicationWarnings.of(Replica.class)
           .warn(
-              "no transport supports peer discovery, so {} finds no peers; connect with an invite"
-                  + " link or addReplicator(address), or add a transport such as libp2p",
-              feature);
+              "no transport supports peer discovery, so "
+                  + feature
+                  + " finds no peers; connect with an invite"
+                  + " link or addReplicator(address), or add a transport such as libp2p");
     }
   }
 

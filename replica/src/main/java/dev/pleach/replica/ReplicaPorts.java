@@ -9,7 +9,6 @@ import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 
 /**
  * The external dependencies of a replica. The replica does not close any of them.
@@ -30,6 +29,8 @@ public record ReplicaPorts(
     WallClock wallClock,
     Entropy entropy,
     List<Transport> transports) {
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(ReplicaPorts.class);
+
   /** Copies the list. */
   public ReplicaPorts {
     transports = List.copyOf(transports);
@@ -43,9 +44,7 @@ public record ReplicaPorts(
     return new ReplicaPorts(
         store,
         keys,
-        Scheduler.onOwnThread(
-            "pleach-replica",
-            e -> LoggerFactory.getLogger(ReplicaPorts.class).error("a task failed", e)),
+        Scheduler.onOwnThread("pleach-replica", e -> WARNINGS.error("a task failed", e)),
         Ticker.system(),
         WallClock.system(),
         Entropy.system(),

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
@@ -18,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores which collections of a database this device syncs automatically, has evicted, and has
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * engine thread, which writes them in order. Any thread may read.
  */
 final class SyncSelection {
-  private static final Logger LOG = LoggerFactory.getLogger(SyncSelection.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(SyncSelection.class);
 
   private final Replica replica;
   private final DatabaseId database;
@@ -84,10 +83,11 @@ final class SyncSelection {
     } catch (
         RuntimeException
             e) { // Any writer can list a name, and a name must not be able to prevent startup.
-      LOG.error(
-          "the application's collection filter failed for '{}', so that collection is not"
+      WARNINGS.error(
+          "the application's collection filter failed for '"
+              + name
+              + "', so that collection is not"
               + " synced automatically",
-          name,
           e);
       return false;
     }

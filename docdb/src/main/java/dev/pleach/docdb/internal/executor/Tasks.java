@@ -2,16 +2,15 @@ package dev.pleach.docdb.internal.executor;
 
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the failures of tasks that have no caller to report to. */
 public final class Tasks {
-  private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Tasks.class);
 
   private Tasks() {}
 
@@ -30,7 +29,7 @@ public final class Tasks {
   }
 
   private static void log(Throwable failure) {
-    LOG.error("a task failed", failure);
+    WARNINGS.error("a task failed", failure);
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.MissingData;
 import dev.pleach.replica.Position;
@@ -42,6 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConflictResolver {
   private static final Logger LOG = LoggerFactory.getLogger(ConflictResolver.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(ConflictResolver.class);
   private static final int PAGE_SIZE = 256;
   private static final int CACHE_SIZE = 256;
   private static final long DELAY_STEP_MILLIS = 4;
@@ -162,11 +165,14 @@ public final class ConflictResolver {
               || (cause instanceof StoreException && !(cause instanceof CorruptDataException))) {
             throw Tasks.unwrapped(failure);
           }
-          LOG.warn(
-              "the conflict at '{}' of document {} in '{}' stays unresolved",
-              field,
-              document,
-              scope.name(),
+          WARNINGS.warn(
+              "the conflict at '"
+                  + field
+                  + "' of document "
+                  + document
+                  + " in '"
+                  + scope.name()
+                  + "' stays unresolved",
               cause);
           return null;
         });

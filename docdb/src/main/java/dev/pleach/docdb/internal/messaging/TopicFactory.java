@@ -8,6 +8,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.SealedBroadcaster;
 import java.util.ArrayList;
@@ -15,12 +16,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates message topics over the transports of a node. Thread-safe. */
 public final class TopicFactory {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicFactory.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(TopicFactory.class);
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final List<Transport> transports;
@@ -56,7 +55,7 @@ public final class TopicFactory {
    */
   public MessageTopic withBroadcasters(List<? extends Broadcaster> broadcasters, String name) {
     if (broadcasters.isEmpty() && !transports.isEmpty() && hasWarned.compareAndSet(false, true)) {
-      LOG.warn(
+      WARNINGS.warn(
           "no transport supports broadcasting, so the messages and shared values of topics reach no"
               + " peer; use documents instead, or add a transport such as libp2p");
     }

@@ -12,6 +12,7 @@ import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,15 +20,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the relay that the application has set and the relays of each database's invites, and
  * passes the relays to the transports. Must be used only on the engine thread.
  */
 public final class RelaySettings {
-  private static final Logger LOG = LoggerFactory.getLogger(RelaySettings.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(RelaySettings.class);
 
   /** The maximum number of relays in use. Each relay costs one permanent connection. */
   private static final int RELAYS_MAX = 4;
@@ -66,7 +65,7 @@ public final class RelaySettings {
   /** Replaces the application's relay. */
   public void set(RelayAddress relay) {
     if (!transports.isEmpty() && !canUse(relay)) {
-      LOG.warn("no transport of this node can use the relay {}", relay);
+      WARNINGS.warn("no transport of this node can use the relay " + relay);
     }
     write(DEVICE, List.of(relay));
   }

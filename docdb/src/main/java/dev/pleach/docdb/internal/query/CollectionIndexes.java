@@ -18,6 +18,7 @@ import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class CollectionIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionIndexes.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(CollectionIndexes.class);
 
   private static final String TEXT_INDEX_KEY = "$text";
 
@@ -325,11 +328,13 @@ public final class CollectionIndexes {
     for (Index index :
         advisor.onLargeScan(
             filter, sort, byName.values().stream().map(OpenIndex::index).toList())) {
-      LOG.warn(
-          "queries of the collection {} repeatedly examine {} or more documents for few results; create an index on {}",
-          JsonText.abbreviated(Value.of(scope.name())),
-          IndexAdvisor.DOCUMENTS_MIN,
-          index.paths().stream().map(path -> JsonText.abbreviated(Value.of(path))).toList());
+      WARNINGS.warn(
+          "queries of the collection "
+              + JsonText.abbreviated(Value.of(scope.name()))
+              + " repeatedly examine "
+              + IndexAdvisor.DOCUMENTS_MIN
+              + " or more documents for few results; create an index on "
+              + index.paths().stream().map(path -> JsonText.abbreviated(Value.of(path))).toList());
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import java.util.Optional;
@@ -20,8 +21,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the highest version of a collection's schema that any application has set.
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class SchemaVersion {
-  private static final Logger LOG = LoggerFactory.getLogger(SchemaVersion.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(SchemaVersion.class);
 
   static final String KEYWORD = "version";
 
@@ -208,7 +207,7 @@ public final class SchemaVersion {
           listener.accept(version);
         }
       } catch (RuntimeException e) {
-        LOG.error("a listener for newer schemas failed", e);
+        WARNINGS.error("a listener for newer schemas failed", e);
       }
     }
   }

@@ -12,6 +12,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.WriteRule;
 import dev.pleach.port.Entropy;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.RulesHandle;
 import dev.pleach.replica.ScopeMembership;
@@ -23,6 +24,8 @@ import java.util.TreeSet;
 
 /** Applies the application's {@link WriteRule}, if there is one, to the collections of a node. */
 public final class WriteRules {
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(WriteRules.class);
+
   private final Optional<WriteRule> configured;
   private final Entropy entropy;
 
@@ -61,7 +64,7 @@ public final class WriteRules {
 
     @Override
     public boolean allows(Cid member, Role role, Payload payload, Optional<Value> id) {
-      return rule.allows(describeWrite(ApiBridge.memberId(member), role, collection, payload, id));
+      return ask(describeWrite(ApiBridge.memberId(member), role, collection, payload, id));
     }
 
     @Override
@@ -70,10 +73,20 @@ public final class WriteRules {
           || text(id)
               .map(
                   name ->
-                      rule.allows(
+                      ask(
                           new WriteRule.Write(
                               ApiBridge.memberId(member), role, name, Set.of(), true)))
               .orElse(true);
+    }
+
+    /** Reports an exception of the rule, because a received write has no caller that sees it. */
+    private boolean ask(WriteRule.Write write) {
+      try {
+        return rule.allows(write);
+      } catch (RuntimeException e) {
+        WARNINGS.error("the write rule failed for collection '" + write.collection() + "'", e);
+        throw e;
+      }
     }
   }
 

@@ -1,15 +1,14 @@
 package dev.pleach.docdb.internal.watch;
 
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Notifies one listener that conflicts have changed, and queues at most one call. Thread-safe. */
 final class ConflictWatcher {
-  private static final Logger LOG = LoggerFactory.getLogger(ConflictWatcher.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(ConflictWatcher.class);
 
   private final Runnable listener;
   private final Executor events;
@@ -44,7 +43,7 @@ final class ConflictWatcher {
         listener.run();
       }
     } catch (RuntimeException e) {
-      LOG.error("a conflict listener failed", e);
+      WARNINGS.error("a conflict listener failed", e);
     }
   }
 }

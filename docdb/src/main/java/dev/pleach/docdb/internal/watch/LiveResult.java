@@ -13,6 +13,7 @@ import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the result of a query up to date for a listener.
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * listener thread.
  */
 final class LiveResult implements Watch {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveResult.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(LiveResult.class);
 
   private final String collection;
   private final CollectionObservers observers;
@@ -242,7 +241,8 @@ final class LiveResult implements Watch {
         listener.changed(documents, changes);
       }
     } catch (RuntimeException e) {
-      LOG.error("a result listener failed", e); // Omits the documents, which may be confidential.
+      WARNINGS.error(
+          "a result listener failed", e); // Omits the documents, which may be confidential.
     }
   }
 }

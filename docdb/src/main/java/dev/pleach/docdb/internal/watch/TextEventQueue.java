@@ -9,14 +9,13 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.EventQueue;
 import dev.pleach.docdb.QueueBudget;
 import dev.pleach.docdb.TextEvent;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Numbers the versions of one text, and delivers them to a listener. Thread-safe.
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * all queued changes of other writers are merged.
  */
 final class TextEventQueue implements EventQueue.Overflow {
-  private static final Logger LOG = LoggerFactory.getLogger(TextEventQueue.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(TextEventQueue.class);
 
   private final Path path;
   private final Consumer<TextEvent> listener;
@@ -192,7 +191,7 @@ final class TextEventQueue implements EventQueue.Overflow {
         event.ifPresent(listener);
       }
     } catch (RuntimeException e) {
-      LOG.error("the listener of a text failed", e);
+      WARNINGS.error("the listener of a text failed", e);
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.pleach.docdb.QueueBudget;
 import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -24,8 +25,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queues the change events of one watch on the engine thread, and delivers them to the listener.
@@ -47,7 +46,7 @@ final class Watcher implements Observation.Observer, EventQueue.Overflow {
   static final int EVENTS_MAX = 1_024;
   private static final int LOADED_EVENTS_MAX = 256;
   private static final int LOADED_BYTES_MAX = 1 << 20;
-  private static final Logger LOG = LoggerFactory.getLogger(Watcher.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Watcher.class);
 
   private final Filter filter;
   private final ChangeListener listener;
@@ -156,7 +155,7 @@ final class Watcher implements Observation.Observer, EventQueue.Overflow {
       return filter.matches(document);
     } catch (InvalidQueryException | IllegalStateException e) {
       // The message is omitted, because it contains values that may be confidential.
-      LOG.warn(
+      WARNINGS.warn(
           "a watch omits a document on which its $expr fails; run the filter as a query to see the cause");
       return false;
     }
@@ -337,7 +336,7 @@ final class Watcher implements Observation.Observer, EventQueue.Overflow {
         if (firstError == null) {
           firstError = e; // The remaining events must precede the later tasks.
         } else {
-          LOG.error("a change listener failed", e);
+          WARNINGS.error("a change listener failed", e);
         }
       }
     }
@@ -402,7 +401,8 @@ final class Watcher implements Observation.Observer, EventQueue.Overflow {
     try {
       visiblePart(event).ifPresent(listener::changed);
     } catch (RuntimeException e) {
-      LOG.error("a change listener failed", e); // Omits the document, which may be confidential.
+      WARNINGS.error(
+          "a change listener failed", e); // Omits the document, which may be confidential.
     }
   }
 }

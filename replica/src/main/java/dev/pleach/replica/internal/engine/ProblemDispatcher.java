@@ -10,6 +10,7 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.OngoingProblem;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.Subscription;
@@ -32,8 +33,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers each {@link Problem} to the application's listeners. Each listener has its own queue, so
@@ -41,7 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProblemDispatcher
     implements CommitListener, CorruptionListener, PeerListener, ProblemListener, ScopeListener {
-  private static final Logger LOG = LoggerFactory.getLogger(ProblemDispatcher.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(ProblemDispatcher.class);
 
   /** The maximum number of queued problems per listener. Further problems are only counted. */
   public static final int QUEUE_SIZE_MAX = 1_024;
@@ -215,9 +215,8 @@ public final class ProblemDispatcher
         try {
           executor.execute(this::deliver);
         } catch (RuntimeException e) {
-          LOG.warn(
-              "a problem listener was removed because its executor rejected a task: {}",
-              e.toString());
+          WARNINGS.warn(
+              "a problem listener was removed because its executor rejected a task: " + e);
           close();
         }
       }
@@ -263,7 +262,7 @@ public final class ProblemDispatcher
         try {
           listener.accept(next.get());
         } catch (RuntimeException e) {
-          LOG.error("a problem listener failed", e);
+          WARNINGS.error("a problem listener failed", e);
         }
       }
     }

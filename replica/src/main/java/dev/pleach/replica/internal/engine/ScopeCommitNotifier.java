@@ -1,17 +1,17 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Notifies a listener of the scope of each commit. Must be used only on the engine thread. */
 public final class ScopeCommitNotifier implements CommitListener {
-  private static final Logger LOG = LoggerFactory.getLogger(ScopeCommitNotifier.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(ScopeCommitNotifier.class);
 
   private final Scopes scopes;
   private final Consumer<ScopeMembership> listener;
@@ -28,7 +28,7 @@ public final class ScopeCommitNotifier implements CommitListener {
         scopes.find(change.scope()).ifPresent(listener);
       }
     } catch (RuntimeException e) { // The blocks are durable, so the commit must not fail.
-      LOG.error("a scope listener failed", e);
+      WARNINGS.error("a scope listener failed", e);
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.LostEdits;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.kernel.commit.DocumentRemoval;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LostEditsReporter {
   private static final Logger LOG = LoggerFactory.getLogger(LostEditsReporter.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(LostEditsReporter.class);
   private static final String LOST_RECORD = StoreSchema.Records.LOST_EDITS;
   private static final int ID_BYTES = 32;
   private static final int LOST_BYTES = 2 * ID_BYTES + Integer.BYTES + Long.BYTES;
@@ -100,7 +103,7 @@ public final class LostEditsReporter {
         try {
           listener.accept(one);
         } catch (RuntimeException e) {
-          LOG.error("a listener of lost edits failed", e);
+          WARNINGS.error("a listener of lost edits failed", e);
         }
       }
     }

@@ -15,6 +15,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
@@ -58,6 +59,8 @@ public final class MembershipChangeHandler
         SyncProgressListener,
         SyncRequestListener {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipChangeHandler.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(MembershipChangeHandler.class);
   private static final Duration WRITE_DELAY_MIN = Duration.ofMillis(500);
   private static final long WRITE_DELAY_STEP_MILLIS = 16;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -513,7 +516,7 @@ public final class MembershipChangeHandler
       try {
         watcher.accept(state);
       } catch (RuntimeException e) {
-        LOG.error("a member listener failed", e);
+        WARNINGS.error("a member listener failed", e);
       }
     }
   }

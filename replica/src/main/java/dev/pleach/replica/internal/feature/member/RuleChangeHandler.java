@@ -8,6 +8,7 @@ import dev.pleach.dag.member.Extension;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.Problem;
@@ -38,8 +39,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the consequences of changed rules. Documents are merged again if their blocks name a rule
@@ -50,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * on the engine thread, except for {@link #idPrefix}.
  */
 public final class RuleChangeHandler implements MemberLogListener, ScopeListener {
-  private static final Logger LOG = LoggerFactory.getLogger(RuleChangeHandler.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(RuleChangeHandler.class);
   private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 64;
 
@@ -97,7 +97,7 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
   }
 
   public void reportOtherWriteRule(ScopeId scope) {
-    LOG.warn("scope {}: {}", scope, ScopeAccess.OTHER_WRITE_RULE);
+    WARNINGS.warn("scope " + scope + ": " + ScopeAccess.OTHER_WRITE_RULE);
     events.report(
         new Problem(
             Problem.Kind.WRITE_RULE_DIFFERS,

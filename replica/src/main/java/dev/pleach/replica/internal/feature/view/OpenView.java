@@ -12,6 +12,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.SnapshotViewFunction;
@@ -36,8 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The in-memory state of an open view. Rows that are corrupt on disk cannot be deleted, so a
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>Must be used only on the engine thread, except for {@link #read}.
  */
 public final class OpenView {
-  private static final Logger LOG = LoggerFactory.getLogger(OpenView.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(OpenView.class);
 
   private static final int RECENT_DOCUMENTS_MAX = 64;
 
@@ -279,7 +278,7 @@ public final class OpenView {
         function.derive(document, state, history, derived::put);
       }
     } catch (RuntimeException | StackOverflowError e) {
-      LOG.error("{} skips document {}", name, document, e);
+      WARNINGS.error(name + " skips document " + document, e);
       derived = new ViewTable.Rows();
     }
     return isNew ? table.put(document, derived) : table.replace(document, derived, values());

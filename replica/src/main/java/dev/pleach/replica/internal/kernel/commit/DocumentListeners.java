@@ -3,21 +3,21 @@ package dev.pleach.replica.internal.kernel.commit;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Registers the listeners of scopes and of single documents, and notifies them of changes. Must be
  * used only on the engine thread.
  */
 public final class DocumentListeners {
-  private static final Logger LOG = LoggerFactory.getLogger(DocumentListeners.class);
+  private static final ApplicationWarnings WARNINGS =
+      ApplicationWarnings.of(DocumentListeners.class);
 
   private final Listeners<ScopeId> scopeListeners = new Listeners<>();
   private final Listeners<DocumentId> documentListeners = new Listeners<>();
@@ -70,7 +70,7 @@ public final class DocumentListeners {
       try {
         listener.beforeVisibilityChange(document, state);
       } catch (RuntimeException e) {
-        LOG.error("a listener of {} failed", document, e);
+        WARNINGS.error("a listener of " + document + " failed", e);
       }
     }
   }
@@ -87,7 +87,7 @@ public final class DocumentListeners {
       try {
         listener.changed(change);
       } catch (RuntimeException e) {
-        LOG.error("a listener of {} failed", change.document(), e);
+        WARNINGS.error("a listener of " + change.document() + " failed", e);
       }
     }
   }

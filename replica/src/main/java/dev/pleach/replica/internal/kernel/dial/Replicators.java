@@ -8,6 +8,7 @@ import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaOptions;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class Replicators {
   private static final String DENIED = "DENIED: the peer has joined none of our scopes yet";
   private static final Logger LOG = LoggerFactory.getLogger(Replicators.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Replicators.class);
 
   private final ReplicaPorts ports;
   private final ReplicaOptions options;
@@ -212,9 +214,10 @@ public final class Replicators {
       owners.add(owner);
       known.updateSettings(known.settings.withOwners(owners, isHint && known.settings.isHint()));
     } else if (!known.settings.selection().covers(owner)) {
-      LOG.warn(
-          "the replicator of {} is restricted to other collections; add the collections of the joined database to sync them with that peer",
-          address);
+      WARNINGS.warn(
+          "the replicator of "
+              + address
+              + " is restricted to other collections; add the collections of the joined database to sync them with that peer");
     }
   }
 

@@ -4,6 +4,7 @@ import dev.pleach.dag.sync.FrameCodec;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
 import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
 import java.nio.ByteBuffer;
@@ -17,8 +18,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends and answers requests between applications on different peers. A frame consists of the frame
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class RequestExchange {
   public static final int BYTES_MAX = 1_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(RequestExchange.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(RequestExchange.class);
   private static final byte REQUEST = 3;
   private static final byte RESPONSE = 4;
   private static final int HEADER_BYTES = 2 + Long.BYTES;
@@ -140,7 +139,8 @@ public final class RequestExchange {
     if (frame != null) {
       send.accept(peer, frame);
     } else {
-      LOG.warn("a request from {} is not answered: {}", peer, Replicators.messageOf(failure));
+      WARNINGS.warn(
+          "a request from " + peer + " is not answered: " + Replicators.messageOf(failure));
     }
   }
 }

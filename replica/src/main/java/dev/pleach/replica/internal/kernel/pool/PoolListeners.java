@@ -1,20 +1,19 @@
 package dev.pleach.replica.internal.kernel.pool;
 
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.PoolListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notifies the listeners of a pool. An exception in one listener does not affect the others. Must
  * be used only on the engine thread.
  */
 final class PoolListeners {
-  private static final Logger LOG = LoggerFactory.getLogger(PoolListeners.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(PoolListeners.class);
 
   private final List<PoolListener> listeners = new ArrayList<>();
 
@@ -46,7 +45,7 @@ final class PoolListeners {
     try {
       call.accept(listener);
     } catch (RuntimeException e) {
-      LOG.error("a listener of a pool failed", e);
+      WARNINGS.error("a listener of a pool failed", e);
     }
   }
 }

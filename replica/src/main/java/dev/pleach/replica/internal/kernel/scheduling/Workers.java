@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.scheduling;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ApplicationWarnings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,12 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates the schedulers for tasks that may block, and waits for results. Thread-safe. */
 public final class Workers {
-  private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Workers.class);
   private static final String NAME = "pleach-replica";
   private static final Duration WAIT_INTERVAL = Duration.ofMinutes(1);
 
@@ -26,7 +25,7 @@ public final class Workers {
   }
 
   private static void log(Throwable failure) {
-    LOG.error("a task failed", failure);
+    WARNINGS.error("a task failed", failure);
   }
 
   /** Returns an executor that runs up to {@code size} tasks at a time on new workers. */
