@@ -948,7 +948,9 @@ public final class Database implements JsonConvertible {
    * Waits until the catalogue lists a collection, and returns the collection. Use this method after
    * joining a database. The documents of the collection may not have arrived yet.
    *
-   * @throws UnknownCollectionException if the collection is not listed before the timeout expires
+   * @throws UnknownCollectionException if the collection is not listed before the timeout expires.
+   *     If a private database does not sync, the message begins with the reason, such as a used
+   *     invite. The wait continues after a failed join, because a new invite can still succeed
    */
   public Collection awaitCollection(String name, Duration timeout) {
     return executor.await(() -> awaitCollectionAsync(name, timeout));
@@ -986,7 +988,7 @@ public final class Database implements JsonConvertible {
             reason -> {
               throw reason
                   .filter(any -> joined.id().isPrivate())
-                  .map(one -> new UnknownCollectionException(name, one.remedy()))
+                  .map(one -> new UnknownCollectionException(name, one))
                   .orElseGet(() -> unknownCollection(name));
             });
   }

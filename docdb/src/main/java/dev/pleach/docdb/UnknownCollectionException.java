@@ -1,5 +1,7 @@
 package dev.pleach.docdb;
 
+import dev.pleach.replica.SyncReason;
+
 /**
  * Thrown when the local catalogue of a database does not list a collection, or no longer lists it.
  */
@@ -19,12 +21,13 @@ public final class UnknownCollectionException extends RuntimeException {
     this.collection = collection;
   }
 
-  UnknownCollectionException(String collection, String reason) {
+  /** Creates the exception for a database that does not sync, and names that cause first. */
+  UnknownCollectionException(String collection, SyncReason reason) {
     super(
-        "no collection '"
+        reason.remedy()
+            + " The database does not sync, and no collection '"
             + collection
-            + "' is known here; check its name. The database does not sync:  "
-            + reason);
+            + "' is known here.");
     this.collection = collection;
   }
 

@@ -265,13 +265,18 @@ public final class JoinedDatabase {
       return executor.await(() -> attempt);
     }
     return collectionsIfReadable()
-        .orElseThrow(
-            () ->
-                ApiBridge.newNotAMemberException(
-                    "this device cannot read the database: it is not a member yet, or it is a"
-                        + " relay. An invited device becomes a member when it connects to"
-                        + " another member: wait for that (awaitCollection), or check why"
-                        + " joining fails (Members.joinFailure, or the status of a node)"));
+        .orElseThrow(() -> ApiBridge.newNotAMemberException(describeMissingAccess()));
+  }
+
+  private String describeMissingAccess() {
+    return members
+        .flatMap(handle -> executor.callAndWait(handle::joinRefusalOnEngineThread))
+        .map(reason -> reason.remedy() + " Until then, this device cannot read the database.")
+        .orElse(
+            "this device cannot read the database: it is not a member yet, or it is a relay. An"
+                + " invited device becomes a member when it connects to another member: wait for"
+                + " that (awaitCollection), or check why joining fails (joinFailure, or the status"
+                + " of a node)");
   }
 
   /** Completes when all collections that have data in the store are known. Never fails. */

@@ -114,6 +114,14 @@ public final class EngineInvoker {
     return result;
   }
 
+  /**
+   * Runs a short task on the engine thread, and returns its result. The call blocks, except on the
+   * engine thread.
+   */
+  public <T> T callAndWait(Supplier<T> task) {
+    return isOnEngineThread() ? task.get() : await(() -> call(task));
+  }
+
   /** Runs a task on the engine thread, or on the calling thread after {@link #close}. */
   void runEvenIfClosed(Runnable task) {
     if (closed) {

@@ -111,7 +111,26 @@ public final class LocalJoin {
             () ->
                 isJoined
                     ? ignoredInvite().or(() -> refusedSignIn().map(LocalJoin::refusalMessage))
-                    : failure.or(this::missingLink));
+                    : expiredJoin().or(() -> failure).or(this::missingLink));
+  }
+
+  /** Returns a message if the invite has expired before a member has confirmed the join. */
+  private Optional<String> expiredJoin() {
+    return refusal()
+        .filter(reason -> reason == SyncReason.INVITE_EXPIRED && log.role().isPresent())
+        .map(
+            reason ->
+                "the invite has expired"
+                    + expiryMessage()
+                    + ": ask for a new one; waiting for a member helps only if the local time"
+                    + " is wrong");
+  }
+
+  /** Returns the reason why this device needs a new invite to become an accepted member. */
+  public Optional<SyncReason> refusal() {
+    return isJoined
+        ? Optional.empty()
+        : exclusion().filter(reason -> reason != SyncReason.NOT_A_MEMBER);
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
 import java.util.ArrayList;
@@ -86,8 +87,13 @@ final class PrivateScopeAccess implements ScopeAccess {
     Optional<Role> role = log.role();
     if (role.isEmpty()) {
       throw new NotAllowedException(
-          "this device is not, or is no longer, a member of the database: ask an admin"
-              + " for an invite");
+          log.join()
+              .refusal()
+              .filter(reason -> reason != SyncReason.REMOVED)
+              .map(reason -> reason.remedy() + " This device is not a member of the database.")
+              .orElse(
+                  "this device is not, or is no longer, a member of the database: ask an admin"
+                      + " for an invite"));
     }
     if (!log.isJoined()) {
       throw new NotAllowedException(
