@@ -646,6 +646,10 @@ public final class Collection {
    * message that its writer had received, regardless of the clocks. Concurrent documents are
    * ordered by the clocks of their writers.
    *
+   * <p>A rule such as {@code creatorOnly} requires the member's id and a colon before the generated
+   * id. Such documents advance later ids too, but sort by member, so also store the generated id in
+   * a field, and sort by that field.
+   *
    * <p>The id is a string of 35 characters, and reveals approximately when it was generated. This
    * method writes nothing.
    */

@@ -114,6 +114,13 @@ public final class RulesHandle {
     return changeHandler.idPrefix(database, scope);
   }
 
+  /**
+   * Returns the id prefix of each current or former member. Must be called on the engine thread.
+   */
+  public List<String> creatorPrefixesOnEngineThread() {
+    return RuleRecords.creatorPrefixes(logs.log(database).state());
+  }
+
   /** Records the version of the write rule that all devices must have. Requires an admin. */
   public CompletionStage<Void> recordWriteRule(long version) {
     return memberWriter

@@ -6,42 +6,29 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.OrderedIdClock;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Generates ids that sort in the order of their creation. An id consists of {@code t-}, a hybrid
  * logical clock as 16 hexadecimal digits, {@code -}, and 16 random hexadecimal digits. The clock
  * has 4,096 ticks per millisecond since 1970, and is advanced past the greatest such id in the
- * collection. Thread-safe.
+ * collection, with or without the prefix of a creator. Only the first call searches the collection,
+ * because the primary index advances the clock for each later document. Thread-safe.
  */
 public final class OrderedIdGenerator {
-  private static final String PREFIX = "t-";
-  private static final int DIGITS = 2 * Long.BYTES;
   private static final int COUNTER_BITS = 12;
   private static final int FRESH_IDS_MAX = 1_024;
 
-  /** Delays the loading of the regular expressions, which opening a collection does not need. */
-  private static final class OrderedIds {
-    static final Filter RANGE =
-        Filter.and(
-            Filter.gt(Document.ID, PREFIX),
-            Filter.lt(Document.ID, PREFIX + "1"),
-            Filter.regex(Document.ID, "^t-[0-9a-f]{16}-[0-9a-f]{16}$"));
-  }
-
-  /**
-   * A time in the year 10889. Ids after this time do not advance the clock, so that no writer can
-   * make the clock overflow.
-   */
+  /** A time in the year 10889, which is the limit of the {@link OrderedIdClock}. */
   private static final long MILLIS_MAX = (1L << 48) - 1;
 
-  /** The clock value of the last generated id, which may not be inserted yet. */
-  private final AtomicLong lastClock = new AtomicLong();
+  /** True once the clock has seen the ids that were stored before the collection was opened. */
+  private volatile boolean hasReadStoredIds;
 
   /** The latest generated ids that no write has used. */
   private final Set<Value> fresh = new LinkedHashSet<>();
@@ -61,12 +48,17 @@ public final class OrderedIdGenerator {
 
   public String next() {
     long now = Math.max(0, Math.min(MILLIS_MAX, wallClock.millis())) << COUNTER_BITS;
-    long minimum = Math.max(now, greatestStoredClock() + 1);
-    long clock = lastClock.updateAndGet(before -> Math.max(before + 1, minimum));
+    scope.requireOpen();
+    if (!hasReadStoredIds) {
+      observeGreatestId("");
+      scope.creatorPrefixes().forEach(this::observeGreatestId);
+      hasReadStoredIds = true;
+    }
+    long clock = scope.orderedIdClock().next(now);
     byte[] random = new byte[Long.BYTES];
     entropy.fill(random);
     String id =
-        PREFIX
+        OrderedIdClock.MARKER
             + Hex.format(ByteBuffer.allocate(Long.BYTES).putLong(clock).array())
             + "-"
             + Hex.format(random);
@@ -88,12 +80,12 @@ public final class OrderedIdGenerator {
     return fresh.remove(id);
   }
 
-  private long greatestStoredClock() {
-    return PlannedQuery.create(scope, indexes, OrderedIds.RANGE, Sort.descending(Document.ID), 1)
-        .run()
-        .map(document -> ((Value.Text) document.id().orElseThrow()).value())
-        .map(id -> Long.parseLong(id.substring(PREFIX.length(), PREFIX.length() + DIGITS), 16))
-        .findFirst()
-        .orElse(0L);
+  private void observeGreatestId(String creatorPrefix) {
+    String start = creatorPrefix + OrderedIdClock.MARKER;
+    Filter range = Filter.and(Filter.gt(Document.ID, start), Filter.lt(Document.ID, start + "1"));
+    boolean unused =
+        PlannedQuery.create(scope, indexes, range, Sort.descending(Document.ID), Long.MAX_VALUE)
+            .run()
+            .anyMatch(document -> scope.orderedIdClock().observe(document.id().orElseThrow()));
   }
 }

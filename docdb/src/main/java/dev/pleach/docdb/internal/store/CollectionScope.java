@@ -121,6 +121,21 @@ public final class CollectionScope {
     return database.isPrivate() ? replica.rules(database).idPrefix(id()) : "";
   }
 
+  /**
+   * Returns the {@link #idPrefix} that each current or former member would have. The call blocks,
+   * except on the engine thread.
+   */
+  public List<String> creatorPrefixes() {
+    return database.isPrivate()
+        ? QuerySnapshot.outside(
+            () -> executor.callAndWait(replica.rules(database)::creatorPrefixesOnEngineThread))
+        : List.of();
+  }
+
+  public OrderedIdClock orderedIdClock() {
+    return primaryIndex.orderedIdClock();
+  }
+
   /** Reports that this device lacks the recorded write rule. */
   public CompletionStage<Void> reportOtherWriteRule() {
     return replica.rules(database).reportOtherWriteRule(id());

@@ -35,6 +35,7 @@ public final class PrimaryIndex implements SnapshotViewFunction {
   private final Runnable awaitCommit;
   private final BooleanSupplier mayReadErasedRows;
   private final AtomicLong indexedCount = new AtomicLong();
+  private final OrderedIdClock orderedIdClock = new OrderedIdClock();
   private volatile boolean hasSeenLargeDocument;
 
   PrimaryIndex(
@@ -64,6 +65,7 @@ public final class PrimaryIndex implements SnapshotViewFunction {
       Optional<Value> id = idMapper.findIdInState(document, state);
       if (id.isPresent()) {
         hasSeenLargeDocument = true;
+        orderedIdClock.observe(id.get());
         rows.put(OrderedKey.of(id.get()), RowValue.ofId(id.get()));
         return;
       }
@@ -76,6 +78,7 @@ public final class PrimaryIndex implements SnapshotViewFunction {
               if (RowValue.documentBytes(value).isEmpty()) {
                 hasSeenLargeDocument = true;
               }
+              orderedIdClock.observe(found.id());
               rows.put(OrderedKey.of(found.id()), value);
             });
   }
@@ -83,6 +86,11 @@ public final class PrimaryIndex implements SnapshotViewFunction {
   /** Returns true if a document that is too large for a row was read or written since startup. */
   boolean hasSeenLargeDocument() {
     return hasSeenLargeDocument;
+  }
+
+  /** Returns a clock that has seen the ids of all documents that were indexed since startup. */
+  OrderedIdClock orderedIdClock() {
+    return orderedIdClock;
   }
 
   /** Returns the number of documents that were indexed since startup. */

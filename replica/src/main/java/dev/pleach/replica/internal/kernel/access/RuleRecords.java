@@ -103,6 +103,11 @@ public final class RuleRecords {
     return prefixes;
   }
 
+  /** Returns the id prefix of each current or former member. */
+  public static List<String> creatorPrefixes(MemberState state) {
+    return state.members().stream().map(member -> CheckedWrite.idPrefix(member.id())).toList();
+  }
+
   /** Returns the recorded version of the application's write rule. */
   public OptionalLong writeRule() {
     return writeRule;
