@@ -12,6 +12,7 @@ import dev.pleach.docdb.internal.revert.StepReverter;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoStep;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -52,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * called on the engine thread or inside a transaction.
  */
 public final class UndoManager implements AutoCloseable {
+  private static final String STEP_RETAINED =
+      "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()";
+
   /** The default number of steps that are retained. See {@link #setDepth}. */
   public static final int DEPTH_DEFAULT = 100;
 
@@ -124,6 +128,8 @@ public final class UndoManager implements AutoCloseable {
    *
    * @throws InvalidDocumentException if the result would violate a schema; call {@link #skipUndo}
    *     to continue with the earlier steps
+   * @throws NotAllowedException if the role or a rule forbids the reverting write. Reverting an
+   *     insert is a delete, which a rule for any field forbids to the lower roles
    * @throws IllegalStateException if a subscriber has evicted the history of a document, and is
    *     offline
    */
@@ -388,8 +394,13 @@ public final class UndoManager implements AutoCloseable {
             new StepReverter(replica, executor, this::inverseOf).revert(parts, next.isAllOrNone());
       } catch (InvalidDocumentException e) {
         throw new InvalidDocumentException(
+            "reverting the step would make a document invalid: " + e.getMessage() + STEP_RETAINED);
+      } catch (NotAllowedException e) {
+        throw new NotAllowedException(
             e.getMessage()
-                + "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()");
+                + ". Reverting a step is a write of this device, and reverting an insert deletes"
+                + " the document"
+                + STEP_RETAINED);
       }
       discard(from, step.get());
       if (result.written().isEmpty()) {

@@ -295,6 +295,19 @@ class RulesTest {
   }
 
   @Test
+  void undo_ofAnInsertUnderAFieldRule_namesTheCauseAndTheRemedy() {
+    create(PRICE);
+    TestDevice writer = join("writer", Role.WRITE);
+    try (UndoManager undo = database(writer).undoManager()) {
+      orders(writer).insertOne(Document.of("_id", "b"));
+
+      assertRefused("reverting an insert deletes the document", undo::undo);
+      assertRefused("skipUndo", undo::undo);
+      assertThat(undo.skipUndo()).isTrue();
+    }
+  }
+
+  @Test
   void writeRule_receivesTheIdAndDrops() {
     WriteRule rule =
         write ->
