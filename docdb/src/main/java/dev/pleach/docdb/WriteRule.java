@@ -16,6 +16,10 @@ import java.util.Set;
  * and the command line cannot have such a rule, so prefer {@linkplain Database#setRules stored
  * rules}.
  *
+ * <p><b>A rule also applies to all earlier writes.</b> A stricter rule therefore voids the stored
+ * writes that it forbids, and the device reports {@link
+ * dev.pleach.replica.Problem.Kind#WRITES_VOIDED_BY_RULE}. Stored rules restrict only later writes.
+ *
  * <p>A local write that violates the rule throws {@link dev.pleach.replica.NotAllowedException}. A
  * write from another peer that violates the rule has no effect.
  */

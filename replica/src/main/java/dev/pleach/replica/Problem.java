@@ -16,8 +16,8 @@ import java.util.Optional;
  * @param document the document involved, if known
  * @param message a human-readable description, whose wording may change
  * @param cause the exception, if one was thrown
- * @param count the number of rejected blocks, of missed problems or of documents with revoked
- *     writes; 1 for all other kinds
+ * @param count the number of rejected blocks, of missed problems or of documents with revoked or
+ *     voided writes; 1 for all other kinds
  * @param member the id of the member whose write, invite, role, removal or rule a decision has
  *     voided
  */
@@ -131,7 +131,14 @@ public record Problem(
      * for their author's device, which is the problem's peer. Reported once for each document after
      * each start.
      */
-    REVOKED_ERASURE
+    REVOKED_ERASURE,
+
+    /**
+     * A new or changed write rule forbids earlier writes, so documents of a collection have changed
+     * on this device. The problem names one document, and its count is the number of documents.
+     * Reported only after the first start with that rule.
+     */
+    WRITES_VOIDED_BY_RULE
   }
 
   /** Returns a problem with only a kind and a message. */

@@ -683,6 +683,17 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Returns true if opening a view with a version would replace the rows of another version. Must
+   * be called on the engine thread.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isViewOutdatedOnEngineThread(ScopeId scope, String name, int version) {
+    return engine.views().isOutdated(scope, name, version);
+  }
+
+  /**
    * Closes a view if it is open. The rows stay in the store but are not updated until the view is
    * opened again. A closed view must not be read.
    */

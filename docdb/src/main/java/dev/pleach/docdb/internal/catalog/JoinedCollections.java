@@ -187,7 +187,7 @@ final class JoinedCollections {
               if (selection.isAwaitingInitialSync(scope.name())) {
                 initialSyncs.put(scope.name(), awaitInSync(scope.name(), scope.id()));
               }
-              logFailure("open", openIfIndexed(collection));
+              logFailure("open", openIfNeeded(collection));
             })
         .thenCompose(joined -> rebaseHiddenEdits(scope));
   }
@@ -273,9 +273,10 @@ final class JoinedCollections {
 
   /**
    * Opens a collection if it has indexes, so that the indexes are built and maintained even while
-   * the application does not use the collection.
+   * the application does not use the collection. Also opens a collection after a change of the
+   * write rule, because opening reports the writes that the rule has voided.
    */
-  private CompletionStage<Void> openIfIndexed(LocalCollection collection) {
+  private CompletionStage<Void> openIfNeeded(LocalCollection collection) {
     CollectionScope scope = collection.scope();
     return resources.keepLoadedDuring(
         collection
@@ -283,7 +284,7 @@ final class JoinedCollections {
             .hasAny()
             .thenAccept(
                 hasIndexes -> {
-                  if (hasIndexes && names.contains(scope.name())) {
+                  if (names.contains(scope.name()) && (hasIndexes || scope.hasNewWriteRule())) {
                     var unused = open(scope.name());
                   }
                 }));

@@ -77,6 +77,7 @@ public final class CollectionScope {
     snapshots = new QuerySnapshot.Factory(replica, () -> awaitCommit(executor));
     primaryIndex =
         new PrimaryIndex(
+            name,
             materializer,
             idMapper,
             id -> snapshot(replica, executor, id),
@@ -289,6 +290,15 @@ public final class CollectionScope {
                   .subscribe(id(), new SnapshotListener(opened, primaryIndex, streams, snapshots))
                   .thenCompose(done -> resources.subscribe(id(), listener));
             });
+  }
+
+  /**
+   * Returns true if the documents were last read with another version of the write rule, or without
+   * a rule. Must be called on the engine thread.
+   */
+  public boolean hasNewWriteRule() {
+    return rules.isVersioned(membership)
+        && replica.isViewOutdatedOnEngineThread(id(), PrimaryIndex.VIEW, readVersion());
   }
 
   /** Returns the number of documents that were added to the view since startup. */

@@ -10,8 +10,8 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.IndexRow;
+import dev.pleach.replica.PrimaryViewFunction;
 import dev.pleach.replica.SnapshotExpiredException;
-import dev.pleach.replica.SnapshotViewFunction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,10 +25,11 @@ import java.util.function.Supplier;
  * the {@code _id}, and the value is a {@link RowValue}. A document that is too large for a row is
  * read from the engine instead, so that each small edit does not rewrite the entire document.
  */
-public final class PrimaryIndex implements SnapshotViewFunction {
+public final class PrimaryIndex implements PrimaryViewFunction {
   public static final String VIEW = "documents";
   static final int VERSION = 1;
 
+  private final String collection;
   private final DocumentMaterializer materializer;
   private final Function<DocumentId, Optional<DocumentSnapshot>> snapshots;
   private final DocumentIdMapper idMapper;
@@ -39,11 +40,13 @@ public final class PrimaryIndex implements SnapshotViewFunction {
   private volatile boolean hasSeenLargeDocument;
 
   PrimaryIndex(
+      String collection,
       DocumentMaterializer materializer,
       DocumentIdMapper idMapper,
       Function<DocumentId, Optional<DocumentSnapshot>> snapshots,
       Runnable awaitCommit,
       BooleanSupplier mayReadErasedRows) {
+    this.collection = collection;
     this.materializer = materializer;
     this.snapshots = snapshots;
     this.idMapper = idMapper;
@@ -81,6 +84,22 @@ public final class PrimaryIndex implements SnapshotViewFunction {
               orderedIdClock.observe(found.id());
               rows.put(OrderedKey.of(found.id()), value);
             });
+  }
+
+  @Override
+  public boolean containsDocument(byte[] value) {
+    return RowValue.documentBytes(value).isPresent();
+  }
+
+  @Override
+  public String describe(DocumentId document, List<Block> history) {
+    return idMapper
+            .findIdInHistory(document, history)
+            .map(id -> Document.of(Document.ID, id).toJson())
+            .orElse("a document")
+        + (collection.isEmpty()
+            ? " of the list of collections"
+            : " of collection '" + collection + "'");
   }
 
   /** Returns true if a document that is too large for a row was read or written since startup. */

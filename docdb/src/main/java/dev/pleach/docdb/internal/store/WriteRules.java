@@ -38,6 +38,11 @@ public final class WriteRules {
     return configured.filter(rule -> membership.closedDatabase().isPresent());
   }
 
+  /** Returns true if a rule with a version applies to a scope. */
+  boolean isVersioned(ScopeMembership membership) {
+    return applicableTo(membership).filter(rule -> rule.version().isPresent()).isPresent();
+  }
+
   /** Returns the version of the rule in the form that the member log records. */
   public long recordedVersion() {
     return configured

@@ -54,6 +54,10 @@ final class RevocationProblems {
         ids.isEmpty() || run.rights.hasAdminDecisions(),
         Invariant.REVOCATIONS_REPORTED,
         () -> peer + " reports revoked writes, but no admin has made a decision");
+    run.check(
+        !hasReported(peer, Problem.Kind.WRITES_VOIDED_BY_RULE),
+        Invariant.REVOCATIONS_REPORTED,
+        () -> peer + " reports that a write rule has voided writes, but the rule never changes");
     if (!run.rights.possibleRoles(peer).stream().allMatch(Role::mayInvite)) {
       return;
     }

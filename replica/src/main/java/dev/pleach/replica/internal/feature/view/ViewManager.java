@@ -12,6 +12,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.PrimaryViewFunction;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewRow;
@@ -22,6 +23,7 @@ import dev.pleach.replica.internal.kernel.commit.IndexMaintainer;
 import dev.pleach.replica.internal.kernel.commit.IndexMaintainer.PendingDocument;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.HistoryReader;
@@ -67,6 +69,8 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
   private final Scopes scopes;
   private final DocumentCache cache;
 
+  private final HistoryReader histories;
+  private final ReplicaEvents events;
   private final ViewUpdater updater;
   private final DocumentListeners listeners;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
@@ -96,6 +100,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
       HistoryReader histories,
       DocumentCache cache,
       DocumentListeners listeners,
+      ReplicaEvents events,
       Function<DocumentId, Optional<DocumentSnapshot>> reader) {
     this.store = store;
     this.scheduler = scheduler;
@@ -103,6 +108,8 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
     this.scopes = scopes;
     this.cache = cache;
     this.listeners = listeners;
+    this.histories = histories;
+    this.events = events;
 
     this.updater = new ViewUpdater(store, histories, reader, this::rebuild);
     this.refreshRetry = jobs.register(JobRunner.Policy.RETRYING, this::retryRefreshes);
@@ -135,17 +142,47 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
       start(open, () -> fill(open));
     } else if (before.get().isUsableFor(version) && !wasBeingFilled(open, before.get())) {
       start(open, () -> catchUp(open));
+    } else if (function instanceof PrimaryViewFunction primary
+        && before.get().hasRowsOfOtherVersion(version)
+        && scopes.access(scope).hasWriteRule()) {
+      VoidedWriteScan scan =
+          new VoidedWriteScan(open, primary, before.get().position(), histories, updater, events);
+      start(open, () -> scanAndRefill(open, scan));
     } else {
-      clear(
-          name,
-          open.record(Stage.CLEARING, Position.START),
-          open.caughtUp(),
-          () -> {
-            write(List.of(), open.recordAt(Position.START));
-            return fill(open);
-          });
+      refill(open);
     }
     return open.caughtUp();
+  }
+
+  /** Returns true if a view has rows that another version of its function has derived. */
+  public boolean isOutdated(ScopeId scope, String view, int version) {
+    return ViewRecord.find(store.states(), ViewRecord.name(scope, view))
+        .filter(record -> record.hasRowsOfOtherVersion(version))
+        .isPresent();
+  }
+
+  private Optional<Step> scanAndRefill(OpenView open, VoidedWriteScan scan) {
+    if (views.get(open.name) != open) {
+      return Optional.empty();
+    }
+    boolean hasMore = scan.step();
+    cache.trim();
+    if (hasMore) {
+      return Optional.of(() -> scanAndRefill(open, scan));
+    }
+    refill(open);
+    return Optional.empty();
+  }
+
+  private void refill(OpenView open) {
+    clear(
+        open.name,
+        open.record(Stage.CLEARING, Position.START),
+        open.caughtUp(),
+        () -> {
+          write(List.of(), open.recordAt(Position.START));
+          return fill(open);
+        });
   }
 
   /**

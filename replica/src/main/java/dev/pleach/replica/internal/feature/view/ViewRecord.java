@@ -83,6 +83,10 @@ public record ViewRecord(
         && version == functionVersion;
   }
 
+  boolean hasRowsOfOtherVersion(int functionVersion) {
+    return stage == Stage.FOLLOWING && version != functionVersion;
+  }
+
   StateRecord put(String name) {
     if (rebuilds > REBUILDS_MAX) {
       throw new StoreException(

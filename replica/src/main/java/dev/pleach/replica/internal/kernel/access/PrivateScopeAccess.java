@@ -263,6 +263,12 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   @Override
+  public boolean violatesWriteRule(List<Block> history, boolean onlyEarlier) {
+    Set<Cid> revoked = revocations.revokedWrites(history, author -> !isLocalAuthor(author));
+    return !revoked.containsAll(rules.writeRuleViolations(history, onlyEarlier));
+  }
+
+  @Override
   public boolean hasRules() {
     return rules.hasRules();
   }

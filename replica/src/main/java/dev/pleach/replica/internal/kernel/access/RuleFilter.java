@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RuleFilter {
   private static final int CACHED_STATES_MAX = 16;
+  private static final String FORBIDDEN_BY_WRITE_RULE =
+      "the write rule of this database does not allow this device to make this change";
 
   private final LocalMemberLog log;
   private final ScopeId scope;
@@ -138,6 +141,28 @@ final class RuleFilter {
     return violations;
   }
 
+  /** Returns the blocks for {@link ScopeAccess#violatesWriteRule}, including revoked blocks. */
+  Set<Cid> writeRuleViolations(List<Block> blocks, boolean onlyEarlier) {
+    if (!hasRules() || writeRule.isEmpty()) {
+      return Set.of();
+    }
+    OptionalLong own = OptionalLong.of(writeRule.get().version());
+    Function<ScopeSecret, Optional<Value>> id = ids.search(blocks, Optional.empty());
+    UnaryOperator<Block> opener = openers.get();
+    Set<Cid> violations = new HashSet<>();
+    for (Block block : blocks) {
+      if (block.stored().payloadType() != Block.TYPE_PURGE
+          && !block.isStub()
+          && !(onlyEarlier && stateAt(block.fields().authority()).seen().writeRule().equals(own))
+          && findViolation(block, opener, Optional.empty(), id, false)
+              .filter(reason -> reason.startsWith(FORBIDDEN_BY_WRITE_RULE))
+              .isPresent()) {
+        violations.add(block.cid());
+      }
+    }
+    return violations;
+  }
+
   /**
    * Returns true if the rules would allow the signer of a purge record to write the ops that the
    * record gives a stub. The signer chooses the header of the stub, so the author and the role come
@@ -192,11 +217,7 @@ final class RuleFilter {
     // Drops from before the write rule was recorded keep their effect.
     if (!block.isStub()
         && violatesWriteRule(write, id, isLocal || named.seen().writeRule().isPresent())) {
-      return Optional.of(
-          "the write rule of this database does not allow this device to make this"
-              + " change; its role is '"
-              + role.get().word()
-              + "'");
+      return Optional.of(FORBIDDEN_BY_WRITE_RULE + "; its role is '" + role.get().word() + "'");
     }
     return findStoredViolation(write, named, reducedRole, id);
   }

@@ -234,6 +234,16 @@ public interface ScopeAccess {
     return false;
   }
 
+  /**
+   * Returns true if the write rule forbids a block of a document that is not revoked anyway.
+   *
+   * @param onlyEarlier true to ignore the blocks that were written while the member log recorded
+   *     this device's version of the rule
+   */
+  default boolean violatesWriteRule(List<Block> history, boolean onlyEarlier) {
+    return false;
+  }
+
   /** Returns true if a write rule is set, or if the scope has ever had stored rules. */
   default boolean hasRules() {
     return false;

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.kernel.store;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -136,6 +137,15 @@ public final class ChangeLog {
   /** Returns the position after all changes of the commit with the given sequence number. */
   public static Position positionAfter(long sequence) {
     return cursorAfter(sequence).position();
+  }
+
+  /** Returns true if a reader at a position has not seen the last change of a document. */
+  public boolean hasChangedSince(Position position, DocumentId document) {
+    Cursor cursor = decode(position);
+    long lastChange = DocumentRows.entry(index, document).orElseThrow().lastChange();
+    boolean isAfterCursor = Backports.compareUnsigned(document.bytes(), cursor.document()) > 0;
+    return lastChange > cursor.sequence()
+        || (isAfterCursor && (cursor.phase() == PHASE_ALL || lastChange == cursor.sequence()));
   }
 
   private static Cursor cursorAfter(long sequence) {
