@@ -1,12 +1,14 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.Fields;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Computes one output field of a {@linkplain Stage#group group stage} from the documents of each
@@ -21,15 +23,19 @@ import java.util.Map;
  */
 public final class Accumulator {
   private final String field;
-  private final Value source;
+  private final Template<Value> source;
 
-  private Accumulator(String field, Value source) {
+  private Accumulator(String field, Template<Value> source) {
     this.field = ExpressionParser.requireFieldName(field);
     this.source = source;
   }
 
   private static Accumulator of(String field, String operator, Value operand) {
-    return new Accumulator(field, Fields.of(operator, operand));
+    return of(field, operator, Template.constant(operand));
+  }
+
+  private static Accumulator of(String field, String operator, Template<Value> operand) {
+    return new Accumulator(field, operand.map(value -> Fields.of(operator, value)));
   }
 
   /**
@@ -37,7 +43,7 @@ public final class Accumulator {
    * 3}}}. The stage that receives the accumulator validates the syntax.
    */
   public static Accumulator parse(String field, Document operator) {
-    return new Accumulator(field, operator.toValue());
+    return new Accumulator(field, Template.constant(operator.toValue()));
   }
 
   /** Returns an accumulator that counts the documents of the group. */
@@ -58,7 +64,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #sum(String, String)} for a computed value. */
   public static Accumulator sum(String field, Expression value) {
-    return of(field, "$sum", value.toValue());
+    return of(field, "$sum", value.template());
   }
 
   /**
@@ -71,7 +77,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #avg(String, String)} for a computed value. */
   public static Accumulator avg(String field, Expression value) {
-    return of(field, "$avg", value.toValue());
+    return of(field, "$avg", value.template());
   }
 
   /**
@@ -84,7 +90,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #min(String, String)} for a computed value. */
   public static Accumulator min(String field, Expression value) {
-    return of(field, "$min", value.toValue());
+    return of(field, "$min", value.template());
   }
 
   /**
@@ -97,7 +103,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #max(String, String)} for a computed value. */
   public static Accumulator max(String field, Expression value) {
-    return of(field, "$max", value.toValue());
+    return of(field, "$max", value.template());
   }
 
   /**
@@ -110,7 +116,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #first(String, String)} for a computed value. */
   public static Accumulator first(String field, Expression value) {
-    return of(field, "$first", value.toValue());
+    return of(field, "$first", value.template());
   }
 
   /**
@@ -123,7 +129,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #last(String, String)} for a computed value. */
   public static Accumulator last(String field, Expression value) {
-    return of(field, "$last", value.toValue());
+    return of(field, "$last", value.template());
   }
 
   /**
@@ -136,7 +142,7 @@ public final class Accumulator {
 
   /** Returns an accumulator like {@link #push(String, String)} for a computed value. */
   public static Accumulator push(String field, Expression value) {
-    return of(field, "$push", value.toValue());
+    return of(field, "$push", value.template());
   }
 
   /**
@@ -144,7 +150,7 @@ public final class Accumulator {
    * omitted.
    */
   public static Accumulator addToSet(String field, Expression value) {
-    return of(field, "$addToSet", value.toValue());
+    return of(field, "$addToSet", value.template());
   }
 
   /**
@@ -152,7 +158,7 @@ public final class Accumulator {
    * numbers.
    */
   public static Accumulator stdDevPop(String field, Expression value) {
-    return of(field, "$stdDevPop", value.toValue());
+    return of(field, "$stdDevPop", value.template());
   }
 
   /**
@@ -160,31 +166,27 @@ public final class Accumulator {
    * numbers.
    */
   public static Accumulator stdDevSamp(String field, Expression value) {
-    return of(field, "$stdDevSamp", value.toValue());
+    return of(field, "$stdDevSamp", value.template());
   }
 
   /** Returns an accumulator that lists a value of each of the first documents in a sort order. */
   public static Accumulator topN(String field, int count, Sort order, Expression value) {
-    return of(
-        field,
-        "$topN",
-        Fields.of(
-            List.of("n", "sortBy", "output"),
-            Value.of((long) count),
-            order.order().toValue(),
-            value.toValue()));
+    return of(field, "$topN", selection(count, order, value));
   }
 
   /** Returns an accumulator that lists a value of each of the last documents in a sort order. */
   public static Accumulator bottomN(String field, int count, Sort order, Expression value) {
-    return of(
-        field,
-        "$bottomN",
-        Fields.of(
-            List.of("n", "sortBy", "output"),
-            Value.of((long) count),
-            order.order().toValue(),
-            value.toValue()));
+    return of(field, "$bottomN", selection(count, order, value));
+  }
+
+  private static Template<Value> selection(int count, Sort order, Expression value) {
+    Value sortBy = order.order().toValue();
+    return value
+        .template()
+        .map(
+            output ->
+                Fields.of(
+                    List.of("n", "sortBy", "output"), Value.of((long) count), sortBy, output));
   }
 
   /** Returns the rank in a window stage, with gaps after ties: 1, 2, 2, 4. */
@@ -201,6 +203,7 @@ public final class Accumulator {
    * Returns a copy for a window stage that reads the documents up to the current document, instead
    * of the whole partition.
    */
+  @CheckReturnValue
   public Accumulator cumulative() {
     return overDocuments(Integer.MIN_VALUE, 0);
   }
@@ -209,20 +212,24 @@ public final class Accumulator {
    * Returns a copy for a window stage that reads the documents between two inclusive offsets from
    * the current document. For example, -6 and 0 select the last seven documents.
    */
+  @CheckReturnValue
   public Accumulator overDocuments(int from, int to) {
+    Value offsets = ValueConverter.of(List.of(from, to));
     return new Accumulator(
-        field,
-        Fields.with(source, List.of("window", "documents"), ValueConverter.of(List.of(from, to))));
+        field, source.map(value -> Fields.with(value, List.of("window", "documents"), offsets)));
   }
 
-  static Value toValue(Accumulator... accumulators) {
-    Map<String, Value> fields = new LinkedHashMap<>();
+  /** Returns the template of the map from the output fields to their accumulators. */
+  static Template<Value> template(Accumulator... accumulators) {
+    List<String> names = new ArrayList<>();
     for (Accumulator one : accumulators) {
-      if (one.field.equals(Document.ID) || fields.put(one.field, one.source) != null) {
+      if (one.field.equals(Document.ID) || names.contains(one.field)) {
         throw new InvalidQueryException(
             "the group already has a field '" + one.field + "'; use another name");
       }
+      names.add(one.field);
     }
-    return Fields.of(fields);
+    return Template.all(Arrays.stream(accumulators).map(one -> one.source).toList())
+        .map(sources -> Fields.of(names, sources.toArray(new Value[0])));
   }
 }

@@ -1,13 +1,15 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.docdb.internal.aggregate.Pipeline;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.limit.QueryRun;
 import dev.pleach.docdb.internal.limit.QuerySnapshot;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
+import dev.pleach.docdb.internal.mapping.Template;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -36,14 +38,14 @@ import java.util.stream.Stream;
 public final class Aggregation {
   private final Collection collection;
   private final Function<String, Collection> collections;
-  private final List<StageDefinition> stages;
+  private final Template<List<StageDefinition>> stages;
   private final Collation collation;
   private final Duration maxTime;
 
   private Aggregation(
       Collection collection,
       Function<String, Collection> collections,
-      List<StageDefinition> stages,
+      Template<List<StageDefinition>> stages,
       Collation collation,
       Duration maxTime) {
     this.collection = collection;
@@ -57,17 +59,26 @@ public final class Aggregation {
       Collection collection,
       Function<String, Collection> collections,
       List<? extends StageLike> stages) {
+    Template<List<StageDefinition>> given = Stage.templates(stages);
+    OperandConverter operands = collection.operands();
     Aggregation aggregation =
         new Aggregation(
-            collection, collections, Stage.definitions(stages), Collation.SIMPLE, Duration.ZERO);
-    var unused = aggregation.bind(); // Validates the variables and the number of stages.
+            collection,
+            collections,
+            operands == OperandConverter.PLAIN ? given : Template.constant(given.get(operands)),
+            Collation.SIMPLE,
+            Duration.ZERO);
+    // Without a plain result, the stages are validated after as(mapping) or when they run.
+    if (aggregation.stages.plain().isPresent()) {
+      var unused = aggregation.bind(); // Validates the variables and the number of stages.
+    }
     return aggregation;
   }
 
   private Pipeline bind() {
     LocalCollection local = collection.local();
     return Pipeline.bind(
-        stages,
+        stages.get(OperandConverter.PLAIN),
         local.newQueryContext().withCollation(collation.strings()).withRandom(local::random));
   }
 
@@ -75,6 +86,7 @@ public final class Aggregation {
    * Returns a copy of this aggregation that compares strings by a collation in all filters, groups,
    * joins, sorts and expressions.
    */
+  @CheckReturnValue
   public Aggregation collation(Collation rules) {
     return new Aggregation(collection, collections, stages, rules, maxTime);
   }
@@ -82,6 +94,7 @@ public final class Aggregation {
   /**
    * Returns a copy of this aggregation with a time limit for each run. See {@link Find#maxTime}.
    */
+  @CheckReturnValue
   public Aggregation maxTime(Duration time) {
     return new Aggregation(
         collection, collections, stages, collation, QueryRun.requireMaxTime(time));
@@ -92,6 +105,7 @@ public final class Aggregation {
    * {@linkplain Sort#in by the rules of a language}. Unlike {@link #collation}, this method affects
    * no other stage.
    */
+  @CheckReturnValue
   public Aggregation sortingIn(Locale language) {
     Optional<Comparator<String>> strings = Collation.of(language).strings();
     UnaryOperator<StageExecutor> collate =
@@ -99,8 +113,9 @@ public final class Aggregation {
             stage instanceof StageExecutor.Sorting sort
                 ? new StageExecutor.Sorting(sort.order().withCollation(strings), sort.limit())
                 : stage;
-    List<StageDefinition> changed = new ArrayList<>(stages);
-    changed.replaceAll(stage -> context -> stage.bind(context).stream().map(collate).toList());
+    UnaryOperator<StageDefinition> change =
+        stage -> context -> stage.bind(context).stream().map(collate).toList();
+    Template<List<StageDefinition>> changed = stages.map(all -> all.stream().map(change).toList());
     return new Aggregation(collection, collections, changed, collation, maxTime);
   }
 
@@ -112,9 +127,15 @@ public final class Aggregation {
     return as(Mapping.of(type));
   }
 
-  /** Returns this aggregation with results that a mapping converts. */
+  /**
+   * Returns this aggregation with results that a mapping converts. The mapping also converts the
+   * operands of the stages, unless the collection {@linkplain TypedCollection#documents has a
+   * mapping} of its own.
+   */
   public <T> TypedAggregation<T> as(Mapping<T> mapping) {
-    return new TypedAggregation<>(this, mapping);
+    Template<List<StageDefinition>> mapped = Template.constant(stages.get(mapping.operands()));
+    return new TypedAggregation<>(
+        new Aggregation(collection, collections, mapped, collation, maxTime), mapping);
   }
 
   /** Runs the pipeline and returns all resulting documents. */

@@ -5,7 +5,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChunkHold;
@@ -78,7 +78,7 @@ public final class Attachments {
    */
   public Attachment put(InputStream data, String mediaType) throws IOException {
     executor.requireNotOnEngineThread();
-    String type = ValueConverter.requireText(mediaType);
+    String type = WellFormedText.of(mediaType);
     return new Attachment(newWriter().write(data, LENGTH_MAX), type);
   }
 
@@ -88,7 +88,7 @@ public final class Attachments {
    * @param mediaType the media type, such as {@code image/jpeg}
    */
   public AttachmentOutput begin(String mediaType) {
-    return new AttachmentOutput(newWriter(), ValueConverter.requireText(mediaType));
+    return new AttachmentOutput(newWriter(), WellFormedText.of(mediaType));
   }
 
   private AttachmentWriter newWriter() {

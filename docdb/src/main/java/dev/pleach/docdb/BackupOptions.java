@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.replica.TransferProgress;
 
 /**
@@ -16,11 +17,13 @@ public record BackupOptions(boolean hasAttachments, TransferProgress progress) {
   }
 
   /** Returns a copy of these options that excludes the content of attachments. */
+  @CheckReturnValue
   public BackupOptions withoutAttachments() {
     return new BackupOptions(false, progress);
   }
 
   /** Returns a copy of these options that reports progress to the given listener. */
+  @CheckReturnValue
   public BackupOptions withProgress(TransferProgress listener) {
     return new BackupOptions(hasAttachments, listener);
   }

@@ -1,13 +1,14 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Template;
 
 /**
  * An {@link Expression} that is a condition. False, null, a missing value and zero count as false.
  * Immutable and thread-safe.
  */
 public final class BooleanExpression extends Expression {
-  BooleanExpression(Value source) {
+  BooleanExpression(Template<Value> source) {
     super(source);
   }
 
@@ -28,7 +29,7 @@ public final class BooleanExpression extends Expression {
 
   /** Returns one of two values. Only the selected value is evaluated. */
   public Expression cond(Object ifTrue, Object ifFalse) {
-    return call("$cond", this, ifTrue, ifFalse);
+    return call("$cond", this, operand(ifTrue), operand(ifFalse));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
+
 /**
  * The options that control the ordering and atomicity of {@link Collection#bulkWrite}.
  *
@@ -21,16 +23,19 @@ public record BulkWriteOptions(boolean isOrdered, boolean isAtomic) {
    * Returns options with which either all writes take effect or none does, both locally and on
    * peers.
    */
+  @CheckReturnValue
   public static BulkWriteOptions atomic() {
     return new BulkWriteOptions(true, true);
   }
 
   /** Returns the default options, with which the writes run in order and are not atomic. */
+  @CheckReturnValue
   public static BulkWriteOptions defaults() {
     return new BulkWriteOptions(true);
   }
 
   /** Returns options with which the writes may run in any order. */
+  @CheckReturnValue
   public static BulkWriteOptions unordered() {
     return new BulkWriteOptions(false);
   }

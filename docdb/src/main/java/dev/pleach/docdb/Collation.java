@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.text.CollationOrder;
@@ -64,6 +65,7 @@ public final class Collation implements JsonConvertible {
    *
    * @throws InvalidQueryException if this collation is {@link #SIMPLE}
    */
+  @CheckReturnValue
   public Collation withStrength(Strength strength) {
     requireLanguage("strength");
     return create(locale, strength, isNumeric);
@@ -75,6 +77,7 @@ public final class Collation implements JsonConvertible {
    *
    * @throws InvalidQueryException if this collation is {@link #SIMPLE}
    */
+  @CheckReturnValue
   public Collation withNumericOrdering() {
     requireLanguage("numericOrdering");
     return create(locale, strength, true);

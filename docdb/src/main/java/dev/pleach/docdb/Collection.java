@@ -14,7 +14,7 @@ import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
-import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
@@ -114,12 +114,20 @@ public final class Collection {
   /** Looks up the other collections of the database, or of the transaction, by name. */
   private final Function<String, Collection> collectionsByName;
 
+  private final OperandConverter operands;
+
   Collection(
       LocalCollection local,
       CollectionAccess access,
       EngineInvoker executor,
       Function<String, Collection> collectionsByName) {
-    this(local, access, local.orderedWriter(access), executor, collectionsByName);
+    this(
+        local,
+        access,
+        local.orderedWriter(access),
+        executor,
+        collectionsByName,
+        OperandConverter.PLAIN);
   }
 
   private Collection(
@@ -127,7 +135,9 @@ public final class Collection {
       CollectionAccess access,
       CollectionWriter writer,
       EngineInvoker executor,
-      Function<String, Collection> collectionsByName) {
+      Function<String, Collection> collectionsByName,
+      OperandConverter operands) {
+    this.operands = operands;
     this.local = local;
     this.scope = local.scope();
     this.executor = executor;
@@ -229,8 +239,7 @@ public final class Collection {
       Filter filter, Update update, UpdateOptions options) {
     return startWrite(
         () ->
-            updates
-                .updateOne(filter, Sort.BY_ID, update, options)
+            updateFirst(filter, Sort.BY_ID, update, options)
                 .thenApply(CollectionWriter.SingleResult::toUpdateResult));
   }
 
@@ -274,7 +283,12 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> updateManyAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return startWrite(() -> updates.updateMany(filter, update, options));
+    return startWrite(
+        () ->
+            updates.updateMany(
+                stored(filter),
+                update.withOperands(operands),
+                options.withOperands(operands, update)));
   }
 
   /**
@@ -310,7 +324,7 @@ public final class Collection {
     return startWrite(
         () ->
             updates
-                .replace(filter, Sort.BY_ID, document, options)
+                .replace(stored(filter), Sort.BY_ID, document, options)
                 .thenApply(CollectionWriter.SingleResult::toUpdateResult));
   }
 
@@ -324,7 +338,7 @@ public final class Collection {
       Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            startWrite(() -> updates.updateOne(filter, sort, update, options))
+            startWrite(() -> updateFirst(filter, sort, update, options))
                 .thenApply(touched -> selectReturned(touched, returned)));
   }
 
@@ -355,7 +369,7 @@ public final class Collection {
       Filter filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            startWrite(() -> updates.replace(filter, sort, document, options))
+            startWrite(() -> updates.replace(stored(filter), sort, document, options))
                 .thenApply(touched -> selectReturned(touched, returned)));
   }
 
@@ -385,7 +399,11 @@ public final class Collection {
    */
   public Optional<Document> findByIdAndUpdate(Object id, Update update, Returned returned) {
     return findOneAndUpdate(
-        Filter.eq(Document.ID, id), Sort.BY_ID, update, UpdateOptions.defaults(), returned);
+        Filter.eq(Document.ID, storedId(id)),
+        Sort.BY_ID,
+        update,
+        UpdateOptions.defaults(),
+        returned);
   }
 
   /**
@@ -416,7 +434,7 @@ public final class Collection {
     return startWrite(
         () ->
             writer
-                .changeOne(filter, Sort.BY_ID, CollectionWriter.DELETION)
+                .changeOne(stored(filter), Sort.BY_ID, CollectionWriter.DELETION)
                 .thenApply(CollectionWriter.SingleResult::toDeleteResult));
   }
 
@@ -438,7 +456,7 @@ public final class Collection {
     return startWrite(
         () ->
             writer
-                .changeAll(filter, CollectionWriter.DELETION)
+                .changeAll(stored(filter), CollectionWriter.DELETION)
                 .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits())));
   }
 
@@ -449,7 +467,7 @@ public final class Collection {
   public Optional<Document> findOneAndDelete(Filter filter, Sort sort) {
     return write(
         () ->
-            startWrite(() -> writer.changeOne(filter, sort, CollectionWriter.DELETION))
+            startWrite(() -> writer.changeOne(stored(filter), sort, CollectionWriter.DELETION))
                 .thenApply(touched -> selectReturned(touched, Returned.BEFORE)));
   }
 
@@ -474,7 +492,7 @@ public final class Collection {
    * document.
    */
   public Optional<Document> findByIdAndDelete(Object id) {
-    return findOneAndDelete(Filter.eq(Document.ID, id), Sort.BY_ID);
+    return findOneAndDelete(Filter.eq(Document.ID, storedId(id)), Sort.BY_ID);
   }
 
   // ---------------------------------------------------------------- bulk writes
@@ -505,7 +523,8 @@ public final class Collection {
       List<WriteModel> writes, BulkWriteOptions options) {
     return startWrite(
         () -> {
-          List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
+          List<WriteOperation> operations =
+              writes.stream().map(write -> write.operation(operands)).toList();
           return writer.submitSteps(
               peers ->
                   options.isAtomic() && !access.isTransactional()
@@ -523,7 +542,8 @@ public final class Collection {
       List<WriteOperation> operations,
       BulkWriteOptions options) {
     Collection steps =
-        new Collection(local, target, local.stepWriter(target, peers), executor, collectionsByName);
+        new Collection(
+            local, target, local.stepWriter(target, peers), executor, collectionsByName, operands);
     return target.asOneUndoStep(
         new BulkWrite(steps, steps.writer, steps.updates, operations, options)::run);
   }
@@ -540,7 +560,7 @@ public final class Collection {
    * requested.
    */
   public Find find(Filter filter) {
-    return Find.in(local, access, filter);
+    return Find.in(local, access, stored(filter));
   }
 
   /**
@@ -566,7 +586,7 @@ public final class Collection {
 
   /** Returns the document with the given {@code _id}, or empty if there is no such document. */
   public Optional<Document> findById(Object id) {
-    return access.read(ValueConverter.ofNamed(Document.ID, id));
+    return access.read(storedId(id));
   }
 
   /** Returns the number of documents that match a filter. */
@@ -669,7 +689,7 @@ public final class Collection {
    *     device that has it
    */
   public boolean eraseById(Object id) {
-    return eraseByIds(List.of(ValueConverter.ofNamed(Document.ID, id))) > 0;
+    return eraseByIds(List.of(storedId(id))) > 0;
   }
 
   /**
@@ -679,8 +699,7 @@ public final class Collection {
    * @return the number of those documents that were on this device
    */
   public long eraseByIds(List<?> ids) {
-    return erasing()
-        .erase(ids.stream().map(id -> ValueConverter.ofNamed(Document.ID, id)).toList());
+    return erasing().erase(ids.stream().map(this::storedId).toList());
   }
 
   /**
@@ -691,7 +710,7 @@ public final class Collection {
    * @return the number of erased documents
    */
   public long erase(FilterLike filter) {
-    return erasing().erase(Filter.of(filter));
+    return erasing().erase(stored(Filter.of(filter)));
   }
 
   /**
@@ -699,7 +718,7 @@ public final class Collection {
    * Like a query, the method ignores commits that wait for the rest of a transaction.
    */
   public List<Value> deletedIds(FilterLike filter) {
-    return local.eraser().deletedIds(Filter.of(filter));
+    return local.eraser().deletedIds(stored(Filter.of(filter)));
   }
 
   /**
@@ -747,7 +766,7 @@ public final class Collection {
    * @throws dev.pleach.replica.NotAllowedException if this device may not purge
    */
   public long purgeHistory(FilterLike filter) {
-    return erasing().purgeHistory(Filter.of(filter));
+    return erasing().purgeHistory(stored(Filter.of(filter)));
   }
 
   /**
@@ -905,7 +924,8 @@ public final class Collection {
    */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, ChangeListener listener) {
-    return start(() -> local.observers().watch(local.indexes().bind(filter), start, listener));
+    return start(
+        () -> local.observers().watch(local.indexes().bind(stored(filter)), start, listener));
   }
 
   /**
@@ -959,8 +979,7 @@ public final class Collection {
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
   public byte[] exportDocument(Object id) {
-    return savedDocuments()
-        .exportDocument(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)));
+    return savedDocuments().exportDocument(DocumentIds.require(storedId(id)));
   }
 
   /**
@@ -1025,10 +1044,7 @@ public final class Collection {
    * identifier reveals nothing about the {@code _id}.
    */
   public DocumentId documentId(Object id) {
-    return scope
-        .idMapper()
-        .currentName(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)))
-        .documentId();
+    return scope.idMapper().currentName(DocumentIds.require(storedId(id))).documentId();
   }
 
   /**
@@ -1201,7 +1217,7 @@ public final class Collection {
     if (field.steps().get(0).equals(Document.ID)) {
       throw new InvalidQueryException("the _id cannot be edited as a text; name another field");
     }
-    Value key = DocumentIds.require(ValueConverter.ofNamed(Document.ID, id));
+    Value key = DocumentIds.require(storedId(id));
     return await(
         () ->
             start(
@@ -1218,13 +1234,12 @@ public final class Collection {
 
   private TextCursors cursors(Object id, String path) {
     scope.requireOpen();
-    return local.cursors(
-        DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)), FieldPath.parse(path));
+    return local.cursors(DocumentIds.require(storedId(id)), FieldPath.parse(path));
   }
 
   private DocumentHistory openHistory(Object id) {
     scope.requireOpen();
-    return local.history(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)));
+    return local.history(DocumentIds.require(storedId(id)));
   }
 
   /**
@@ -1236,6 +1251,33 @@ public final class Collection {
     Optional<Value> id = touched.before().or(touched::after).flatMap(Document::id);
     id.ifPresent(one -> access.recordRead(one, touched.before()));
     return touched.select(returned);
+  }
+
+  private CompletionStage<CollectionWriter.SingleResult> updateFirst(
+      Filter filter, Sort sort, Update update, UpdateOptions options) {
+    return updates.updateOne(
+        stored(filter),
+        sort,
+        update.withOperands(operands),
+        options.withOperands(operands, update));
+  }
+
+  /** Converts the Java operands of a filter. */
+  Filter stored(Filter filter) {
+    return filter.withOperands(operands);
+  }
+
+  private Value storedId(Object id) {
+    return DocumentIds.requireNoContainer(id, operands.convert(Document.ID, id));
+  }
+
+  OperandConverter operands() {
+    return operands;
+  }
+
+  /** Returns a view of this collection that converts operands and ids with a mapping. */
+  Collection withOperands(OperandConverter converter) {
+    return new Collection(local, access, writer, executor, collectionsByName, converter);
   }
 
   /** Returns a view of this collection that reads and writes through a transaction. */

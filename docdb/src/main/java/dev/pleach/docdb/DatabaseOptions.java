@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ public final class DatabaseOptions {
   }
 
   /** Returns a copy with the name of the owner, which only members with read access can see. */
+  @CheckReturnValue
   public DatabaseOptions withMemberName(String name) {
     return new DatabaseOptions(
         Objects.requireNonNull(name, "name"), hasKeyPerCollection, recoveryLinkHandler);
@@ -42,6 +44,7 @@ public final class DatabaseOptions {
    * Separate keys allow a member with the role {@code READ} to be restricted to some collections.
    * The setting cannot be changed later.
    */
+  @CheckReturnValue
   public DatabaseOptions withKeyPerCollection(boolean value) {
     return new DatabaseOptions(memberName, value, recoveryLinkHandler);
   }
@@ -60,6 +63,7 @@ public final class DatabaseOptions {
    * @param handler called on the thread that creates the database; should return only when the user
    *     has saved the link
    */
+  @CheckReturnValue
   public DatabaseOptions withRecoveryLink(Consumer<String> handler) {
     return new DatabaseOptions(memberName, hasKeyPerCollection, Optional.of(handler));
   }

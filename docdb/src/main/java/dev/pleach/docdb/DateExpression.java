@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Template;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
@@ -29,11 +30,11 @@ public final class DateExpression extends Expression {
 
   private final String zone;
 
-  DateExpression(Value source) {
+  DateExpression(Template<Value> source) {
     this(source, "UTC");
   }
 
-  private DateExpression(Value source, String zone) {
+  private DateExpression(Template<Value> source, String zone) {
     super(source);
     this.zone = zone;
   }
@@ -44,7 +45,7 @@ public final class DateExpression extends Expression {
   }
 
   private DateExpression withZone(String name) {
-    return new DateExpression(toValue(), name);
+    return new DateExpression(template(), name);
   }
 
   /** Returns the year. */

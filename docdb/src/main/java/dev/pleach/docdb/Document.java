@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.JsonForm;
 import dev.pleach.dag.Value;
@@ -11,6 +12,7 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -39,11 +41,14 @@ import org.jspecify.annotations.Nullable;
  *       as UTC; {@link java.time.LocalTime}, stored as the string {@code HH:mm:ss.SSS};
  *   <li>{@link java.time.OffsetDateTime}, stored as its instant without the offset; {@link
  *       java.time.Duration}, stored as its exact number of milliseconds;
- *   <li>{@link UUID}, {@code byte[]} and {@link Cid}; enum constants, stored by name;
+ *   <li>{@link UUID}, {@code byte[]} and {@link Cid}; enum constants, stored by name; {@link
+ *       java.util.regex.Pattern}, stored as a regular expression;
  *   <li>records, stored by their components; {@code Document} and {@link Value};
  *   <li>collections, arrays, maps and {@link Optional}s of these types; a map may denote a typed
  *       value as in JSON, for example {@code Map.of("$oid", "5f..")}.
  * </ul>
+ *
+ * <p>An unpaired surrogate, as in a string that was cut inside an emoji, becomes U+FFFD.
  *
  * <p>Use {@link Value#NULL} to store null. Every method that takes a value, except {@link
  * #fromMap}, rejects a Java {@code null}.
@@ -107,8 +112,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   public static Document of(Map<String, ?> fields) {
     Map<String, Value> values = new LinkedHashMap<>();
     fields.forEach(
-        (field, object) ->
-            values.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object)));
+        (field, object) -> Fields.putNew(values, field, ValueConverter.ofNamed(field, object)));
     return ofMerged(Fields.of(values, fields instanceof LinkedHashMap));
   }
 
@@ -124,7 +128,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   public static Document fromMap(Map<String, ? extends @Nullable Object> map) {
     Map<String, Value> values = new LinkedHashMap<>();
     for (String field : map.keySet()) {
-      values.put(ValueConverter.requireText(field), ValueConverter.ofNullable(map.get(field)));
+      Fields.putNew(values, field, ValueConverter.ofNullable(map.get(field)));
     }
     return ofMerged(Fields.of(values, map instanceof LinkedHashMap));
   }
@@ -180,16 +184,18 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    * @throws InvalidDocumentException if the value cannot be stored because of its type, range or
    *     nesting depth
    */
+  @CheckReturnValue
   public Document with(String field, Object object) {
     Map<String, Value> fields = Fields.copy(value);
-    fields.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object));
+    fields.put(WellFormedText.of(field), ValueConverter.ofNamed(field, object));
     return ofMerged(Fields.of(fields, Fields.hasKnownOrder(value)));
   }
 
   /** Returns a copy of this document without the given field. */
+  @CheckReturnValue
   public Document without(String field) {
     Map<String, Value> fields = Fields.copy(value);
-    fields.remove(field);
+    fields.remove(WellFormedText.of(field));
     return ofMerged(Fields.of(fields, Fields.hasKnownOrder(value)));
   }
 

@@ -3,11 +3,13 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
+import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,7 +22,7 @@ import java.util.Map;
  * runs, and a wrong type causes an {@link InvalidQueryException}. Most operators return null if an
  * input is null or missing. A parameter of type {@code Object} takes an expression, or a constant
  * of a type that {@link Document} accepts. A constant is never interpreted as a path or an
- * operator.
+ * operator. A {@link TypedCollection} converts such a constant with its mapping.
  *
  * <p>{@link #parse} accepts all operators of docs/reference/aggregation.md. Immutable and
  * thread-safe.
@@ -34,14 +36,18 @@ public abstract sealed class Expression
         ListExpression {
   /** An expression whose type is not declared. */
   static final class Untyped extends Expression {
-    Untyped(Value source) {
+    Untyped(Template<Value> source) {
       super(source);
+    }
+
+    Untyped(Value source) {
+      super(Template.constant(source));
     }
   }
 
-  private final Value source;
+  private final Template<Value> source;
 
-  Expression(Value source) {
+  Expression(Template<Value> source) {
     this.source = source;
   }
 
@@ -89,7 +95,33 @@ public abstract sealed class Expression
 
   /** Returns a constant. */
   public static Expression literal(Object value) {
-    return new Untyped(Fields.of("$literal", ValueConverter.of(value)));
+    return literalAt(OperandConverter.NO_PATH, value);
+  }
+
+  private static Expression literalAt(String path, Object value) {
+    return new Untyped(Template.operand(path, value).map(one -> Fields.of("$literal", one)));
+  }
+
+  /** Returns an expression unchanged, or else a constant that a mapping can convert. */
+  static Expression operand(Object value) {
+    return value instanceof Expression expression ? expression : literal(value);
+  }
+
+  /**
+   * Like {@link #operand}, for a value of the same type as this expression. If this expression is a
+   * field, the declared type of the field decides whether a mapping converts the constant.
+   */
+  Expression operandLikeThis(Object value) {
+    return value instanceof Expression expression ? expression : literalAt(fieldPath(), value);
+  }
+
+  /** Returns the path if this expression only reads a field, or else an empty string. */
+  String fieldPath() {
+    return source.plain().orElse(Value.NULL) instanceof Value.Text text
+            && text.value().startsWith("$")
+            && !text.value().startsWith("$$")
+        ? text.value().substring(1)
+        : OperandConverter.NO_PATH;
   }
 
   /** Returns a variable of a lookup stage, or the whole document for the name ROOT. */
@@ -106,7 +138,7 @@ public abstract sealed class Expression
    * Returns the relevance of the document in the {@linkplain Filter#text text search} of the query.
    */
   public static NumberExpression textScore() {
-    return new NumberExpression(Fields.of("$meta", Value.of("textScore")));
+    return new Untyped(Fields.of("$meta", Value.of("textScore"))).asNumber();
   }
 
   /**
@@ -115,59 +147,66 @@ public abstract sealed class Expression
    * @param more the names and values of the other fields, alternating
    */
   public static Expression object(String name, Object value, Object... more) {
-    Object[] fields = more.clone();
-    for (int i = 1; i < fields.length; i += 2) {
-      fields[i] = sourceOf(fields[i]);
+    List<Template<Value>> values = new ArrayList<>(List.of(operand(value).source));
+    Object[] names = more.clone();
+    for (int i = 1; i < more.length; i += 2) {
+      values.add(operand(more[i]).source);
     }
-    Document map = Document.of(name, sourceOf(value), fields);
+    return new Untyped(Template.all(values).map(all -> toMap(name, names, all)));
+  }
+
+  private static Value toMap(String name, Object[] moreNames, List<Value> values) {
+    Object[] fields = moreNames.clone();
+    for (int i = 1; i < fields.length; i += 2) {
+      fields[i] = values.get(1 + i / 2);
+    }
+    Document map = Document.of(name, values.get(0), fields);
     map.fields().keySet().forEach(ExpressionParser::requireFieldName);
-    return new Untyped(map.toValue());
+    return map.toValue();
   }
 
   /** Returns the value at a dotted path within this map. */
   public Expression get(String path) {
+    Value inMap = Value.of("$$map." + FieldPath.parse(path));
     return new Untyped(
-        Fields.of(
-            "$let",
-            Fields.of(
-                List.of("vars", "in"),
-                Fields.of("map", source),
-                Value.of("$$map." + FieldPath.parse(path)))));
+        source.map(
+            map ->
+                Fields.of("$let", Fields.of(List.of("vars", "in"), Fields.of("map", map), inMap))));
   }
 
   /** Returns whether this value equals another value. A missing value does not equal null. */
   public BooleanExpression eq(Object other) {
-    return call("$eq", this, other).asBoolean();
+    return call("$eq", this, operandLikeThis(other)).asBoolean();
   }
 
   /** Returns whether this value differs from another value. */
   public BooleanExpression ne(Object other) {
-    return call("$ne", this, other).asBoolean();
+    return call("$ne", this, operandLikeThis(other)).asBoolean();
   }
 
   /** Returns whether this value sorts after another value. */
   public BooleanExpression gt(Object other) {
-    return call("$gt", this, other).asBoolean();
+    return call("$gt", this, operandLikeThis(other)).asBoolean();
   }
 
   /** Returns whether this value equals or sorts after another value. */
   public BooleanExpression gte(Object other) {
-    return call("$gte", this, other).asBoolean();
+    return call("$gte", this, operandLikeThis(other)).asBoolean();
   }
 
   /** Returns whether this value sorts before another value. Null sorts before all numbers. */
   public BooleanExpression lt(Object other) {
-    return call("$lt", this, other).asBoolean();
+    return call("$lt", this, operandLikeThis(other)).asBoolean();
   }
 
   /** Returns whether this value equals or sorts before another value. */
   public BooleanExpression lte(Object other) {
-    return call("$lte", this, other).asBoolean();
+    return call("$lte", this, operandLikeThis(other)).asBoolean();
   }
 
   /** Returns this value, or the fallback if this value is null or missing. */
   public Expression ifNull(Object fallback) {
-    return call("$ifNull", this, fallback);
+    return call("$ifNull", this, operandLikeThis(fallback));
   }
 
   /** Returns this value converted to an integer, without its fraction. */
@@ -222,36 +261,50 @@ public abstract sealed class Expression
 
   /**
    * Returns this expression in MongoDB syntax, for use in the document of a stage or a projection.
+   * No mapping applies to the constants of the result.
+   *
+   * @throws InvalidDocumentException if only a mapping can convert a constant
    */
   public Value toValue() {
+    return source.get(OperandConverter.PLAIN);
+  }
+
+  Template<Value> template() {
     return source;
   }
 
   @Override
   public String toString() {
-    return Json.write(source);
+    return Json.write(
+        source
+            .plain()
+            .orElseGet(() -> source.get((path, operand) -> ValueConverter.of(operand.toString()))));
   }
 
+  /** Applies an operator. No mapping converts an argument that is not an expression. */
   static Expression call(String operator, Object... arguments) {
-    return new Untyped(
-        Fields.of(operator, Value.of(Arrays.stream(arguments).map(Expression::sourceOf).toList())));
+    return new Untyped(sourcesOf(arguments).map(all -> Fields.of(operator, Value.of(all))));
   }
 
   static Expression callNamed(String operator, List<String> names, Object... arguments) {
     return new Untyped(
-        Fields.of(
-            operator,
-            Fields.of(
-                names, Arrays.stream(arguments).map(Expression::sourceOf).toArray(Value[]::new))));
+        sourcesOf(arguments)
+            .map(all -> Fields.of(operator, Fields.of(names, all.toArray(new Value[0])))));
   }
 
-  static Value toValues(Map<String, ? extends Expression> expressions) {
-    Map<String, Value> sources = new LinkedHashMap<>();
-    expressions.forEach((name, expression) -> sources.put(name, expression.toValue()));
-    return Fields.of(sources);
+  static Template<Value> toValues(Map<String, ? extends Expression> expressions) {
+    List<String> names = List.copyOf(expressions.keySet());
+    return sourcesOf(expressions.values().toArray())
+        .map(all -> Fields.of(names, all.toArray(new Value[0])));
   }
 
-  private static Value sourceOf(Object argument) {
-    return (argument instanceof Expression expression ? expression : literal(argument)).source;
+  private static Template<List<Value>> sourcesOf(Object[] arguments) {
+    return Template.all(Arrays.stream(arguments).map(Expression::sourceOf).toList());
+  }
+
+  private static Template<Value> sourceOf(Object argument) {
+    return argument instanceof Expression expression
+        ? expression.source
+        : Template.constant(Fields.of("$literal", ValueConverter.of(argument)));
   }
 }

@@ -1,19 +1,25 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
+import dev.pleach.docdb.internal.filter.ObservedCondition;
+import dev.pleach.docdb.internal.filter.OperandLists;
 import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
-import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.mapping.JavaPatterns;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
+import dev.pleach.docdb.internal.mapping.Template;
+import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.QueryOrder;
-import java.util.Arrays;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,7 +27,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +39,15 @@ import org.jspecify.annotations.Nullable;
  * values, so a map passed to {@link #eq} is never interpreted as an operator. {@link #parse} reads
  * a document in MongoDB syntax, in which keys that start with $ are operators: {@code {"age":
  * {"$gte": 18}, "address.city": "Wien"}}. Use the factory methods for untrusted input.
+ *
+ * <p>The factory methods are static, and <b>cannot be chained</b>. Java compiles {@code
+ * Filter.eq("owner", "ann").and(Filter.eq("done", true))}, but discards the first filter. Write
+ * {@code Filter.and(Filter.eq("owner", "ann"), Filter.eq("done", true))}. The compiler option
+ * {@code -Xlint:static} reports every such chain.
+ *
+ * <p>An operand can have any type that {@link Document} accepts. A {@link TypedCollection} converts
+ * operands with its mapping, and therefore also accepts the other types of its fields. A collection
+ * without a mapping rejects such an operand when the collection receives the filter.
  *
  * <p>A literal value cannot contain operators or paths. A key that starts with $ or contains a dot
  * is rejected inside a value, because no document can be written with such a key. Otherwise, {@code
@@ -80,6 +97,21 @@ public final class Filter implements FilterLike {
   /** Creates the filter's document. Null only in the parts of a filter that is being parsed. */
   private final @Nullable Supplier<Value> source;
 
+  /**
+   * Builds the real filter if this filter has Java operands. The other fields are then unused, so
+   * read them through {@link #withOperands}.
+   */
+  private final @Nullable Template<Filter> template;
+
+  private Filter(Template<Filter> template) {
+    this.condition = Condition.not(Condition.ALWAYS);
+    this.fields = Set.of();
+    this.nesting = 0;
+    this.conditions = 0;
+    this.source = null;
+    this.template = template;
+  }
+
   private Filter(Condition condition, Set<String> fields, int nesting, int conditions) {
     this(condition, fields, nesting, conditions, null);
   }
@@ -90,6 +122,7 @@ public final class Filter implements FilterLike {
       int nesting,
       int conditions,
       @Nullable Supplier<Value> source) {
+    this.template = null;
     this.source = source;
     this.condition = condition;
     this.fields = fields;
@@ -106,6 +139,7 @@ public final class Filter implements FilterLike {
   }
 
   /** Returns a filter that matches every document. */
+  @CheckReturnValue
   public static Filter all() {
     return ALL;
   }
@@ -130,13 +164,15 @@ public final class Filter implements FilterLike {
 
   /**
    * Returns a filter that matches if the value at the path, or an element of the list at the path,
-   * equals the given value.
+   * equals the given value. A {@link Pattern} matches as in {@link #regex(String, Pattern)}.
    */
+  @CheckReturnValue
   public static Filter eq(String path, Object value) {
     return compare(path, Comparison.EQ, value);
   }
 
   /** Returns a filter that matches exactly the documents that {@link #eq} does not match. */
+  @CheckReturnValue
   public static Filter ne(String path, Object value) {
     return not(eq(path, value));
   }
@@ -144,6 +180,7 @@ public final class Filter implements FilterLike {
   /**
    * Returns a filter that matches values of the same type that are greater than the given value.
    */
+  @CheckReturnValue
   public static Filter gt(String path, Object value) {
     return compare(path, Comparison.GT, value);
   }
@@ -152,11 +189,13 @@ public final class Filter implements FilterLike {
    * Returns a filter that matches values of the same type that are greater than or equal to the
    * given value.
    */
+  @CheckReturnValue
   public static Filter gte(String path, Object value) {
     return compare(path, Comparison.GTE, value);
   }
 
   /** Returns a filter that matches values of the same type that are less than the given value. */
+  @CheckReturnValue
   public static Filter lt(String path, Object value) {
     return compare(path, Comparison.LT, value);
   }
@@ -165,18 +204,64 @@ public final class Filter implements FilterLike {
    * Returns a filter that matches values of the same type that are less than or equal to the given
    * value.
    */
+  @CheckReturnValue
   public static Filter lte(String path, Object value) {
     return compare(path, Comparison.LTE, value);
   }
 
-  /** Returns a filter that matches if {@link #eq} matches for at least one of the given values. */
+  /**
+   * Returns a filter that matches if {@link #eq} matches for at least one of the given values.
+   *
+   * @param values the values. One collection, array or other {@link Iterable} stands for its
+   *     elements, so use {@link #eq} to compare a field with one whole list
+   */
+  @CheckReturnValue
   public static Filter in(String path, Object... values) {
     if (values == null) { // Java passes a null array for in("x", null).
       return eq(path, values);
     }
-    List<Value> operands = Arrays.stream(values).map(one -> operand(path, one)).toList();
-    return at(path, Condition.in(operands, QueryOrder.SIMPLE))
-        .withSource(() -> clause(path, "$in", Value.of(operands)));
+    List<Object> given = OperandLists.ofArguments(values);
+    return of(Template.operand(path, given).map(list -> inValues(path, given, list)));
+  }
+
+  private static Filter inValues(String path, List<Object> given, Value list) {
+    List<Value> operands = FilterParser.list("$in", list);
+    boolean hasPattern = false;
+    for (int i = 0; i < operands.size(); i++) {
+      validate(path, given.get(i), operands.get(i));
+      hasPattern |= isPattern(path, given.get(i), operands.get(i));
+    }
+    return hasPattern
+        ? parse(clause(path, "$in", list))
+        : at(path, Condition.in(operands, QueryOrder.SIMPLE))
+            .withSource(() -> clause(path, "$in", list));
+  }
+
+  /** Returns a filter that matches exactly the documents that {@link #in} does not match. */
+  @CheckReturnValue
+  public static Filter nin(String path, Object... values) {
+    return not(in(path, values));
+  }
+
+  /** Returns a filter that matches if the value at the path is a list of the given length. */
+  @CheckReturnValue
+  public static Filter size(String path, int size) {
+    return parse(clause(path, "$size", Value.of(size)));
+  }
+
+  /**
+   * Returns a filter that matches if one element of the list at the path satisfies a whole filter.
+   *
+   * @param element a filter on the fields of an element, such as {@code eq("done", true)}. For a
+   *     list of numbers or strings, pass a document of operators, such as {@code {"$gt": 1}}
+   */
+  @CheckReturnValue
+  public static Filter elemMatch(String path, FilterLike element) {
+    Template<Value> condition =
+        element instanceof Filter filter
+            ? filter.template().adapt(operands -> operands.within(path)).map(Filter::toValue)
+            : Template.constant(((Document) element).toValue());
+    return of(condition.map(value -> parse(clause(path, "$elemMatch", value))));
   }
 
   /**
@@ -185,6 +270,7 @@ public final class Filter implements FilterLike {
    * @param exists true to match documents that have a value at the path, false to match documents
    *     that do not
    */
+  @CheckReturnValue
   public static Filter exists(String path, boolean exists) {
     return at(path, Condition.exists(exists))
         .withSource(() -> clause(path, "$exists", Value.of(exists)));
@@ -197,6 +283,7 @@ public final class Filter implements FilterLike {
    * @param pattern a regular expression in RE2 syntax, of at most 1,024 characters. Lookahead,
    *     backreferences and possessive quantifiers are not supported, so matching takes linear time
    */
+  @CheckReturnValue
   public static Filter regex(String path, String pattern) {
     return regex(path, pattern, "");
   }
@@ -209,13 +296,27 @@ public final class Filter implements FilterLike {
    *     line), {@code s} (a dot also matches a line break) and {@code x} (ignore whitespace and
    *     comments in the pattern)
    */
+  @CheckReturnValue
   public static Filter regex(String path, String pattern, String options) {
-    return at(path, Condition.regex(path, pattern, options))
+    String source = WellFormedText.of(pattern);
+    return at(path, Condition.regex(path, source, options))
         .withSource(
             () ->
                 entry(
                     path,
-                    Value.of(Map.of("$regex", Value.of(pattern), "$options", Value.of(options)))));
+                    Value.of(Map.of("$regex", Value.of(source), "$options", Value.of(options)))));
+  }
+
+  /**
+   * Returns a filter that matches strings by the source and the flags of a Java pattern. The source
+   * must be valid for {@link #regex(String, String)}.
+   *
+   * @throws InvalidDocumentException if the pattern has the flag {@code CANON_EQ} or {@code
+   *     UNICODE_CHARACTER_CLASS}
+   */
+  @CheckReturnValue
+  public static Filter regex(String path, Pattern pattern) {
+    return regex(path, JavaPatterns.source(pattern), JavaPatterns.options(pattern));
   }
 
   /**
@@ -231,13 +332,11 @@ public final class Filter implements FilterLike {
    *
    * @param search the search as typed by a user, of at most 1,024 characters
    */
+  @CheckReturnValue
   public static Filter text(String search) {
+    String words = WellFormedText.of(search);
     return new Filter(
-        WordSearch.parse(search),
-        Set.of(),
-        1,
-        1,
-        () -> clause("$text", "$search", Value.of(search)));
+        WordSearch.parse(words), Set.of(), 1, 1, () -> clause("$text", "$search", Value.of(words)));
   }
 
   /**
@@ -246,44 +345,115 @@ public final class Filter implements FilterLike {
    * throws {@link InvalidQueryException} if the expression fails on a document that the query
    * examines.
    */
+  @CheckReturnValue
   public static Filter expr(BooleanExpression condition) {
-    return parse(Document.ofMerged(Fields.of("$expr", condition.toValue())));
+    return of(condition.template().map(value -> parse(Fields.of("$expr", value))));
   }
 
   /**
    * Returns a filter that matches if all of the given filters match. Without arguments, the filter
    * matches every document.
    */
+  @CheckReturnValue
   public static Filter and(Filter... filters) {
-    List<Filter> parts = List.of(filters);
-    return join(parts, Condition::and)
-        .withSource(() -> parts.isEmpty() ? ALL.toValue() : logical("$and", parts));
+    return combine(
+        List.of(filters),
+        parts ->
+            join(parts, Condition::and)
+                .withSource(() -> parts.isEmpty() ? ALL.toValue() : logical("$and", parts)));
+  }
+
+  /**
+   * Returns a filter that matches if all of the given filters match.
+   *
+   * @throws InvalidQueryException if there is no filter, as in MongoDB
+   */
+  @CheckReturnValue
+  public static Filter and(Iterable<Filter> filters) {
+    return and(requireSome("and", filters));
+  }
+
+  /**
+   * Returns a filter that is equivalent to the given filter.
+   *
+   * @deprecated {@code a.and(b)} calls this static method and ignores {@code a}; write {@code
+   *     Filter.and(a, b)}
+   */
+  // The method stays. The attribute makes javac show the line of the call without any option.
+  @Deprecated(forRemoval = true)
+  @CheckReturnValue
+  public static Filter and(Filter only) {
+    return and(List.of(only));
   }
 
   /**
    * Returns a filter that matches if at least one of the given filters matches. Without arguments,
    * the filter matches no document.
    */
+  @CheckReturnValue
   public static Filter or(Filter... filters) {
-    List<Filter> parts = List.of(filters);
-    return join(parts, Condition::or)
-        .withSource(() -> parts.isEmpty() ? not(ALL).toValue() : logical("$or", parts));
+    return combine(
+        List.of(filters),
+        parts ->
+            join(parts, Condition::or)
+                .withSource(() -> parts.isEmpty() ? not(ALL).toValue() : logical("$or", parts)));
+  }
+
+  /**
+   * Returns a filter that matches if at least one of the given filters matches.
+   *
+   * @throws InvalidQueryException if there is no filter, as in MongoDB
+   */
+  @CheckReturnValue
+  public static Filter or(Iterable<Filter> filters) {
+    return or(requireSome("or", filters));
+  }
+
+  /**
+   * Returns a filter that is equivalent to the given filter.
+   *
+   * @deprecated {@code a.or(b)} calls this static method and ignores {@code a}; write {@code
+   *     Filter.or(a, b)}
+   */
+  // The method stays. The attribute makes javac show the line of the call without any option.
+  @Deprecated(forRemoval = true)
+  @CheckReturnValue
+  public static Filter or(Filter only) {
+    return or(List.of(only));
+  }
+
+  private static Filter[] requireSome(String method, Iterable<Filter> filters) {
+    List<Filter> all = OperandLists.copyOf(filters);
+    if (all.isEmpty()) {
+      throw new InvalidQueryException(
+          "Filter." + method + " received an empty list; use Filter.all() to match every document");
+    }
+    return all.toArray(new Filter[0]);
+  }
+
+  private static Filter combine(List<Filter> parts, Function<List<Filter>, Filter> combiner) {
+    return of(Template.all(parts.stream().map(Filter::template).toList()).map(combiner));
   }
 
   /** Returns a filter that matches exactly the documents that the given filter does not match. */
+  @CheckReturnValue
   public static Filter not(Filter filter) {
+    return of(filter.template().map(Filter::negate));
+  }
+
+  private Filter negate() {
     return new Filter(
-        Condition.not(filter.condition),
-        filter.fields,
-        filter.nesting + 1,
-        filter.conditions,
-        () -> logical("$nor", List.of(filter)));
+        Condition.not(condition),
+        fields,
+        nesting + 1,
+        conditions,
+        () -> logical("$nor", List.of(this)));
   }
 
   /** Returns true if the document matches this filter. */
   public boolean matches(Document document) {
     QueryCancellation.check();
-    return condition.matches(document.toValue());
+    return condition().matches(document.toValue());
   }
 
   /**
@@ -291,14 +461,45 @@ public final class Filter implements FilterLike {
    * equality condition on {@code _id}.
    */
   Optional<Value> requiredId() {
-    return Optional.ofNullable(condition.equalities().get(ID_PATH)).map(DocumentIds::normalize);
+    return Optional.ofNullable(condition().equalities().get(ID_PATH)).map(DocumentIds::normalize);
   }
 
   /** Returns this filter with the collation and the variables of one run. */
   Filter bind(QueryContext context) {
-    return context.hasCollation() || condition.needsContext()
-        ? parse((Value.MapValue) toValue(), context)
-        : this;
+    if (!context.hasCollation() && !condition().needsContext()) {
+      return this;
+    }
+    Filter bound = parse((Value.MapValue) toValue(), context);
+    return condition() instanceof ObservedCondition observed
+        ? bound.observedBy(observed.observer())
+        : bound;
+  }
+
+  /** Returns a copy of this filter that reports each tested document to an observer. */
+  Filter observedBy(ObservedCondition.Observer observer) {
+    return withCondition(new ObservedCondition(condition(), observer));
+  }
+
+  private Filter withCondition(Condition other) {
+    Filter plain = withOperands(OperandConverter.PLAIN);
+    return new Filter(other, plain.fields, plain.nesting, plain.conditions, plain.source);
+  }
+
+  /** Returns this filter with stored values in place of its Java operands. */
+  Filter withOperands(OperandConverter operands) {
+    return template == null ? this : template.get(operands);
+  }
+
+  Template<Filter> template() {
+    return template == null ? Template.constant(this) : template;
+  }
+
+  private static Filter of(Template<Filter> template) {
+    return template.isConstant() ? template.get(OperandConverter.PLAIN) : new Filter(template);
+  }
+
+  private static Filter parse(Value source) {
+    return parse((Value.MapValue) source, QueryContext.UNBOUND);
   }
 
   static Filter ofCondition(Condition condition) {
@@ -307,29 +508,39 @@ public final class Filter implements FilterLike {
 
   /** Returns a copy of this filter whose full-text searches cover the given paths. */
   Filter withSearchPaths(List<FieldPath> paths) {
-    return this == ALL
-        ? this
-        : new Filter(condition.withTextPaths(paths), fields, nesting, conditions, source);
+    return this == ALL ? this : withCondition(condition().withTextPaths(paths));
   }
 
   /** Returns the top-level fields that this filter refers to. */
   Set<String> fields() {
-    return fields;
+    return withOperands(OperandConverter.PLAIN).fields;
   }
 
   Condition condition() {
-    return condition;
+    return withOperands(OperandConverter.PLAIN).condition;
   }
 
   static Filter compare(String path, Comparison comparison, Object value) {
-    Value operand = operand(path, value);
+    return of(
+        Template.operand(path, value).map(operand -> compare(path, comparison, value, operand)));
+  }
+
+  private static Filter compare(String path, Comparison comparison, Object given, Value operand) {
+    validate(path, given, operand);
+    if (isPattern(path, given, operand)) {
+      if (comparison != Comparison.EQ) {
+        throw new InvalidQueryException(
+            "at '" + path + "': a pattern cannot be a bound; use Filter.regex");
+      }
+      return parse(entry(path, operand));
+    }
     return at(path, Condition.compare(comparison, operand, QueryOrder.SIMPLE))
         .withSource(() -> clause(path, "$" + comparison.name().toLowerCase(Locale.ROOT), operand));
   }
 
   /** Returns the map that {@link #parse} turns into an equivalent filter. */
   Value toValue() {
-    return Objects.requireNonNull(source).get();
+    return Objects.requireNonNull(withOperands(OperandConverter.PLAIN).source).get();
   }
 
   private Filter withSource(Supplier<Value> value) {
@@ -345,12 +556,18 @@ public final class Filter implements FilterLike {
   }
 
   private static Value entry(String key, Value value) {
-    return Value.of(Map.of(key, value));
+    return Value.of(Map.of(WellFormedText.of(key), value));
   }
 
-  private static Value operand(String path, Object object) {
-    Value value = ValueConverter.ofNamed(path, object);
-    return object instanceof Value ? value : OperandValidator.require(path, value);
+  private static void validate(String path, Object given, Value operand) {
+    if (!(given instanceof Value)) {
+      OperandValidator.require(path, operand);
+    }
+  }
+
+  /** Returns true for a Java pattern that no converter has turned into another value. */
+  private static boolean isPattern(String path, Object given, Value operand) {
+    return given instanceof Pattern && TextPattern.literal(path, operand).isPresent();
   }
 
   /** Returns a filter that applies a condition to the value at a path. */
@@ -359,7 +576,9 @@ public final class Filter implements FilterLike {
     return new Filter(Condition.at(parsed, condition), Set.of(parsed.first()), 1, 1);
   }
 
-  static Filter join(List<Filter> filters, Condition.Combiner join) {
+  static Filter join(List<Filter> parts, Condition.Combiner join) {
+    List<Filter> filters =
+        parts.stream().map(part -> part.withOperands(OperandConverter.PLAIN)).toList();
     int nesting = filters.stream().mapToInt(f -> f.nesting).max().orElse(0);
     int conditions = filters.stream().mapToInt(f -> f.conditions).sum();
     if (filters.size() == 1) {

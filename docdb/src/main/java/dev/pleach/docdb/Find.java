@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
@@ -90,11 +91,13 @@ public final class Find {
    * Returns a copy of this query with the given sort order. By default, documents are returned in
    * {@code _id} order.
    */
+  @CheckReturnValue
   public Find sort(Sort order) {
     return new Find(collection, access, filter, order, skip, limit, projection, collation, maxTime);
   }
 
   /** Returns a copy of this query that skips the given number of documents. */
+  @CheckReturnValue
   public Find skip(long count) {
     return new Find(
         collection,
@@ -112,6 +115,7 @@ public final class Find {
    * Returns a copy of this query that returns at most the given number of documents. As in MongoDB,
    * 0 means no limit.
    */
+  @CheckReturnValue
   public Find limit(long count) {
     return new Find(
         collection, access, filter, sort, skip, toLimit(count), projection, collation, maxTime);
@@ -125,6 +129,7 @@ public final class Find {
    * Returns a copy of this query that includes only the given paths and the {@code _id} in each
    * document.
    */
+  @CheckReturnValue
   public Find only(String... paths) {
     return project(projection.only(paths));
   }
@@ -133,6 +138,7 @@ public final class Find {
    * Returns a copy of this query that omits the given paths from each document. The paths may
    * include {@code _id}.
    */
+  @CheckReturnValue
   public Find without(String... paths) {
     return project(projection.without(paths));
   }
@@ -143,6 +149,7 @@ public final class Find {
    * also compute fields with expressions, and select list elements with {@code $slice}, {@code
    * $elemMatch} or a path that ends in {@code .$}.
    */
+  @CheckReturnValue
   public Find projection(Document paths) {
     return project(Projection.parse(paths));
   }
@@ -152,6 +159,7 @@ public final class Find {
    * the projection. With a collation, a condition on a string and a sort need an index {@linkplain
    * Index#withCollation with that collation}.
    */
+  @CheckReturnValue
   public Find collation(Collation rules) {
     return new Find(collection, access, filter, sort, skip, limit, projection, rules, maxTime);
   }
@@ -161,6 +169,7 @@ public final class Find {
    * {@link QueryTimeoutException}. The time of a stream includes the time that its consumer takes.
    * Zero means no limit. A {@linkplain #watch watch} ignores the limit.
    */
+  @CheckReturnValue
   public Find maxTime(Duration time) {
     return new Find(
         collection,

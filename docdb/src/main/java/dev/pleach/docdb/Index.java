@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.JsonConvertible;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class Index implements JsonConvertible {
   }
 
   /** Returns an index on one path. */
+  @CheckReturnValue
   public static Index ascending(String path) {
     return new Index(List.of(FieldPath.parse(path)), false, Collation.SIMPLE);
   }
@@ -52,6 +54,7 @@ public final class Index implements JsonConvertible {
    * Returns the same index as {@link #ascending}, because every path can be read in both
    * directions.
    */
+  @CheckReturnValue
   public static Index descending(String path) {
     return ascending(path);
   }
@@ -64,6 +67,7 @@ public final class Index implements JsonConvertible {
    * @throws InvalidQueryException if there are no paths or too many paths, or if a path is invalid
    *     or repeated
    */
+  @CheckReturnValue
   public static Index text(String... paths) {
     return of(List.of(paths), true);
   }
@@ -72,6 +76,7 @@ public final class Index implements JsonConvertible {
    * Returns a copy of this index with one more path. The new path orders the documents that are
    * equal on the previous paths. A text index also indexes the words at the new path.
    */
+  @CheckReturnValue
   public Index then(String path) {
     List<FieldPath> longer = new ArrayList<>(paths);
     longer.add(FieldPath.parse(path));
@@ -79,6 +84,7 @@ public final class Index implements JsonConvertible {
   }
 
   /** Returns the same index as {@link #then}, because every path can be read in both directions. */
+  @CheckReturnValue
   public Index thenDescending(String path) {
     return then(path);
   }
@@ -90,6 +96,7 @@ public final class Index implements JsonConvertible {
    *
    * @throws InvalidQueryException if this is a text index
    */
+  @CheckReturnValue
   public Index withCollation(Collation rules) {
     if (isText && rules.strings().isPresent()) {
       throw new InvalidQueryException(
@@ -109,6 +116,7 @@ public final class Index implements JsonConvertible {
    * @throws InvalidQueryException if there are no paths or too many paths, if a path is invalid or
    *     repeated, or if the first path is {@code _id}
    */
+  @CheckReturnValue
   public static Index of(List<String> paths) {
     return of(paths, false);
   }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.member.InviteSecret;
@@ -99,6 +100,7 @@ public record Invite(
    * Returns a copy of this invite with the secret that makes a device a member of a private
    * database.
    */
+  @CheckReturnValue
   public Invite withSecret(InviteSecret newSecret) {
     return new Invite(database, peers, signals, topic, Optional.of(newSecret));
   }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.member.Role;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,7 @@ public record InviteTerms(
   }
 
   /** Returns a copy of these terms with the given member name. */
+  @CheckReturnValue
   public InviteTerms withName(String value) {
     return new InviteTerms(role, value, expires, collections);
   }
@@ -49,6 +51,7 @@ public record InviteTerms(
    * Returns a copy of these terms with the given validity period. Empty means that the invite never
    * expires.
    */
+  @CheckReturnValue
   public InviteTerms withExpires(Optional<Duration> value) {
     return new InviteTerms(role, name, value, collections);
   }
@@ -57,6 +60,7 @@ public record InviteTerms(
    * Returns a copy of these terms that restricts a writer to writing, or a reader to reading, the
    * given collections.
    */
+  @CheckReturnValue
   public InviteTerms withCollections(List<String> value) {
     return new InviteTerms(role, name, expires, value);
   }

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.value.Fields;
 import java.util.List;
 import java.util.function.Function;
@@ -8,7 +9,7 @@ import java.util.function.Function;
 /** An {@link Expression} whose value is a list. Immutable and thread-safe. */
 public final class ListExpression extends Expression {
 
-  ListExpression(Value source) {
+  ListExpression(Template<Value> source) {
     super(source);
   }
 
@@ -29,7 +30,7 @@ public final class ListExpression extends Expression {
 
   /** Returns whether an element equals a value. */
   public BooleanExpression contains(Object value) {
-    return call("$in", value, this).asBoolean();
+    return call("$in", operandLikeThis(value), this).asBoolean();
   }
 
   /** Returns this list followed by another list. */
@@ -83,13 +84,13 @@ public final class ListExpression extends Expression {
     String name =
         "element" + body.apply(variable("element")).toString().split("\"as\":", -1).length;
     return new ListExpression(
-        Fields.of(
-            operator,
-            Fields.of(
-                List.of("input", "as", option),
-                toValue(),
-                Value.of(name),
-                body.apply(variable(name)).toValue())));
+        template()
+            .combine(
+                body.apply(variable(name)).template(),
+                (input, result) ->
+                    Fields.of(
+                        operator,
+                        Fields.of(List.of("input", "as", option), input, Value.of(name), result))));
   }
 
   @Override

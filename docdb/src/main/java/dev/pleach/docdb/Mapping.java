@@ -1,13 +1,16 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Converter;
 import dev.pleach.docdb.internal.mapping.DeclaredPaths;
-import dev.pleach.docdb.internal.mapping.FilterFieldWarnings;
 import dev.pleach.docdb.internal.mapping.JavaType;
+import dev.pleach.docdb.internal.mapping.KotlinValueClasses;
 import dev.pleach.docdb.internal.mapping.MapKeys;
+import dev.pleach.docdb.internal.mapping.MappedOperands;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.ObjectType;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.mapping.RoundTripCheck;
 import dev.pleach.docdb.internal.mapping.StandardConverters;
 import dev.pleach.docdb.internal.mapping.Subtypes;
@@ -15,11 +18,13 @@ import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.SetLists;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -105,6 +110,7 @@ public final class Mapping<T> {
    *     function throws is treated as a {@linkplain Misfit schema violation}
    * @throws IllegalArgumentException if either type is primitive
    */
+  @CheckReturnValue
   public <V, S> Mapping<T> withConverter(
       Class<V> source,
       Class<S> stored,
@@ -133,6 +139,7 @@ public final class Mapping<T> {
    * @throws InvalidDocumentException if objects of the class cannot be created from fields
    * @throws IllegalArgumentException if another class is registered with the name
    */
+  @CheckReturnValue
   public Mapping<T> withSubtype(Class<?> subtype, String name) {
     ObjectType unused = ObjectType.of(subtype);
     if (subtypeNames.containsValue(name) && !name.equals(subtypeNames.get(subtype))) {
@@ -143,7 +150,7 @@ public final class Mapping<T> {
               + subtype.getName());
     }
     Map<Class<?>, String> names = new HashMap<>(subtypeNames);
-    names.put(subtype, ValueConverter.requireText(name));
+    names.put(subtype, WellFormedText.of(name));
     return new Mapping<>(type, converters, trees, migrations, Map.copyOf(names));
   }
 
@@ -156,6 +163,7 @@ public final class Mapping<T> {
    * @param field the stored name of a top-level field
    * @throws IllegalArgumentException if the name is a dotted path
    */
+  @CheckReturnValue
   public Mapping<T> withTree(String field) {
     return new Mapping<>(
         type, converters, with(trees, requireField(field)), migrations, subtypeNames);
@@ -178,6 +186,7 @@ public final class Mapping<T> {
    *     and passes new fields through. A write is rejected if the object would be read back with
    *     different values
    */
+  @CheckReturnValue
   public Mapping<T> withLift(UnaryOperator<Document> upcast, UnaryOperator<Document> downcast) {
     return withMigration(new Migration(upcast, downcast, Optional.empty()));
   }
@@ -194,6 +203,7 @@ public final class Mapping<T> {
    * @param field the name of the field in this application
    * @throws IllegalArgumentException if either name is a dotted path
    */
+  @CheckReturnValue
   public Mapping<T> withRenamed(String stored, String field) {
     requireField(stored);
     requireField(field);
@@ -211,6 +221,7 @@ public final class Mapping<T> {
    * @param value the default value, which is converted with the converters added so far
    * @throws IllegalArgumentException if the field name is a dotted path
    */
+  @CheckReturnValue
   public Mapping<T> withDefault(String field, Object value) {
     requireField(field);
     Value stored = toValue(value);
@@ -240,8 +251,9 @@ public final class Mapping<T> {
   }
 
   /**
-   * Converts a Java object to its stored value. Filters and updates do not apply converters or add
-   * the names of subtypes, so pass them the result of this method.
+   * Converts a Java object to its stored value. A typed collection converts the operands of the
+   * builders in this way. Call this method for a value inside a {@link Document}, and for the
+   * filter of an untyped collection or a subscription.
    *
    * @throws InvalidDocumentException if the object cannot be stored
    */
@@ -255,7 +267,9 @@ public final class Mapping<T> {
         return addNames(converter.write(object));
       }
     }
-    return addNames(object);
+    return KotlinValueClasses.unwrap(object)
+        .map(this::applyConverter)
+        .orElseGet(() -> addNames(object));
   }
 
   private Object addNames(Object object) {
@@ -410,25 +424,43 @@ public final class Mapping<T> {
     return !mapsPlainDocuments() && new DeclaredPaths(reader.subtypes()).hasField(type, name);
   }
 
-  /** Logs a warning for each path of a filter that the mapped class does not store. */
-  void warnAboutUnknownFields(Filter filter) {
-    if (!mapsPlainDocuments() && migrations.stream().allMatch(one -> one.renames().isPresent())) {
-      FilterFieldWarnings.check(filter.toValue(), type, this::isStoredPath);
-    }
+  /** Returns the converter for the operands of filters, updates and stages. */
+  OperandConverter operands() {
+    return new MappedOperands(
+        new DeclaredPaths(reader.subtypes()),
+        this::typesAt,
+        converters,
+        this::toValue,
+        !knowsStoredFields());
   }
 
-  private boolean isStoredPath(String path) {
-    List<String> parts = new ArrayList<>(FieldPath.parse(path).parts());
+  /** Returns false if the mapped class certainly does not store a path. */
+  boolean mayStore(String path) {
+    return !knowsStoredFields() || !typesAt(FieldPath.parse(path).parts()).isEmpty();
+  }
+
+  private boolean knowsStoredFields() {
+    return !mapsPlainDocuments() && migrations.stream().allMatch(one -> one.renames().isPresent());
+  }
+
+  /** Returns the types that the mapped class declares for a stored path. */
+  private Set<JavaType> typesAt(List<String> storedPath) {
+    List<String> parts = new ArrayList<>(storedPath);
     for (Migration migration : migrations) {
-      Map<String, String> renames = migration.renames().orElseThrow();
+      Map<String, String> renames = migration.renames().orElse(Map.of());
       String name = parts.get(0);
       if (renames.containsValue(name) && !renames.containsKey(name)) {
-        return false;
+        return Set.of();
       }
       parts.set(0, renames.getOrDefault(name, name));
     }
-    return (!parts.get(0).equals(ID) || hasField(Document.ID))
-        && new DeclaredPaths(reader.subtypes()).contains(type, parts);
+    return mapsPlainDocuments() || (parts.get(0).equals(ID) && !hasField(Document.ID))
+        ? Set.of()
+        : new DeclaredPaths(reader.subtypes()).typesAt(Set.of(JavaType.of(type)), parts);
+  }
+
+  Class<T> type() {
+    return type;
   }
 
   boolean mapsPlainDocuments() {

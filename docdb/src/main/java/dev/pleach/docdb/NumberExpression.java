@@ -1,13 +1,14 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Template;
 
 /**
  * An {@link Expression} whose value is a number. A result is a decimal if an operand is a decimal.
  * Immutable and thread-safe.
  */
 public final class NumberExpression extends Expression {
-  NumberExpression(Value source) {
+  NumberExpression(Template<Value> source) {
     super(source);
   }
 
@@ -18,7 +19,7 @@ public final class NumberExpression extends Expression {
 
   /** Returns this number plus a constant. */
   public NumberExpression add(Number other) {
-    return call("$add", this, other).asNumber();
+    return call("$add", this, operandLikeThis(other)).asNumber();
   }
 
   /** Returns this number minus another number. */
@@ -28,7 +29,7 @@ public final class NumberExpression extends Expression {
 
   /** Returns this number minus a constant. */
   public NumberExpression subtract(Number other) {
-    return call("$subtract", this, other).asNumber();
+    return call("$subtract", this, operandLikeThis(other)).asNumber();
   }
 
   /** Returns this number times another number. */

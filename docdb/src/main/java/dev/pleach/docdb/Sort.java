@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.SortReader;
@@ -40,21 +41,25 @@ public final class Sort {
   }
 
   /** Returns the ascending order by a path. */
+  @CheckReturnValue
   public static Sort ascending(String path) {
     return BY_ID.thenAscending(path);
   }
 
   /** Returns the descending order by a path. */
+  @CheckReturnValue
   public static Sort descending(String path) {
     return BY_ID.thenDescending(path);
   }
 
   /** Returns a copy of this order that breaks ties by another path, ascending. */
+  @CheckReturnValue
   public Sort thenAscending(String path) {
     return then(new SortOrder.Key(FieldPath.parse(path), true));
   }
 
   /** Returns a copy of this order that breaks ties by another path, descending. */
+  @CheckReturnValue
   public Sort thenDescending(String path) {
     return then(new SortOrder.Key(FieldPath.parse(path), false));
   }
@@ -63,11 +68,13 @@ public final class Sort {
    * Returns the order by relevance in the {@linkplain Filter#text text search} of the query, best
    * first.
    */
+  @CheckReturnValue
   public static Sort byTextScore() {
     return BY_ID.thenByTextScore();
   }
 
   /** Returns a copy of this order that breaks ties {@linkplain #byTextScore by relevance}. */
+  @CheckReturnValue
   public Sort thenByTextScore() {
     return then(SortOrder.Key.SCORE);
   }
@@ -85,6 +92,7 @@ public final class Sort {
    * collation}, and does not affect filters, unlike {@link Find#collation}. The rules come from the
    * Java runtime, which falls back to its general rules for an unknown language.
    */
+  @CheckReturnValue
   public Sort in(Locale language) {
     return new Sort(order.withCollation(Collation.of(language).strings()));
   }

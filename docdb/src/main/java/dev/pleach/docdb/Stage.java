@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.FacetStage;
 import dev.pleach.docdb.internal.aggregate.LookupStage;
@@ -10,6 +11,8 @@ import dev.pleach.docdb.internal.aggregate.StageParser;
 import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.mapping.JsonReader;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
+import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -25,21 +28,42 @@ import java.util.Map;
  * <p>The factory methods take paths without a leading $, and throw {@link InvalidQueryException}
  * for an invalid path, name or count.
  *
+ * <p>The factory methods are static, and <b>cannot be chained</b>. Java compiles {@code
+ * Stage.match(filter).limit(5)}, but discards the first stage. Write {@code
+ * aggregate(Stage.match(filter), Stage.limit(5))}. The compiler option {@code -Xlint:static}
+ * reports every such chain.
+ *
  * <p>Immutable and thread-safe.
  */
 public final class Stage implements StageLike {
   /** The maximum number of stages in one aggregation. */
   public static final int STAGES_MAX = 100;
 
-  private final StageDefinition definition;
+  private final Template<StageDefinition> definition;
+
+  private Stage(Template<StageDefinition> definition) {
+    this.definition = definition.map(Stage::validate);
+  }
 
   private Stage(StageDefinition definition) {
-    this.definition = definition;
-    var unused = definition.bind(QueryContext.UNBOUND); // Validates the stage.
+    this(Template.constant(definition));
+  }
+
+  private static StageDefinition validate(StageDefinition definition) {
+    var unused = definition.bind(QueryContext.UNBOUND);
+    return definition;
   }
 
   private static Stage of(String name, Value operand) {
-    return new Stage(StageParser.parse(Fields.of(name, operand)));
+    return of(name, Template.constant(operand));
+  }
+
+  private static Stage of(String name, Template<Value> operand) {
+    return new Stage(operand.map(value -> StageParser.parse(Fields.of(name, value))));
+  }
+
+  private static Stage of(String name, List<String> options, List<Template<Value>> values) {
+    return of(name, Template.all(values).map(all -> Fields.of(options, all.toArray(new Value[0]))));
   }
 
   private static Stage of(String name, List<String> options, Value... values) {
@@ -71,9 +95,13 @@ public final class Stage implements StageLike {
    * Returns a stage that passes on only the documents that match a filter. At the start of a
    * pipeline, the stage uses indexes as a query does.
    */
+  @CheckReturnValue
   public static Stage match(FilterLike filter) {
-    Filter parsed = Filter.of(filter);
-    return new Stage(context -> List.of(new StageExecutor.Match(parsed.bind(context))));
+    return new Stage(
+        Filter.of(filter)
+            .template()
+            .<StageDefinition>map(
+                parsed -> context -> List.of(new StageExecutor.Match(parsed.bind(context)))));
   }
 
   /**
@@ -83,6 +111,7 @@ public final class Stage implements StageLike {
    *
    * @param fields the accumulators that compute the other fields of each output document
    */
+  @CheckReturnValue
   public static Stage group(String path, Accumulator... fields) {
     return group(Expression.field(path), fields);
   }
@@ -91,9 +120,12 @@ public final class Stage implements StageLike {
    * Returns a stage that groups documents by a computed key. See {@link #group(String,
    * Accumulator...)}.
    */
+  @CheckReturnValue
   public static Stage group(Expression key, Accumulator... fields) {
     return of(
-        "$group", Fields.with(Accumulator.toValue(fields), List.of(Document.ID), key.toValue()));
+        "$group",
+        Accumulator.template(fields)
+            .combine(key.template(), (all, id) -> Fields.with(all, List.of(Document.ID), id)));
   }
 
   /**
@@ -101,6 +133,7 @@ public final class Stage implements StageLike {
    * group is a map with one field for each path that has a value. The field is named after the
    * path, with each dot replaced by an underscore. See {@link #group(String, Accumulator...)}.
    */
+  @CheckReturnValue
   public static Stage group(List<String> paths, Accumulator... fields) {
     Map<String, Expression> key = new LinkedHashMap<>();
     for (String path : paths) {
@@ -116,6 +149,7 @@ public final class Stage implements StageLike {
    * Returns a stage that combines all documents into one output document whose {@code _id} is null.
    * The stage outputs nothing if there are no input documents.
    */
+  @CheckReturnValue
   public static Stage groupAll(Accumulator... fields) {
     return group(Expression.literal(Value.NULL), fields);
   }
@@ -131,6 +165,7 @@ public final class Stage implements StageLike {
    *
    * @param as the path that is set to the list of matching documents, in {@code _id} order
    */
+  @CheckReturnValue
   public static Stage lookup(String collection, String localPath, String foreignPath, String as) {
     return of(
         "$lookup",
@@ -148,21 +183,28 @@ public final class Stage implements StageLike {
    *     Expression#variable}
    * @param as the path that is set to the list of results
    */
+  @CheckReturnValue
   public static Stage lookup(
       String collection,
       Map<String, ? extends Expression> variables,
       List<? extends StageLike> pipeline,
       String as) {
-    List<StageDefinition> stages = definitions(pipeline);
-    Value options =
-        Fields.of(
-            List.of("from", "let", "pipeline", "as"),
-            Value.of(collection),
-            Expression.toValues(variables),
-            Value.of(List.of()),
-            Value.of(as));
+    Template<Operand> options =
+        Expression.toValues(variables)
+            .map(
+                let ->
+                    new Operand(
+                        "$lookup",
+                        Fields.of(
+                            List.of("from", "let", "pipeline", "as"),
+                            Value.of(collection),
+                            let,
+                            Value.of(List.of()),
+                            Value.of(as))));
     return new Stage(
-        context -> List.of(new LookupStage(new Operand("$lookup", options), stages, context)));
+        options.<List<StageDefinition>, StageDefinition>combine(
+            templates(pipeline).adapt(OperandConverter::ignoringPaths),
+            (operand, stages) -> context -> List.of(new LookupStage(operand, stages, context))));
   }
 
   /**
@@ -171,23 +213,30 @@ public final class Stage implements StageLike {
    *
    * @param as the path that is set to the list of reached documents, nearest first
    */
+  @CheckReturnValue
   public static Stage graphLookup(
       String collection, Expression start, String fromPath, String toPath, String as) {
     return of(
         "$graphLookup",
         List.of("from", "startWith", "connectFromField", "connectToField", "as"),
-        Value.of(collection),
-        start.toValue(),
-        Value.of(fromPath),
-        Value.of(toPath),
-        Value.of(as));
+        List.of(text(collection), start.template(), text(fromPath), text(toPath), text(as)));
+  }
+
+  private static Template<Value> text(String text) {
+    return Template.constant(Value.of(text));
   }
 
   /** Returns a stage that appends the results of a pipeline on another collection. */
+  @CheckReturnValue
   public static Stage unionWith(String collection, StageLike... pipeline) {
-    List<StageDefinition> stages = definitions(List.of(pipeline));
     return new Stage(
-        context -> List.of(new StageExecutor.Union(collection, Pipeline.bind(stages, context))));
+        templates(List.of(pipeline))
+            .adapt(OperandConverter::ignoringPaths)
+            .<StageDefinition>map(
+                stages ->
+                    context ->
+                        List.of(
+                            new StageExecutor.Union(collection, Pipeline.bind(stages, context)))));
   }
 
   /**
@@ -195,6 +244,7 @@ public final class Stage implements StageLike {
    * replaced by the element. A document is dropped if the value is null, missing or an empty list.
    * Any other value is treated as a list with one element.
    */
+  @CheckReturnValue
   public static Stage unwind(String path) {
     return of("$unwind", Expression.field(path).toValue());
   }
@@ -203,6 +253,7 @@ public final class Stage implements StageLike {
    * Returns a stage like {@link #unwind} that also passes on the documents whose value at the path
    * is null, missing or an empty list.
    */
+  @CheckReturnValue
   public static Stage unwindKeepingEmpty(String path) {
     return of(
         "$unwind",
@@ -215,11 +266,13 @@ public final class Stage implements StageLike {
    * Returns a stage that sorts the documents. If a {@link #limit} follows, the stage buffers only
    * slightly more documents than pass the limit.
    */
+  @CheckReturnValue
   public static Stage sort(Sort order) {
     return new Stage(context -> List.of(StageExecutor.Sorting.of(order.order(), context)));
   }
 
   /** Returns a stage that skips the given number of documents. */
+  @CheckReturnValue
   public static Stage skip(long count) {
     return of("$skip", Value.of(count));
   }
@@ -228,6 +281,7 @@ public final class Stage implements StageLike {
    * Returns a stage that passes on at most the given number of documents. The number must be at
    * least 1.
    */
+  @CheckReturnValue
   public static Stage limit(long count) {
     return of("$limit", Value.of(count));
   }
@@ -237,11 +291,13 @@ public final class Stage implements StageLike {
    * path with 1 is included and a path with 0 is excluded. A path with an expression is set to the
    * value of the expression: {@code {"flat": "$_id", "total": 1, "_id": 0}}.
    */
+  @CheckReturnValue
   public static Stage project(Document paths) {
     return of("$project", paths.toValue());
   }
 
   /** Returns a stage that outputs only the {@code _id} and the given computed paths. */
+  @CheckReturnValue
   public static Stage project(Map<String, ? extends Expression> paths) {
     return of("$project", Expression.toValues(paths));
   }
@@ -250,6 +306,7 @@ public final class Stage implements StageLike {
    * Returns a stage that outputs one document with the number of input documents in the given
    * field. The stage outputs nothing if there are no input documents.
    */
+  @CheckReturnValue
   public static Stage count(String field) {
     return of("$count", Value.of(field));
   }
@@ -258,26 +315,30 @@ public final class Stage implements StageLike {
    * Returns a stage that sets a path to a computed value and retains the other fields, like {@code
    * $set} and {@code $addFields}.
    */
+  @CheckReturnValue
   public static Stage set(String path, Expression value) {
-    return of("$set", Fields.of(path, value.toValue()));
+    return of("$set", value.template().map(source -> Fields.of(path, source)));
   }
 
   /** Returns a stage that removes paths. */
+  @CheckReturnValue
   public static Stage unset(String... paths) {
     return of("$unset", ValueConverter.of(paths));
   }
 
   /** Returns a stage that replaces each document with a computed map. */
+  @CheckReturnValue
   public static Stage replaceRoot(Expression root) {
-    return of("$replaceWith", root.toValue());
+    return of("$replaceWith", root.template());
   }
 
   /**
    * Returns a stage that outputs each distinct key as {@code _id} with its {@code count}, most
    * frequent first.
    */
+  @CheckReturnValue
   public static Stage sortByCount(Expression key) {
-    return of("$sortByCount", key.toValue());
+    return of("$sortByCount", key.template());
   }
 
   /**
@@ -288,28 +349,41 @@ public final class Stage implements StageLike {
    * @param otherId the {@code _id} of the group for all values outside the boundaries
    * @param fields the accumulators; by default a {@code count}
    */
+  @CheckReturnValue
   public static Stage bucket(
       Expression key, List<?> boundaries, Object otherId, Accumulator... fields) {
     return of(
         "$bucket",
         List.of("groupBy", "boundaries", "default", "output"),
-        key.toValue(),
-        ValueConverter.of(boundaries),
-        ValueConverter.of(otherId),
-        fields.length == 0 ? Missing.VALUE : Accumulator.toValue(fields));
+        List.of(
+            key.template(),
+            Template.operand(key.fieldPath(), boundaries),
+            Template.operand(OperandConverter.NO_PATH, otherId),
+            fields.length == 0 ? Template.constant(Missing.VALUE) : Accumulator.template(fields)));
   }
 
   /**
    * Returns a stage that passes its input to several pipelines, and outputs one document with a
    * list of results for each name.
    */
+  @CheckReturnValue
   public static Stage facet(Map<String, ? extends List<? extends StageLike>> pipelines) {
+    List<String> names = List.copyOf(pipelines.keySet());
+    return new Stage(
+        Template.all(pipelines.values().stream().map(Stage::templates).toList())
+            .map(stages -> facet(names, stages)));
+  }
+
+  private static StageDefinition facet(List<String> names, List<List<StageDefinition>> pipelines) {
     Map<String, List<StageDefinition>> facets = new LinkedHashMap<>();
-    pipelines.forEach((name, stages) -> facets.put(name, definitions(stages)));
-    return new Stage(context -> List.of(FacetStage.bind(facets, context)));
+    for (int i = 0; i < names.size(); i++) {
+      facets.put(names.get(i), pipelines.get(i));
+    }
+    return context -> List.of(FacetStage.bind(facets, context));
   }
 
   /** Returns a stage that selects at most the given number of distinct documents at random. */
+  @CheckReturnValue
   public static Stage sample(long size) {
     return of("$sample", Fields.of("size", Value.of(size)));
   }
@@ -319,6 +393,7 @@ public final class Stage implements StageLike {
    * as {@linkplain Accumulator#cumulative running totals} and {@linkplain Accumulator#rank ranks}.
    * The stage buffers all documents.
    */
+  @CheckReturnValue
   public static Stage setWindowFields(Sort order, Accumulator... fields) {
     return setWindowFields(Expression.literal(Value.NULL), order, fields);
   }
@@ -327,18 +402,25 @@ public final class Stage implements StageLike {
    * Returns a stage like {@link #setWindowFields(Sort, Accumulator...)} that processes the
    * documents of each distinct key separately.
    */
+  @CheckReturnValue
   public static Stage setWindowFields(Expression partitionKey, Sort order, Accumulator... fields) {
     return of(
         "$setWindowFields",
         List.of("partitionBy", "sortBy", "output"),
-        partitionKey.toValue(),
-        order.order().toValue(),
-        Accumulator.toValue(fields));
+        List.of(
+            partitionKey.template(),
+            Template.constant(order.order().toValue()),
+            Accumulator.template(fields)));
   }
 
-  static List<StageDefinition> definitions(List<? extends StageLike> stages) {
-    return stages.stream()
-        .map(stage -> (stage instanceof Stage parsed ? parsed : parse((Document) stage)).definition)
-        .toList();
+  /** Returns the template of a pipeline. */
+  static Template<List<StageDefinition>> templates(List<? extends StageLike> stages) {
+    return Template.all(
+            stages.stream()
+                .map(
+                    one ->
+                        (one instanceof Stage parsed ? parsed : parse((Document) one)).definition)
+                .toList())
+        .adapt(OperandConverter::forPipeline);
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Template;
 import java.util.List;
 
 /**
@@ -8,7 +9,7 @@ import java.util.List;
  * thread-safe.
  */
 public final class StringExpression extends Expression {
-  StringExpression(Value source) {
+  StringExpression(Template<Value> source) {
     super(source);
   }
 

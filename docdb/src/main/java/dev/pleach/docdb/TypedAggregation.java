@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ public final class TypedAggregation<T> {
   /**
    * Returns a copy of this aggregation with a time limit for each run. See {@link Find#maxTime}.
    */
+  @CheckReturnValue
   public TypedAggregation<T> maxTime(Duration time) {
     return new TypedAggregation<>(aggregation.maxTime(time), mapping);
   }

@@ -1,18 +1,25 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.internal.executor.Tasks.start;
+
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.mapping.FilterFieldWarnings;
+import dev.pleach.docdb.internal.mapping.FilterPaths;
+import dev.pleach.docdb.internal.mapping.MissingFieldCheck;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.watch.ChangeEvents;
 import dev.pleach.docdb.internal.write.TypedWriter;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A view of a {@link Collection} that reads and writes Java objects of one class, converted by a
@@ -35,10 +42,12 @@ import org.slf4j.LoggerFactory;
  * does not declare are preserved when the object is written back. Application versions with
  * different fields can therefore work on the same documents.
  *
- * <p><b>Queries.</b> Filters, sorts, updates and paths use the stored field names and the stored
- * values. Use {@link Mapping#toValue} to convert a value. Methods that take an id convert the id
- * automatically. A filter on a field that the class does not store is applied, and logs one warning
- * for each class and field.
+ * <p><b>Queries.</b> Filters, sorts, updates and paths use the stored field names. The mapping
+ * converts ids, and the operands of the builders of {@link Filter}, {@link Update}, {@link Stage}
+ * and {@link Expression}. A stored value is accepted too. A {@link Document} has converted its
+ * values already, so give a document the result of {@link Mapping#toValue}. A warning is logged if
+ * a filter or a sort uses a field that the class does not store, and if a filter misses an old
+ * document only because that document lacks a new field of the class.
  *
  * <p><b>Schema violations.</b> A document cannot be converted if, for example, a field has the
  * wrong type or contains an enum constant that only a newer version of the application knows. Such
@@ -52,7 +61,7 @@ import org.slf4j.LoggerFactory;
  * @param <T> the class of the objects
  */
 public final class TypedCollection<T> {
-  private static final Logger LOG = LoggerFactory.getLogger(TypedCollection.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(TypedCollection.class);
 
   private final Collection documents;
   private final Mapping<T> mapping;
@@ -64,14 +73,14 @@ public final class TypedCollection<T> {
   }
 
   TypedCollection(Collection documents, Mapping<T> mapping) {
-    this.documents = documents;
+    this.documents = documents.withOperands(mapping.operands());
     this.mapping = mapping;
     this.writes = documents.objectWrites(mapping);
   }
 
   /**
-   * Returns the underlying collection of stored documents, for the operations that this class does
-   * not offer.
+   * Returns the stored documents, for the operations that this class does not offer, such as
+   * upserts and aggregations. The result converts operands and ids with the mapping.
    */
   public Collection documents() {
     return documents;
@@ -131,7 +140,7 @@ public final class TypedCollection<T> {
    * {@code _id}.
    */
   public TypedFind<T> find(Filter filter) {
-    return new TypedFind<>(documents.find(checkFields(filter)), this::tryConvert);
+    return new TypedFind<>(documents.find(checkFields(filter)), this::tryConvert, this::checkSort);
   }
 
   /**
@@ -167,9 +176,9 @@ public final class TypedCollection<T> {
       return Optional.of(mapping.toObject(document));
     } catch (InvalidDocumentException e) {
       if (!isViolationLogged.getAndSet(true)) {
-        LOG.warn(
-            "{}: such documents are omitted from results; schemaViolations() lists all of them",
-            e.getMessage());
+        WARNINGS.warn(
+            e.getMessage()
+                + ": such documents are omitted from results; schemaViolations() lists all of them");
       }
       return Optional.empty();
     }
@@ -189,13 +198,45 @@ public final class TypedCollection<T> {
     return find(filter).first();
   }
 
+  /** Converts the operands of a filter, and warns about the fields that the filter may misread. */
   private Filter checkFields(Filter filter) {
-    mapping.warnAboutUnknownFields(filter);
-    return filter;
+    Filter stored = documents.stored(filter);
+    FilterPaths paths = FilterPaths.of(stored.toValue());
+    paths.all().forEach(path -> checkPath("filter", path));
+    return MissingFieldCheck.of(mapping.type(), mapping, paths)
+        .map(stored::observedBy)
+        .orElse(stored);
+  }
+
+  /** Starts a write. An invalid operand fails the write like any other mistake. */
+  private <R> CompletionStage<R> startWrite(
+      Filter filter, Function<Filter, CompletionStage<R>> write) {
+    Filter checked;
+    try {
+      checked = checkFields(filter);
+    } catch (InvalidDocumentException | InvalidQueryException e) {
+      return documents.startWrite(
+          () -> {
+            throw e;
+          });
+    }
+    return write.apply(checked);
+  }
+
+  private void checkSort(Sort sort) {
+    sort.order().keys().stream()
+        .filter(key -> !key.equals(SortOrder.Key.SCORE))
+        .forEach(key -> checkPath("sort", key.path().toString()));
+  }
+
+  private void checkPath(String user, String path) {
+    if (!mapping.mayStore(path)) {
+      FilterFieldWarnings.warnOnce(mapping.type(), user, path);
+    }
   }
 
   private Value toStoredId(Object id) {
-    return mapping.toValue(id);
+    return DocumentIds.requireNoContainer(id, mapping.toValue(id));
   }
 
   // ---------------------------------------------------------------- update
@@ -204,6 +245,9 @@ public final class TypedCollection<T> {
    * Writes only the differences between two versions of an object. Objects are compared field by
    * field, lists element by element, and trees node by node. Changes that were written elsewhere
    * since the original version was read are preserved.
+   *
+   * <p>The original must still have the state that was read. Change a copy, and also copy each list
+   * or map that you change, because a change of a shared list is not a difference.
    *
    * @param original the object as it was read
    * @param changed the modified object, with the same id
@@ -232,7 +276,8 @@ public final class TypedCollection<T> {
    * Updates the first matching document without blocking. See {@link #updateOne(Filter, Update)}.
    */
   public CompletionStage<UpdateResult> updateOneAsync(Filter filter, Update update) {
-    return documents.updateOneAsync(checkFields(filter), update, UpdateOptions.defaults());
+    return startWrite(
+        filter, checked -> documents.updateOneAsync(checked, update, UpdateOptions.defaults()));
   }
 
   /**
@@ -245,7 +290,7 @@ public final class TypedCollection<T> {
 
   /** Updates all matching documents without blocking. See {@link #updateMany}. */
   public CompletionStage<UpdateResult> updateManyAsync(Filter filter, Update update) {
-    return documents.updateManyAsync(checkFields(filter), update);
+    return startWrite(filter, checked -> documents.updateManyAsync(checked, update));
   }
 
   /**
@@ -285,7 +330,7 @@ public final class TypedCollection<T> {
 
   /** Deletes all matching documents without blocking. See {@link #deleteMany}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return documents.deleteManyAsync(checkFields(filter));
+    return startWrite(filter, documents::deleteManyAsync);
   }
 
   // ---------------------------------------------------------------- history, watch
@@ -369,8 +414,12 @@ public final class TypedCollection<T> {
   /** Starts to watch the matching objects without blocking. See {@link #watch}. */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
-    return documents.watchAsync(
-        checkFields(filter), start, event -> toTypedEvent(event).ifPresent(listener));
+    return startWatch(filter, start, event -> toTypedEvent(event).ifPresent(listener));
+  }
+
+  private CompletionStage<Watch> startWatch(
+      Filter filter, WatchStart from, ChangeListener listener) {
+    return start(() -> documents.watchAsync(checkFields(filter), from, listener));
   }
 
   /**
@@ -393,8 +442,8 @@ public final class TypedCollection<T> {
       WatchStart start,
       Consumer<TypedChangeEvent<T>> listener,
       Consumer<RuntimeException> onFailure) {
-    return documents.watchAsync(
-        checkFields(filter),
+    return startWatch(
+        filter,
         start,
         new ChangeListener() {
           @Override

@@ -1,13 +1,14 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.docdb.internal.value.Counts;
+import dev.pleach.replica.ApplicationWarnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /**
  * A query over a {@link TypedCollection}, which works like a {@link Find} but returns objects.
@@ -26,14 +27,21 @@ public final class TypedFind<T> {
   private final Find find;
 
   private final Function<Document, Optional<T>> reader;
+  private final Consumer<Sort> sortCheck;
   private final long skip;
   private final long limit;
 
-  TypedFind(Find find, Function<Document, Optional<T>> reader) {
-    this(find, reader, 0, Long.MAX_VALUE);
+  TypedFind(Find find, Function<Document, Optional<T>> reader, Consumer<Sort> sortCheck) {
+    this(find, reader, sortCheck, 0, Long.MAX_VALUE);
   }
 
-  private TypedFind(Find find, Function<Document, Optional<T>> reader, long skip, long limit) {
+  private TypedFind(
+      Find find,
+      Function<Document, Optional<T>> reader,
+      Consumer<Sort> sortCheck,
+      long skip,
+      long limit) {
+    this.sortCheck = sortCheck;
     this.find = find;
     this.reader = reader;
     this.skip = skip;
@@ -44,31 +52,37 @@ public final class TypedFind<T> {
    * Returns a copy of this query with the given sort order. By default, objects are returned in id
    * order.
    */
+  @CheckReturnValue
   public TypedFind<T> sort(Sort order) {
-    return new TypedFind<>(find.sort(order), reader, skip, limit);
+    sortCheck.accept(order);
+    return new TypedFind<>(find.sort(order), reader, sortCheck, skip, limit);
   }
 
   /** Returns a copy of this query with a collation. See {@link Find#collation}. */
+  @CheckReturnValue
   public TypedFind<T> collation(Collation rules) {
-    return new TypedFind<>(find.collation(rules), reader, skip, limit);
+    return new TypedFind<>(find.collation(rules), reader, sortCheck, skip, limit);
   }
 
   /** Returns a copy of this query with a time limit for each run. See {@link Find#maxTime}. */
+  @CheckReturnValue
   public TypedFind<T> maxTime(Duration time) {
-    return new TypedFind<>(find.maxTime(time), reader, skip, limit);
+    return new TypedFind<>(find.maxTime(time), reader, sortCheck, skip, limit);
   }
 
   /** Returns a copy of this query that skips the given number of objects. */
+  @CheckReturnValue
   public TypedFind<T> skip(long count) {
-    return new TypedFind<>(find, reader, Find.requireCount("skip", count), limit);
+    return new TypedFind<>(find, reader, sortCheck, Find.requireCount("skip", count), limit);
   }
 
   /**
    * Returns a copy of this query that returns at most the given number of objects. As in MongoDB, 0
    * means no limit.
    */
+  @CheckReturnValue
   public TypedFind<T> limit(long count) {
-    return new TypedFind<>(find, reader, skip, Find.toLimit(count));
+    return new TypedFind<>(find, reader, sortCheck, skip, Find.toLimit(count));
   }
 
   /** Runs the query and returns all resulting objects. */
@@ -110,7 +124,7 @@ public final class TypedFind<T> {
     return watch(
         listener,
         failure ->
-            LoggerFactory.getLogger(ResultListener.class)
+            ApplicationWarnings.of(ResultListener.class)
                 .error("a watched query has ended", failure));
   }
 

@@ -3,9 +3,13 @@ package dev.pleach.docdb;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.TreePlace;
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.filter.OperandLists;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
+import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.update.PipelineUpdate;
 import dev.pleach.docdb.internal.update.PositionalResolver;
@@ -17,17 +21,22 @@ import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A modification of a document, expressed as MongoDB-style operators on paths. Create an update
- * with the factory methods and {@link #combine}, or {@linkplain #parse parse} a document such as
- * {@code {"$set": {"title": "milk"}, "$inc": {"count": 1}}}.
+ * with the factory methods and {@link #combine(Update...)}, or {@linkplain #parse parse} a document
+ * such as {@code {"$set": {"title": "milk"}, "$inc": {"count": 1}}}.
+ *
+ * <p>The factory methods are static, and <b>cannot be chained</b>. Java compiles {@code
+ * Update.set("done", true).set("owner", "eve")}, but discards the first update. Write {@code
+ * Update.combine(Update.set("done", true), Update.set("owner", "eve"))}. The compiler option {@code
+ * -Xlint:static} reports every such chain. Operands are converted as those of a {@link Filter} are.
  *
  * <p><b>Concurrent updates.</b> Concurrent updates of the same field are merged as follows. See
  * docs/spec/documents.md for the rules of each operator.
@@ -66,11 +75,19 @@ public final class Update implements UpdateLike {
   /** The stages of a pipeline update, which has no steps. */
   private final List<StageDefinition> stages;
 
+  /**
+   * Builds the real update if this update has Java operands. The other fields are then unused, so
+   * read them through {@link #withOperands}.
+   */
+  private final @Nullable Template<Update> template;
+
   Update(List<UpdateStep> steps) {
-    this(steps, List.of());
+    this(steps, List.of(), null);
   }
 
-  private Update(List<UpdateStep> steps, List<StageDefinition> stages) {
+  private Update(
+      List<UpdateStep> steps, List<StageDefinition> stages, @Nullable Template<Update> template) {
+    this.template = template;
     this.stages = stages;
     this.steps = List.copyOf(steps);
     if (steps.size() > PATHS_MAX) {
@@ -117,55 +134,76 @@ public final class Update implements UpdateLike {
    *     $replaceRoot} and {@code $replaceWith}
    * @throws InvalidQueryException if a stage is invalid or of another kind
    */
+  @CheckReturnValue
   public static Update pipeline(List<? extends StageLike> stages) {
-    List<StageDefinition> definitions = Stage.definitions(stages);
+    return of(Stage.templates(stages).map(Update::ofStages));
+  }
+
+  private static Update ofStages(List<StageDefinition> definitions) {
     var unused = PipelineUpdate.bind(definitions, QueryContext.UNBOUND); // Validates the stages.
-    return new Update(List.of(), definitions);
+    return new Update(List.of(), definitions, null);
   }
 
   /** Returns an update with the given stages. See {@link #pipeline(List)}. */
+  @CheckReturnValue
   public static Update pipeline(StageLike... stages) {
     return pipeline(List.of(stages));
   }
 
   List<StageDefinition> stages() {
-    return stages;
+    return withOperands(OperandConverter.PLAIN).stages;
   }
 
   /** Returns an update that sets the value at a path. */
+  @CheckReturnValue
   public static Update set(String path, Object value) {
-    return operator("$set", path, value);
+    return withOperand("$set", path, value);
+  }
+
+  /**
+   * Returns an update that sets the value at a path only if an {@linkplain UpdateOptions#upsert
+   * upsert} inserts the document.
+   */
+  @CheckReturnValue
+  public static Update setOnInsert(String path, Object value) {
+    return withOperand("$setOnInsert", path, value);
   }
 
   /**
    * Returns an update that removes a field. If the path refers to a list element, the element is
    * set to null.
    */
+  @CheckReturnValue
   public static Update unset(String path) {
     return operator("$unset", path, "");
   }
 
   /** Returns an update that adds to a number. A missing value is treated as 0. */
+  @CheckReturnValue
   public static Update inc(String path, Number delta) {
-    return operator("$inc", path, delta);
+    return withOperand("$inc", path, delta);
   }
 
   /** Returns an update that multiplies a number. A missing value is set to 0. */
+  @CheckReturnValue
   public static Update mul(String path, Number factor) {
     return operator("$mul", path, factor);
   }
 
   /** Returns an update that sets a value, unless the current value is greater. */
+  @CheckReturnValue
   public static Update max(String path, Object value) {
-    return operator("$max", path, value);
+    return withOperand("$max", path, value);
   }
 
   /** Returns an update that sets a value, unless the current value is smaller. */
+  @CheckReturnValue
   public static Update min(String path, Object value) {
-    return operator("$min", path, value);
+    return withOperand("$min", path, value);
   }
 
   /** Returns an update that moves a field to another path. */
+  @CheckReturnValue
   public static Update rename(String path, String newPath) {
     return operator("$rename", path, newPath);
   }
@@ -173,25 +211,46 @@ public final class Update implements UpdateLike {
   /**
    * Returns an update that appends a value to a list, unless the list already contains the value.
    */
+  @CheckReturnValue
   public static Update addToSet(String path, Object value) {
-    return operator("$addToSet", path, value);
+    return withOperand("$addToSet", path, value);
   }
 
   /**
    * Returns an update that removes all elements that equal a value from a list.
    *
    * @param value the value to remove; a {@link Document} removes the elements that have the given
-   *     fields. Use {@link #parse} to remove elements by a condition
+   *     fields, and a {@link java.util.regex.Pattern} removes the matching strings. Use {@link
+   *     #parse} to remove elements by a condition
    */
+  @CheckReturnValue
   public static Update pull(String path, Object value) {
-    return operator("$pull", path, value);
+    return withOperand("$pull", path, value);
+  }
+
+  /** Returns an update that removes from a list all elements that equal one of the values. */
+  @CheckReturnValue
+  public static Update pullAll(String path, Iterable<?> values) {
+    return withOperand("$pullAll", path, OperandLists.copyOf(values));
   }
 
   /**
    * Returns an update that appends a value to a list. A missing value is treated as an empty list.
    */
+  @CheckReturnValue
   public static Update push(String path, Object value) {
-    return operator("$push", path, Map.of("$each", List.of(ValueConverter.ofNamed(path, value))));
+    return of(Template.operand(path, value).map(one -> pushValues(path, Value.of(List.of(one)))));
+  }
+
+  /** Returns an update that appends each of the values to a list. See {@link #push}. */
+  @CheckReturnValue
+  public static Update pushEach(String path, Iterable<?> values) {
+    return of(
+        Template.operand(path, OperandLists.copyOf(values)).map(list -> pushValues(path, list)));
+  }
+
+  private static Update pushValues(String path, Value list) {
+    return operator("$push", path, Map.of("$each", list));
   }
 
   /**
@@ -210,6 +269,7 @@ public final class Update implements UpdateLike {
    *     the end is truncated
    * @param insert the string to insert at the position; may be empty
    */
+  @CheckReturnValue
   public static Update editText(String path, int at, int delete, String insert) {
     return operator(
         "$editText",
@@ -239,6 +299,7 @@ public final class Update implements UpdateLike {
    * among marks with the same name the last one wins. Use {@link Collection#spans} to read the
    * marks.
    */
+  @CheckReturnValue
   public static Update editText(String path, List<Document> edits) {
     return operator("$editText", path, edits);
   }
@@ -247,6 +308,7 @@ public final class Update implements UpdateLike {
    * Returns an update that changes a text to the given string. Only the words that differ from the
    * text at the time of the update are edited, so concurrent edits are merged.
    */
+  @CheckReturnValue
   public static Update text(String path, String newText) {
     return operator("$editText", path, newText);
   }
@@ -258,6 +320,7 @@ public final class Update implements UpdateLike {
    * @param original the version of the text that the user started from
    * @param newText the text after the user's edits
    */
+  @CheckReturnValue
   public static Update text(String path, String original, String newText) {
     return operator(
         "$editText",
@@ -282,6 +345,7 @@ public final class Update implements UpdateLike {
    * @param to the index of the element after the move; a negative index is counted from the end,
    *     and an index beyond the end means the end
    */
+  @CheckReturnValue
   public static Update move(String path, int from, int to) {
     return operator("$move", path, Map.of("$from", from, "$to", to));
   }
@@ -295,6 +359,7 @@ public final class Update implements UpdateLike {
    *     chooses and that is unique within the tree. The nodes in the list {@code children} are
    *     added too
    */
+  @CheckReturnValue
   public static Update addNode(String path, Document node, TreePlace place) {
     return operator("$addNode", path, TreeOperators.operand(node.toValue(), place));
   }
@@ -304,6 +369,7 @@ public final class Update implements UpdateLike {
    * node concurrently, the node ends up at one of the target positions. Concurrent writes to the
    * node are preserved.
    */
+  @CheckReturnValue
   public static Update moveNode(String path, String id, TreePlace place) {
     return operator(
         "$moveNode", path, TreeOperators.operand(ValueConverter.ofNamed(path, id), place));
@@ -313,6 +379,7 @@ public final class Update implements UpdateLike {
    * Returns an update that sets a path to the time of the write call. Among concurrent updates, the
    * latest time wins.
    */
+  @CheckReturnValue
   public static Update currentDate(String path) {
     return operator("$currentDate", path, true);
   }
@@ -329,19 +396,45 @@ public final class Update implements UpdateLike {
    *     suitable, but a sum is not. The function is called on the engine thread, and must return
    *     quickly
    */
+  @CheckReturnValue
   public static Update resolve(String path, Function<List<Value>, ?> resolver) {
     FieldPath at = UpdateParser.parseUpdatablePath(path);
-    return new Update(
-        List.of(
-            new UpdateStep(
-                at,
-                place -> place.resolveConflict(resolver.andThen(ValueConverter::of)),
-                UpdateStep.Kind.COMPUTATION,
-                Value.NULL)));
+    return of(
+        Template.of(
+            operands ->
+                new Update(
+                    List.of(
+                        new UpdateStep(
+                            at,
+                            place ->
+                                place.resolveConflict(
+                                    resolver.andThen(result -> operands.convert(path, result))),
+                            UpdateStep.Kind.COMPUTATION,
+                            Value.NULL)))));
   }
 
   static Update of(UpdateLike update) {
     return update instanceof Update parsed ? parsed : parse((Document) update);
+  }
+
+  private static Update of(Template<Update> template) {
+    return template.isConstant()
+        ? template.get(OperandConverter.PLAIN)
+        : new Update(List.of(), List.of(), template);
+  }
+
+  /** Returns this update with stored values in place of its Java operands. */
+  Update withOperands(OperandConverter operands) {
+    return template == null ? this : template.get(operands);
+  }
+
+  private Template<Update> template() {
+    return template == null ? Template.constant(this) : template;
+  }
+
+  /** Returns an update whose operand is a value or an element of the field at the path. */
+  private static Update withOperand(String operator, String path, Object operand) {
+    return of(Template.operand(path, operand).map(value -> operator(operator, path, value)));
   }
 
   private static Update operator(String operator, String path, Object operand) {
@@ -354,13 +447,39 @@ public final class Update implements UpdateLike {
    * @throws InvalidQueryException if the paths of the updates overlap, or exceed {@link
    *     #PATHS_MAX}, or if an update is a pipeline
    */
+  @CheckReturnValue
   public static Update combine(Update... updates) {
-    if (Arrays.stream(updates).anyMatch(update -> !update.stages.isEmpty())) {
+    return combine(List.of(updates));
+  }
+
+  /** Returns an update that applies all of the given updates. See {@link #combine(Update...)}. */
+  @CheckReturnValue
+  public static Update combine(Iterable<Update> updates) {
+    List<Template<Update>> parts =
+        OperandLists.copyOf(updates).stream().map(Update::template).toList();
+    return of(Template.all(parts).map(Update::join));
+  }
+
+  /**
+   * Returns an update that is equivalent to the given update.
+   *
+   * @deprecated {@code a.combine(b)} calls this static method and ignores {@code a}; write {@code
+   *     Update.combine(a, b)}
+   */
+  // The method stays. The attribute makes javac show the line of the call without any option.
+  @Deprecated(forRemoval = true)
+  @CheckReturnValue
+  public static Update combine(Update only) {
+    return combine(List.of(only));
+  }
+
+  private static Update join(List<Update> updates) {
+    if (updates.stream().anyMatch(update -> !update.stages.isEmpty())) {
       throw new InvalidQueryException(
           "a pipeline cannot be combined with other updates; add stages to the pipeline instead");
     }
     List<UpdateStep> all = new ArrayList<>();
-    Arrays.stream(updates).forEach(update -> all.addAll(update.steps));
+    updates.forEach(update -> all.addAll(update.steps));
     return new Update(all);
   }
 
@@ -388,7 +507,7 @@ public final class Update implements UpdateLike {
       Instant time) {
     Value root = document.toValue();
     List<ResolvedAction> resolvedActions = new ArrayList<>();
-    for (UpdateStep step : steps) {
+    for (UpdateStep step : steps()) {
       if (isInsert || !step.isForInsertOnly()) {
         for (FieldPath path : positions.resolve(step.path(), snapshot, root)) {
           UpdateAction action =
@@ -406,18 +525,18 @@ public final class Update implements UpdateLike {
   }
 
   private boolean hasPositions() {
-    return steps.stream().anyMatch(step -> step.path().hasPositions());
+    return steps().stream().anyMatch(step -> step.path().hasPositions());
   }
 
   /** Returns the array filter names that occur as {@code $[name]} in the paths of this update. */
   Set<String> arrayFilterNames() {
-    return steps.stream()
+    return steps().stream()
         .flatMap(step -> step.path().parts().stream())
         .flatMap(part -> PositionalResolver.name(part).stream())
         .collect(Collectors.toSet());
   }
 
   List<UpdateStep> steps() {
-    return steps;
+    return withOperands(OperandConverter.PLAIN).steps;
   }
 }

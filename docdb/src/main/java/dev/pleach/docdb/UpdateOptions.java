@@ -1,5 +1,8 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
+import dev.pleach.docdb.internal.update.PositionalResolver;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,11 +26,13 @@ public record UpdateOptions(boolean isUpsert, List<Filter> arrayFilters) {
   }
 
   /** Returns the default options, with which an update does nothing if no document matches. */
+  @CheckReturnValue
   public static UpdateOptions defaults() {
     return new UpdateOptions(false);
   }
 
   /** Returns options with which a document is inserted if no document matches. */
+  @CheckReturnValue
   public static UpdateOptions upsert() {
     return new UpdateOptions(true);
   }
@@ -38,7 +43,23 @@ public record UpdateOptions(boolean isUpsert, List<Filter> arrayFilters) {
    * {@code Filter.gte("step.hours", 8)} selects the elements that the path {@code
    * "steps.$[step].long"} updates.
    */
+  @CheckReturnValue
   public UpdateOptions withArrayFilters(FilterLike... filters) {
     return new UpdateOptions(isUpsert, Arrays.stream(filters).map(Filter::of).toList());
+  }
+
+  /** Returns these options with stored values in place of the Java operands of the filters. */
+  UpdateOptions withOperands(OperandConverter operands, Update update) {
+    if (arrayFilters.isEmpty()) {
+      return this;
+    }
+    Update stored = update.withOperands(operands);
+    OperandConverter ofElements =
+        operands == OperandConverter.PLAIN
+            ? operands
+            : (path, operand) ->
+                operands.convert(PositionalResolver.pathInDocument(stored, path), operand);
+    return new UpdateOptions(
+        isUpsert, arrayFilters.stream().map(one -> one.withOperands(ofElements)).toList());
   }
 }

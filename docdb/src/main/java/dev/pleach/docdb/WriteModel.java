@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.docdb.internal.write.WriteOperation;
@@ -13,22 +14,23 @@ import java.util.function.Function;
  */
 public final class WriteModel {
 
-  private final WriteOperation operation;
+  private final Function<OperandConverter, WriteOperation> operation;
 
-  private WriteModel(
-      WriteOperation.Step step,
-      Optional<Document> inserted,
-      Optional<WriteOperation.WriteById> byId) {
-    this.operation = new WriteOperation(step, inserted, byId);
+  private WriteModel(Function<OperandConverter, WriteOperation> operation) {
+    this.operation = operation;
   }
 
   /** Returns a write that inserts a document. See {@link Collection#insertOne}. */
   public static WriteModel insertOne(Document document) {
-    return new WriteModel(
-        (collection, outcome, index) ->
-            collection.insertOneAsync(document).thenAccept(result -> outcome.add(index, result)),
-        Optional.of(document),
-        Optional.empty());
+    WriteOperation insert =
+        new WriteOperation(
+            (collection, outcome, index) ->
+                collection
+                    .insertOneAsync(document)
+                    .thenAccept(result -> outcome.add(index, result)),
+            Optional.of(document),
+            Optional.empty());
+    return new WriteModel(operands -> insert);
   }
 
   /**
@@ -46,14 +48,21 @@ public final class WriteModel {
   public static WriteModel updateOne(FilterLike filter, UpdateLike update, UpdateOptions options) {
     Filter parsedFilter = Filter.of(filter);
     Update parsedUpdate = Update.of(update);
+    return new WriteModel(
+        operands ->
+            updateOneOperation(
+                parsedFilter.withOperands(operands),
+                parsedUpdate.withOperands(operands),
+                options.withOperands(operands, parsedUpdate)));
+  }
+
+  private static WriteOperation updateOneOperation(
+      Filter filter, Update update, UpdateOptions options) {
     return update(
-        collection -> collection.updateOneAsync(parsedFilter, parsedUpdate, options),
+        collection -> collection.updateOneAsync(filter, update, options),
         options.isUpsert()
             ? Optional.empty()
-            : targetById(
-                parsedFilter,
-                updates -> updates.newCall(parsedFilter, parsedUpdate, options),
-                false));
+            : targetById(filter, updates -> updates.newCall(filter, update, options), false));
   }
 
   /**
@@ -71,9 +80,14 @@ public final class WriteModel {
   public static WriteModel updateMany(FilterLike filter, UpdateLike update, UpdateOptions options) {
     Filter parsedFilter = Filter.of(filter);
     Update parsedUpdate = Update.of(update);
-    return update(
-        collection -> collection.updateManyAsync(parsedFilter, parsedUpdate, options),
-        Optional.empty());
+    return new WriteModel(
+        operands -> {
+          Filter stored = parsedFilter.withOperands(operands);
+          Update change = parsedUpdate.withOperands(operands);
+          UpdateOptions elements = options.withOperands(operands, change);
+          return update(
+              collection -> collection.updateManyAsync(stored, change, elements), Optional.empty());
+        });
   }
 
   /**
@@ -89,12 +103,14 @@ public final class WriteModel {
    * Collection#replaceOne(Filter, Document, UpdateOptions)}.
    */
   public static WriteModel replaceOne(FilterLike filter, Document document, UpdateOptions options) {
-    Filter parsedFilter = Filter.of(filter);
-    return update(
-        collection -> collection.replaceOneAsync(parsedFilter, document, options),
-        options.isUpsert()
-            ? Optional.empty()
-            : targetById(parsedFilter, updates -> updates.replacement(document), false));
+    return ofFilter(
+        filter,
+        stored ->
+            update(
+                collection -> collection.replaceOneAsync(stored, document, options),
+                options.isUpsert()
+                    ? Optional.empty()
+                    : targetById(stored, updates -> updates.replacement(document), false)));
   }
 
   /**
@@ -102,18 +118,27 @@ public final class WriteModel {
    * Collection#deleteOne(Filter)}.
    */
   public static WriteModel deleteOne(FilterLike filter) {
-    Filter parsedFilter = Filter.of(filter);
-    return delete(
-        collection -> collection.deleteOneAsync(parsedFilter),
-        targetById(parsedFilter, updates -> CollectionWriter.DELETION, true));
+    return ofFilter(
+        filter,
+        stored ->
+            delete(
+                collection -> collection.deleteOneAsync(stored),
+                targetById(stored, updates -> CollectionWriter.DELETION, true)));
   }
 
   /**
    * Returns a write that deletes all matching documents. See {@link Collection#deleteMany(Filter)}.
    */
   public static WriteModel deleteMany(FilterLike filter) {
-    Filter parsedFilter = Filter.of(filter);
-    return delete(collection -> collection.deleteManyAsync(parsedFilter), Optional.empty());
+    return ofFilter(
+        filter,
+        stored -> delete(collection -> collection.deleteManyAsync(stored), Optional.empty()));
+  }
+
+  private static WriteModel ofFilter(
+      FilterLike filter, Function<Filter, WriteOperation> operation) {
+    Filter parsed = Filter.of(filter);
+    return new WriteModel(operands -> operation.apply(parsed.withOperands(operands)));
   }
 
   private static Optional<WriteOperation.WriteById> targetById(
@@ -128,26 +153,26 @@ public final class WriteModel {
                     isDeletion));
   }
 
-  private static WriteModel update(
+  private static WriteOperation update(
       Function<Collection, CompletionStage<UpdateResult>> call,
       Optional<WriteOperation.WriteById> byId) {
-    return new WriteModel(
+    return new WriteOperation(
         (collection, outcome, index) ->
             call.apply(collection).thenAccept(result -> outcome.add(index, result)),
         Optional.empty(),
         byId);
   }
 
-  private static WriteModel delete(
+  private static WriteOperation delete(
       Function<Collection, CompletionStage<DeleteResult>> call,
       Optional<WriteOperation.WriteById> byId) {
-    return new WriteModel(
+    return new WriteOperation(
         (collection, outcome, index) -> call.apply(collection).thenAccept(outcome::add),
         Optional.empty(),
         byId);
   }
 
-  WriteOperation operation() {
-    return operation;
+  WriteOperation operation(OperandConverter operands) {
+    return operation.apply(operands);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import java.util.Collections;
@@ -74,16 +75,19 @@ public record CollectionRules(
   }
 
   /** Returns a copy in which only the creator and admins may write a document. */
+  @CheckReturnValue
   public CollectionRules withCreatorOnly() {
     return new CollectionRules(true, isInsertOnly, fields);
   }
 
   /** Returns a copy in which only admins may change and delete documents. */
+  @CheckReturnValue
   public CollectionRules withInsertOnly() {
     return new CollectionRules(isCreatorOnly, true, fields);
   }
 
   /** Returns a copy in which writing a top-level field requires at least a role. */
+  @CheckReturnValue
   public CollectionRules withField(String field, Role role) {
     Map<String, Role> all = new TreeMap<>(fields);
     all.put(field, role);

@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import java.time.Duration;
@@ -60,18 +61,21 @@ public record PoolOptions(
   }
 
   /** Returns a copy with a different peer filter. */
+  @CheckReturnValue
   public PoolOptions withPeers(Predicate<PeerId> isValid) {
     return new PoolOptions(
         neighboursMax, membersMax, redialFirst, redialMax, isValid, fixed, direction);
   }
 
   /** Returns a copy with a different list of peers that are always dialled. */
+  @CheckReturnValue
   public PoolOptions withFixed(List<PeerAddress> addresses) {
     return new PoolOptions(
         neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, addresses, direction);
   }
 
   /** Returns a copy with a different target number of connections. */
+  @CheckReturnValue
   public PoolOptions withNeighboursMax(int neighbours) {
     return new PoolOptions(
         neighbours, membersMax, redialFirst, redialMax, isPeerValid, fixed, direction);
@@ -86,6 +90,7 @@ public record PoolOptions(
    * <p>Pools are not stored. After a restart, the direction applies only once the pool has started
    * again, so let the {@code admits} check of the node wait until then.
    */
+  @CheckReturnValue
   public PoolOptions withDirection(Direction newDirection) {
     return new PoolOptions(
         neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, fixed, newDirection);

@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.CheckReturnValue;
 import java.time.Duration;
 
 /**
@@ -42,6 +43,7 @@ public record Retention(Duration period, boolean includesSmallValues) {
    * Returns a retention with the same period that purges all former values, for when privacy
    * matters more than disk space.
    */
+  @CheckReturnValue
   public Retention includingSmallValues() {
     return new Retention(period, true);
   }

@@ -1,5 +1,6 @@
 package dev.pleach.files;
 
+import dev.pleach.dag.CheckReturnValue;
 import java.util.Optional;
 
 /**
@@ -54,12 +55,14 @@ public record ExportOptions(
   }
 
   /** Returns a copy with the given file format. */
+  @CheckReturnValue
   public ExportOptions withFormat(DocumentForm other) {
     return new ExportOptions(
         other, separator, decimal, hasBom, inlinesAttachments, hasPlainDecimals);
   }
 
   /** Returns a copy with the given cell separator. */
+  @CheckReturnValue
   public ExportOptions withSeparator(char character) {
     return new ExportOptions(
         form, Optional.of(character), decimal, hasBom, inlinesAttachments, hasPlainDecimals);
@@ -69,17 +72,20 @@ public record ExportOptions(
    * Returns a copy with the given decimal separator, which also writes decimals as plain numbers.
    * An import of such a file needs {@link ImportOptions.Builder#asDecimal} to restore their type.
    */
+  @CheckReturnValue
   public ExportOptions withDecimal(char character) {
     return new ExportOptions(form, separator, character, hasBom, inlinesAttachments, true);
   }
 
   /** Returns a copy that writes or omits a byte-order mark. */
+  @CheckReturnValue
   public ExportOptions withBom(boolean isEnabled) {
     return new ExportOptions(
         form, separator, decimal, isEnabled, inlinesAttachments, hasPlainDecimals);
   }
 
   /** Returns a copy that writes or omits the contents of attachments. */
+  @CheckReturnValue
   public ExportOptions withInlineAttachments(boolean isEnabled) {
     return new ExportOptions(form, separator, decimal, hasBom, isEnabled, hasPlainDecimals);
   }

@@ -111,7 +111,7 @@ final class JoinedCollection {
     }
     // An index cannot distinguish between long values with the same prefix.
     return isIndexed && !OrderedKey.isTruncated(OrderedKey.of(key))
-        ? Optional.of(collection.find(Filter.in(path.toString(), key)).stream())
+        ? Optional.of(collection.find(Filter.in(path.toString(), List.of(key))).stream())
         : Optional.empty();
   }
 

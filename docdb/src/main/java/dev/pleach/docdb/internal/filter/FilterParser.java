@@ -259,7 +259,7 @@ public final class FilterParser {
               keys -> KeyBounds.within(KeyBounds.bracketOf(Value.of(0L))));
       case "$regex" -> regex(path, operand, "");
       case "$size" -> size(operand);
-      case "$all" -> allOf(list(key, operand));
+      case "$all" -> allOf(path, list(key, operand));
       case "$elemMatch" -> elemMatch(path, map(key, operand), depth + 1);
       case "$not" -> Condition.not(negated(path, operand, depth + 1));
       default -> throw unknownOperator(path, key);
@@ -318,9 +318,20 @@ public final class FilterParser {
                         && map.entries().keySet().equals(Set.of("$elemMatch")));
   }
 
-  private Condition.FieldCondition allOf(List<Value> operands) {
+  private Condition.FieldCondition allOf(String path, List<Value> operands) {
     Condition.requireCount(operands);
-    return operands.isEmpty() ? found -> false : Condition.containsAll(operands, order);
+    if (operands.isEmpty()) {
+      return found -> false;
+    }
+    List<Condition.FieldCondition> parts = new ArrayList<>();
+    List<Value> values = new ArrayList<>();
+    for (Value one : operands) {
+      patternLiteral(path, one).ifPresentOrElse(parts::add, () -> values.add(one));
+    }
+    if (!values.isEmpty()) {
+      parts.add(Condition.containsAll(values, order));
+    }
+    return parts.size() == 1 ? parts.get(0) : Condition.all(parts);
   }
 
   private Condition.FieldCondition elemMatch(String path, Value.MapValue operand, int depth) {
@@ -344,7 +355,8 @@ public final class FilterParser {
       return new FilterParser(context, true).elementFilter("element", map, 1).test();
     }
     OperandValidator.requireElement(operand);
-    return value -> DocumentOrder.equal(value, operand);
+    return TextPattern.literal("element", operand)
+        .orElse(value -> DocumentOrder.equal(value, operand));
   }
 
   private ElementFilter elementFilter(String path, Value.MapValue operand, int depth) {

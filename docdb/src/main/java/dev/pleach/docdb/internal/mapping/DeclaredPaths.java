@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.mapping;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.Collection;
 import java.util.List;
@@ -9,8 +10,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks the paths of a filter against the fields that the mapped classes declare. */
+/** Finds the types that the mapped classes declare for the paths of filters and updates. */
 public final class DeclaredPaths {
+  /** The type of a value whose structure the classes do not describe. */
+  private static final JavaType UNKNOWN = JavaType.of(Value.class);
+
   private final Subtypes subtypes;
 
   public DeclaredPaths(Subtypes subtypes) {
@@ -25,44 +29,70 @@ public final class DeclaredPaths {
   }
 
   /**
-   * Returns false if a path names a field that a mapped class lacks. Paths inside values of unknown
-   * structure, such as maps and converted values, are accepted.
+   * Returns the possible types at a path below values of the given types. The result is empty only
+   * if the path names a field that a mapped class lacks. Every path inside a map, a converted value
+   * or a document has a type.
    */
-  public boolean contains(Class<?> root, List<String> path) {
-    Set<JavaType> types = Set.of(JavaType.of(root));
+  public Set<JavaType> typesAt(Set<JavaType> roots, List<String> path) {
+    Set<JavaType> types = roots;
     for (String part : path) {
       types = types.stream().flatMap(type -> childTypes(type, part)).collect(Collectors.toSet());
     }
-    return !types.isEmpty();
+    return types;
   }
 
-  /** Returns the possible types of a child. {@code Object} represents an unknown structure. */
+  /** Returns true if the object can be a value of one of the types, or an element of the value. */
+  boolean canHold(Set<JavaType> types, Object object) {
+    return types.stream().anyMatch(type -> canHold(type, object));
+  }
+
+  private static boolean canHold(JavaType type, Object object) {
+    return ObjectReader.boxed(type.raw()).isInstance(object)
+        || ((type.raw() == Optional.class || isList(type.raw()))
+            && canHold(type.argument(0), object));
+  }
+
+  private static boolean isList(Class<?> type) {
+    return type.isArray() || Collection.class.isAssignableFrom(type);
+  }
+
   private Stream<JavaType> childTypes(JavaType type, String name) {
     Class<?> plain = type.raw();
-    if (subtypes.hasConverter(plain)
-        || ObjectReader.isScalar(plain)
-        || Map.class.isAssignableFrom(plain)
-        || name.equals(FieldPath.ID)) {
-      return Stream.of(JavaType.OBJECT);
+    Optional<Class<?>> stored = subtypes.storedType(plain);
+    if (stored.isPresent()) {
+      return Stream.concat(Stream.of(UNKNOWN), fieldTypes(JavaType.of(stored.get()), name));
+    }
+    if (ObjectReader.isScalar(plain)) {
+      return Stream.of(plain == Object.class ? type : UNKNOWN);
+    }
+    if (Map.class.isAssignableFrom(plain)) {
+      return Stream.of(UNKNOWN, type.argument(1));
     }
     if (plain == Optional.class) {
       return childTypes(type.argument(0), name);
     }
-    if (plain.isArray() || Collection.class.isAssignableFrom(plain)) {
+    if (isList(plain)) {
       JavaType item = type.argument(0);
-      return FieldPath.index(name).isPresent() ? Stream.of(item) : childTypes(item, name);
+      boolean isElement = FieldPath.isPosition(name) || FieldPath.index(name).isPresent();
+      return isElement ? Stream.of(item) : childTypes(item, name);
     }
     if (name.equals(FieldPath.SUBTYPE)) {
-      return Stream.of(JavaType.of(String.class));
+      return Stream.of(UNKNOWN);
     }
     Stream<JavaType> inSubtypes =
         subtypes.concreteTypes(plain).stream()
             .filter(one -> one != plain)
             .flatMap(one -> childTypes(type.narrowTo(one), name));
-    return Stream.concat(
-        inSubtypes,
-        ObjectType.fields(plain)
-            .filter(field -> field.getName().equals(name))
-            .map(type::fieldType));
+    Stream<JavaType> asId =
+        name.equals(FieldPath.ID)
+            ? Stream.concat(Stream.of(UNKNOWN), fieldTypes(type, "id"))
+            : Stream.empty();
+    return Stream.concat(inSubtypes, Stream.concat(asId, fieldTypes(type, name)));
+  }
+
+  private static Stream<JavaType> fieldTypes(JavaType type, String name) {
+    return ObjectType.fields(type.raw())
+        .filter(field -> field.getName().equals(name))
+        .map(type::fieldType);
   }
 }

@@ -14,6 +14,7 @@ import dev.pleach.docdb.Json;
 import dev.pleach.docdb.internal.value.ExtendedJson;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -97,8 +98,8 @@ public final class JsonReader {
               + " characters");
     }
     // A file that was read as text may still begin with a byte order mark.
-    try (JsonParser parser =
-        FACTORY.createParser(json.startsWith("\ufeff") ? json.substring(1) : json)) {
+    String text = json.startsWith("\ufeff") ? json.substring(1) : json;
+    try (JsonParser parser = FACTORY.createParser(WellFormedText.ofJson(text))) {
       if (parser.nextToken() == null) {
         throw new InvalidJsonException("a JSON value is expected, got nothing");
       }
@@ -189,7 +190,7 @@ public final class JsonReader {
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String key = parser.currentName();
       parser.nextToken();
-      entries.put(ValueConverter.requireText(key), value(parser, depth));
+      entries.put(key, value(parser, depth));
     }
     return ExtendedJson.read(entries).orElseGet(() -> Fields.of(entries));
   }

@@ -5,12 +5,14 @@ import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +62,7 @@ public final class MapKeys {
 
   static String toFieldName(@Nullable Object key, Function<Object, Value> toValue) {
     if (key instanceof String text) {
-      return escape(text);
+      return escape(WellFormedText.of(text));
     }
     return escape(
         Optional.ofNullable(key)
@@ -105,7 +107,19 @@ public final class MapKeys {
     return Optional.empty();
   }
 
-  private static boolean isValid(String name) {
+  /** Returns true if the keys look like operators, such as {@code $gt}, and not like data. */
+  static boolean areOperators(Set<?> keys) {
+    return !keys.isEmpty()
+        && keys.stream()
+            .allMatch(
+                key ->
+                    key instanceof String name
+                        && name.length() > 2
+                        && name.charAt(0) == '$'
+                        && Character.isLowerCase(name.charAt(1)));
+  }
+
+  static boolean isValid(String name) {
     return !name.isEmpty() && !name.startsWith("$") && name.indexOf('.') < 0;
   }
 

@@ -228,7 +228,7 @@ public final class ObjectReader {
             + "; register a converter in a Mapping, or the subtypes of an abstract type");
   }
 
-  private static Class<?> boxed(Class<?> type) {
+  static Class<?> boxed(Class<?> type) {
     return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0).getClass() : type;
   }
 

@@ -116,6 +116,14 @@ public final class Subtypes {
     return converters.stream().anyMatch(converter -> converter.type() == type);
   }
 
+  /** Returns the type to which the first converter for a type converts. */
+  Optional<Class<?>> storedType(Class<?> type) {
+    return converters.stream()
+        .filter(converter -> converter.type() == type)
+        .findFirst()
+        .map(Converter::stored);
+  }
+
   /** Returns the listed subtypes of a type, and the type itself unless the type is abstract. */
   public List<Class<?>> concreteTypes(Class<?> type) {
     Stream<Class<?>> listed = names.keySet().stream().filter(type::isAssignableFrom);
@@ -204,7 +212,7 @@ public final class Subtypes {
               + concreteTypes(type).stream().map(names::get).sorted().toList()
               + ", got "
               + JsonText.abbreviated(name)
-              + "; pass objects to updates through Mapping.toValue, and give a renamed class its"
+              + "; update objects through the typed collection, and give a renamed class its"
               + " stored name with Mapping.withSubtype");
     }
     return matching.get(0);

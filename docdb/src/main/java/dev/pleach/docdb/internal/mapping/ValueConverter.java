@@ -2,15 +2,21 @@ package dev.pleach.docdb.internal.mapping;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Accumulator;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Expression;
+import dev.pleach.docdb.FilterLike;
 import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.StageLike;
+import dev.pleach.docdb.UpdateLike;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.ExtendedJson;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.docdb.internal.value.WellFormedText;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -34,6 +40,7 @@ import java.util.SortedSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts Java objects to values that can be stored in a document. */
@@ -102,6 +109,26 @@ public final class ValueConverter {
   /** Converts a Java object in the same way as {@link #of}, but accepts null at any depth. */
   public static Value ofNullable(@Nullable Object object) {
     return of(object, new Context(0, false, true, unchanged -> unchanged, list -> {}));
+  }
+
+  /** Returns true if {@link #of} accepts the object. */
+  static boolean isStorable(Object object) {
+    try {
+      Value unused = of(object);
+      return true;
+    } catch (InvalidDocumentException e) {
+      return false;
+    }
+  }
+
+  /** Returns true for an object that describes a query or an update. */
+  static boolean isBuilder(Object object) {
+    return object instanceof FilterLike
+        || object instanceof UpdateLike
+        || object instanceof StageLike
+        || object instanceof Expression
+        || object instanceof Accumulator
+        || object instanceof Sort;
   }
 
   private static Value ofNamed(String name, Object object, Context context) {
@@ -210,6 +237,13 @@ public final class ValueConverter {
     if (object instanceof UUID uuid) {
       return TypedValue.uuid(uuid);
     }
+    if (object instanceof Pattern pattern) {
+      return JavaPatterns.toValue(pattern);
+    }
+    return ofComposite(object, context);
+  }
+
+  private static Value ofComposite(Object object, Context context) {
     if (object instanceof Expression) {
       throw new InvalidDocumentException(
           "an expression is not a value; use Filter.expr to compare fields, Update.pipeline to"
@@ -219,7 +253,9 @@ public final class ValueConverter {
       return ApiBridge.toValue(attachment);
     }
     if (object instanceof Record
-        || (context.isInMappedObject() && ObjectType.isMadeOfFields(object.getClass()))) {
+        || (context.isInMappedObject()
+            && !isBuilder(object)
+            && ObjectType.isMadeOfFields(object.getClass()))) {
       return ofFields(object, context.nested());
     }
     throw new InvalidDocumentException(
@@ -252,18 +288,8 @@ public final class ValueConverter {
     return Integer.toString(limit + number).substring(1);
   }
 
-  /** Returns the string if the string can be encoded as UTF-8. */
-  public static String requireText(String text) {
-    return ((Value.Text) text(text)).value();
-  }
-
   private static Value text(String text) {
-    try {
-      return Value.of(text);
-    } catch (IllegalArgumentException e) {
-      throw new InvalidDocumentException(
-          e.getMessage() + "; the string cannot be encoded as UTF-8");
-    }
+    return Value.of(WellFormedText.of(text));
   }
 
   /**
@@ -301,7 +327,7 @@ public final class ValueConverter {
           if (!(key instanceof String name)) {
             throw new InvalidDocumentException("a field name must be a string, got '" + key + "'");
           }
-          entries.put(requireText(name), ofNamed(name, item, context));
+          Fields.putNew(entries, name, ofNamed(name, item, context));
         });
     return typed(entries).orElseGet(() -> Fields.of(entries, hasKnownOrder));
   }

@@ -258,6 +258,10 @@ public final class CollectionIndexes {
             });
   }
 
+  List<Index> definitions() {
+    return byName.values().stream().map(OpenIndex::index).toList();
+  }
+
   public int count() {
     return byName.size();
   }

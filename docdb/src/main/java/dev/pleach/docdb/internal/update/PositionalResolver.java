@@ -7,8 +7,10 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.Update;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.ArrayList;
@@ -178,5 +180,23 @@ public final class PositionalResolver {
             + "'"
             + (conditions.isEmpty() ? "" : " individually; combine the conditions with $elemMatch")
             + "; use $[] for every element");
+  }
+
+  /**
+   * Translates a path of an array filter. For example, {@code step.hours} becomes {@code
+   * steps.$[step].hours} if the update has a path below {@code steps.$[step]}.
+   */
+  public static String pathInDocument(Update update, String elementPath) {
+    int dot = elementPath.indexOf('.');
+    String name = dot < 0 ? elementPath : elementPath.substring(0, dot);
+    for (UpdateStep step : ApiBridge.steps(update)) {
+      List<String> parts = step.path().parts();
+      int position = parts.indexOf("$[" + name + "]");
+      if (position >= 0) {
+        return String.join(".", parts.subList(0, position + 1))
+            + elementPath.substring(name.length());
+      }
+    }
+    return OperandConverter.NO_PATH;
   }
 }

@@ -76,6 +76,23 @@ public final class DocumentIds {
     return length >= 1 && length <= TEXT_CHARS_MAX;
   }
 
+  /**
+   * Returns the stored form of an id argument, unless the caller has passed an object or a list. No
+   * document has such an id, so the call would silently do nothing.
+   *
+   * @param given the argument. A {@link Value} is always accepted, because the value may come from
+   *     any field of a document
+   */
+  public static Value requireNoContainer(Object given, Value id) {
+    if (!(given instanceof Value) && (PathValues.isObject(id) || id instanceof Value.ListValue)) {
+      throw new InvalidDocumentException(
+          "an _id cannot be an object or a list, got "
+              + JsonText.abbreviated(id)
+              + "; pass only the id, or select several documents with Filter.in(\"_id\", ids)");
+    }
+    return id;
+  }
+
   public static Value require(Value id) {
     if (!isValid(id)) {
       throw new InvalidDocumentException(

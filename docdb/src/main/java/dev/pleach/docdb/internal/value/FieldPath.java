@@ -56,7 +56,7 @@ public record FieldPath(List<String> parts) {
       throw new InvalidQueryException(
           "a path has 1 to " + CHARS_MAX + " characters, got " + text.length());
     }
-    List<String> parts = List.of(DOT.split(text, -1));
+    List<String> parts = List.of(DOT.split(WellFormedText.of(text), -1));
     if (parts.size() > PARTS_MAX) {
       throw new InvalidQueryException(
           "a path has at most " + PARTS_MAX + " parts, got " + parts.size());

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidDocumentException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,5 +82,20 @@ public final class Fields {
         name,
         path.size() == 1 ? value : with(get(map, name), path.subList(1, path.size()), value));
     return of(fields);
+  }
+
+  /**
+   * Adds a field under its {@linkplain WellFormedText well-formed} name.
+   *
+   * @throws InvalidDocumentException if another field has the same well-formed name
+   */
+  public static void putNew(Map<String, Value> fields, String name, Value value) {
+    String wellFormed = WellFormedText.of(name);
+    if (fields.put(wellFormed, value) != null) {
+      throw new InvalidDocumentException(
+          "two field names with an unpaired surrogate would both be stored as '"
+              + wellFormed
+              + "'; do not cut a name inside an emoji");
+    }
   }
 }

@@ -20,6 +20,7 @@ import dev.pleach.docdb.internal.update.ValuePatch;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.SetLists;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
  * @param <T> the class of the objects
  */
 public final class TypedWriter<T> {
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(TypedWriter.class);
+
   private final CollectionWriter writer;
   private final CollectionSchema schema;
   private final Mapping<T> mapping;
@@ -113,12 +116,26 @@ public final class TypedWriter<T> {
     return change(
         id(after),
         (editor, state, stored) -> {
+          if (original == changed) {
+            warnIfChangedInPlace(changed, stored, after);
+          }
           Document mapped =
               (isNested(before) || isNested(after)) && !stored.equals(before)
                   ? ApiBridge.roundTrip(mapping, stored).orElse(stored)
                   : stored;
           newPatch(before, after, mapped).apply(editor, state, stored, mapped);
         });
+  }
+
+  /** Passing an unchanged object twice is harmless, so the warning needs a difference. */
+  private void warnIfChangedInPlace(T object, Document stored, Document after) {
+    if (!ApiBridge.roundTrip(mapping, stored).equals(ApiBridge.roundTrip(mapping, after))) {
+      WARNINGS.warn(
+          "updateOne received one "
+              + object.getClass().getName()
+              + " as both the original and the changed object, and therefore writes nothing; change"
+              + " a copy of the object, or call replaceOne");
+    }
   }
 
   /** Returns false if all fields are scalars, whose patch does not depend on the class. */

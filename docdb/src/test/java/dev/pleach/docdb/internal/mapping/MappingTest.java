@@ -64,7 +64,7 @@ class MappingTest {
     Mapping<Bill> mapping = mapping();
     TypedCollection<Bill> bills = database.collection("bills").as(mapping);
     bills.insertOne(rent);
-    List<Bill> large = bills.find(Filter.gt("sum", mapping.toValue(new Money(500)))).toList();
+    List<Bill> large = bills.find(Filter.gt("sum", new Money(500))).toList();
 
     assertThat(large).containsExactly(rent);
     assertThat(documents.findById("r1")).hasValue(json("{'_id':'r1','sum':900,'parts':[1]}"));

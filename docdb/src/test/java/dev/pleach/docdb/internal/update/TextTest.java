@@ -10,7 +10,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.NodePair;
 import dev.pleach.docdb.Returned;
@@ -211,9 +210,6 @@ class TextTest {
     assertThatThrownBy(() -> aliceCollection.updateOne(json("{'_id':'note'}"), update))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageFindingMatch("takes|deletes forwards|would split");
-    assertThatThrownBy(
-            () -> aliceCollection.updateOne(NOTE, Update.editText("_x.y.0", 0, 0, "\ud83d")))
-        .isInstanceOf(InvalidDocumentException.class);
   }
 
   @Test

@@ -142,8 +142,8 @@ public final class AdminClient {
   }
 
   private InputStream send(String path, ObjectNode arguments) {
-    String text = arguments.toString();
-    Value.of(text); // rejects an unpaired surrogate, which would be sent as a question mark
+    // The JDK would send an unpaired surrogate as a question mark. A document stores U+FFFD.
+    String text = Document.of("body", arguments.toString()).text("body").orElseThrow();
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     return send(path, AdminServer.JSON, new ByteArrayInputStream(body), body.length);
   }

@@ -136,7 +136,7 @@ final class ErasureApi {
   /** Purges one batch, and collects the skipped documents so that the later batches still run. */
   private static long purge(Collection collection, List<Value> ids, Map<Value, String> skipped) {
     try {
-      return collection.purgeHistory(Filter.in(Document.ID, ids.toArray()));
+      return collection.purgeHistory(Filter.in(Document.ID, ids));
     } catch (PurgeIncompleteException e) {
       skipped.putAll(e.skipped());
       return e.purgedCount();

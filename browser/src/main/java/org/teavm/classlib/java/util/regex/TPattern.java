@@ -14,12 +14,14 @@ public final class TPattern {
   public static final int DOTALL = 32;
 
   private final String pattern;
+  private final int flags;
   private final TSyntax.Translated translated;
   private final JSObject search;
   private final JSObject whole;
 
   private TPattern(String pattern, int flags) {
     this.pattern = pattern;
+    this.flags = flags;
     this.translated = TSyntax.translate(pattern, flags);
     String option = translated.isIgnoringCase() ? "i" : "";
     this.search = JavaScript.regExp(translated.source(), "g" + option);
@@ -40,6 +42,10 @@ public final class TPattern {
 
   public static String quote(String text) {
     return "\\Q" + text + "\\E";
+  }
+
+  public int flags() {
+    return flags;
   }
 
   public TMatcher matcher(CharSequence text) {

@@ -121,10 +121,10 @@ public class ClientCommandsTest {
   }
 
   @Test
-  void insert_unpairedSurrogate_isRejected() {
+  void insert_unpairedSurrogate_storesTheReplacementCharacter() {
     CommandRun run = run(alice, "doc", "insert", "todos", "{\"_id\": \"k\\ud83c\"}");
-    assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.messages()).contains("unpaired surrogate");
+    assertThat(run.exitCode()).isZero();
+    assertThat(run.output()).contains("k" + (char) 0xFFFD);
   }
 
   @Test

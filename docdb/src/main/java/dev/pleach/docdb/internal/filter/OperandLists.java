@@ -1,0 +1,51 @@
+package dev.pleach.docdb.internal.filter;
+
+import dev.pleach.dag.Value;
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Collects the operands of the builders that take several values. */
+public final class OperandLists {
+  private OperandLists() {}
+
+  /** Returns a new list of the elements. */
+  public static <T> List<T> copyOf(Iterable<? extends T> elements) {
+    List<T> copy = new ArrayList<>();
+    elements.forEach(copy::add);
+    return copy;
+  }
+
+  /**
+   * Returns the values of a variable number of arguments. If the only argument has elements, the
+   * result contains these elements, as in MongoDB's driver.
+   */
+  public static List<Object> ofArguments(Object[] arguments) {
+    return arguments.length == 1 ? elementsOf(arguments[0]) : copyOf(Arrays.asList(arguments));
+  }
+
+  private static List<Object> elementsOf(Object argument) {
+    if (argument instanceof Optional<?> optional && optional.isPresent()) {
+      return elementsOf(optional.get());
+    }
+    if (argument instanceof Value.ListValue list) {
+      return copyOf(list.values());
+    }
+    // A record or a file path can be iterable, but is the value of one field.
+    if (argument instanceof Iterable<?> items
+        && !(argument instanceof Record || argument instanceof Comparable)) {
+      return copyOf(items);
+    }
+    List<Object> elements = new ArrayList<>();
+    if (argument != null && argument.getClass().isArray() && !(argument instanceof byte[])) {
+      for (int i = 0; i < Array.getLength(argument); i++) {
+        elements.add(Array.get(argument, i));
+      }
+    } else {
+      elements.add(argument);
+    }
+    return elements;
+  }
+}
