@@ -6,7 +6,7 @@ import { isMissingCall } from './legacy.js'
 import { applyToSpans, diffSpans, fromPatches, inheritMarks, invertOnSpans } from './spans.js'
 import { TextEventQueue } from './events.js'
 import { isSameText, textOf } from './text.js'
-import { write } from './values.js'
+import { writeExactly } from './values.js'
 
 /** Maps each running sync to its `TextBinding`. */
 const runningSyncs = new Map()
@@ -46,7 +46,7 @@ function splitDelta (delta, count) {
 /** Returns the length of an encoded mark, or the largest number if the mark cannot be encoded. */
 function encodedLengthOf (mark) {
   try {
-    return write(mark).length
+    return writeExactly('mark', mark).length
   } catch {
     return Number.MAX_VALUE
   }

@@ -1,9 +1,9 @@
+import { filterOf, projectionOf, updateOf } from './conditions.js'
 import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
 import { Find, Results, orderOf } from './find.js'
 import { ANY, FLAG, LIST, NUMBER, TEXT, driverOptionsOf, optionsOf } from './options.js'
 import { setSchema, watchNewerSchema } from './schema.js'
 import { Text } from './text.js'
-import { filterOf } from './values.js'
 
 const nameOf = (paths, isText) => paths.map(path => `${path}_${isText ? 'text' : 1}`).join('_')
 
@@ -43,6 +43,19 @@ const OPERATIONS = {
   deleteMany: {}
 }
 
+/** Validates an operation of bulkWrite, and returns the operation to send. */
+function operationOf (operation, options) {
+  let result = operation
+  for (const [name, known] of Object.entries(OPERATIONS)) {
+    const given = operation[name]
+    if (!given) continue
+    const { filter, update } = driverOptionsOf(name, given, { filter: ANY, ...known })
+    filterOf(filter)
+    if (update) result = { ...result, [name]: { ...given, update: updateOf(update, { ...options, ...given }) } }
+  }
+  return result
+}
+
 export class Collection {
   #client
   #place
@@ -70,6 +83,7 @@ export class Collection {
 
   #find (call, filter, options) {
     const { sort, ...more } = driverOptionsOf(call, options, FIND)
+    projectionOf(more.projection)
     return new Find(this.#client, { filter: filterOf(filter), sort: sort && orderOf(sort), ...more, ...this.#place })
   }
 
@@ -111,12 +125,13 @@ export class Collection {
   }
 
   async updateOne (filter, update, options) {
-    return this.#call('update', { ...driverOptionsOf('updateOne', options, UPDATE), filter: filterOf(filter), update })
+    const given = driverOptionsOf('updateOne', options, UPDATE)
+    return this.#call('update', { ...given, filter: filterOf(filter), update: updateOf(update, options) })
   }
 
   async updateMany (filter, update, options) {
     const given = driverOptionsOf('updateMany', options, UPDATE)
-    return this.#call('update', { ...given, filter: filterOf(filter), update, many: true })
+    return this.#call('update', { ...given, filter: filterOf(filter), update: updateOf(update, options), many: true })
   }
 
   async replaceOne (filter, replacement, options) {
@@ -163,7 +178,9 @@ export class Collection {
     return this.#call(call, { ...findOneAndOptionsOf(call, options), filter: filterOf(filter), ...more })
   }
 
-  async findOneAndUpdate (filter, update, options) { return this.#findOneAnd('findOneAndUpdate', filter, options, { update }) }
+  async findOneAndUpdate (filter, update, options) {
+    return this.#findOneAnd('findOneAndUpdate', filter, options, { update: updateOf(update, options) })
+  }
 
   async findOneAndReplace (filter, replacement, options) {
     return this.#findOneAnd('findOneAndReplace', filter, options, { replacement })
@@ -173,12 +190,8 @@ export class Collection {
 
   async bulkWrite (operations, options) {
     const { ordered = true } = driverOptionsOf('bulkWrite', options, { ordered: FLAG })
-    for (const operation of operations) {
-      for (const [name, known] of Object.entries(OPERATIONS)) {
-        if (operation[name]) filterOf(driverOptionsOf(name, operation[name], { filter: ANY, ...known }).filter)
-      }
-    }
-    return this.#call('bulkWrite', { operations, unordered: !ordered })
+    const checked = [...operations].map(operation => operationOf(operation, options))
+    return this.#call('bulkWrite', { operations: checked, unordered: !ordered })
   }
 
   async createIndex (index, options) {

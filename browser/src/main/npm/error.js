@@ -29,3 +29,12 @@ export const isBeforeCollection = error => ['NotAMember', 'NotAllowed', 'Unknown
 
 /** Reports a failure for which the caller gave no callback. Node has no `reportError`. */
 export const reportFailure = error => globalThis.reportError ? globalThis.reportError(error) : console.error(error)
+
+const warned = new Set()
+
+/** Warns about a call whose result differs from what a programmer expects. Warns once for each cause. */
+export function warnOnce (cause, message) {
+  if (warned.has(cause)) return
+  warned.add(cause)
+  console.warn(`Pleach: ${message}`)
+}

@@ -1,4 +1,5 @@
-import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
+import { projectionOf } from './conditions.js'
+import { describe, invalid, isBeforeCollection, reportFailure, warnOnce } from './error.js'
 import { write } from './values.js'
 
 const DIRECTIONS = { 1: 1, '-1': -1, asc: 1, ascending: 1, desc: -1, descending: -1 }
@@ -50,34 +51,60 @@ function applyDifference (previous, parts) {
   return documents
 }
 
+const UNUSED_REFINEMENT = "a query has run, but the result of its sort, skip, limit, project or collation was not used. Unlike a cursor of MongoDB's " +
+  'driver, a query is immutable: write query = query.limit(1) instead of query.limit(1)'
+
 /** A query, which can also be refined and observed. */
 export class Find extends Results {
   #client
   #query
+  /** The query that this query refines, until this query is used. */
+  #base
+  #unusedRefinements = 0
 
   constructor (client, query) {
-    super(() => client.call('find', query))
+    super(() => this.#use(() => client.call('find', query)))
     this.#client = client
     this.#query = query
   }
 
-  #with (more) { return new Find(this.#client, { ...this.#query, ...more }) }
+  #with (more) {
+    const refined = new Find(this.#client, { ...this.#query, ...more })
+    refined.#base = this
+    this.#unusedRefinements++
+    return refined
+  }
+
+  #markUsed () {
+    if (!this.#base) return
+    this.#base.#unusedRefinements--
+    this.#base.#markUsed()
+    this.#base = undefined
+  }
+
+  /** Starts this query. The check is deferred, because a program may start a query together with its refinements. */
+  #use (start) {
+    this.#markUsed()
+    if (this.#unusedRefinements > 0) setTimeout(() => this.#unusedRefinements > 0 && warnOnce('refinement', UNUSED_REFINEMENT))
+    return start()
+  }
+
   sort (order, direction) { return this.#with({ sort: orderOf(order, direction) }) }
   skip (count) { return this.#with({ skip: count }) }
   limit (count) { return this.#with({ limit: count }) }
-  project (paths) { return this.#with({ projection: paths }) }
+  project (paths) { return this.#with({ projection: projectionOf(paths) }) }
   collation (collation) { return this.#with({ collation }) }
-  explain () { return this.#client.call('explain', this.#query) }
+  explain () { return this.#use(() => this.#client.call('explain', this.#query)) }
 
   /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
   observe (next, failed = reportFailure) {
-    return this.#client.observe('observe', this.#query, () => {
+    return this.#use(() => this.#client.observe('observe', this.#query, () => {
       let documents = []
       return parts => {
         documents = applyDifference(documents, parts)
         next(documents.slice()) // a callback that sorts its array must not change the base of the next difference
       }
-    }, failed, isBeforeCollection)
+    }, failed, isBeforeCollection))
   }
 
   /** Subscribes an observer, for RxJS and other libraries that accept observables. */
@@ -89,5 +116,8 @@ export class Find extends Results {
   [Symbol.observable ?? '@@observable'] () { return this }
 
   /** Returns a string that is equal for equal queries. */
-  toString () { return write(this.#query) }
+  toString () {
+    this.#markUsed() // A hook of React compares a new query with the running query.
+    return write(this.#query)
+  }
 }

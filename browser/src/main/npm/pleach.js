@@ -5,7 +5,7 @@ import { openOrCreate } from './creation.js'
 import { Database } from './database.js'
 import { describe, invalid, reportFailure } from './error.js'
 import { FLAG, LIST, NUMBER, TEXT, optionsOf } from './options.js'
-import { Attachment, original } from './values.js'
+import { Attachment, original, writeExactly } from './values.js'
 
 /** The number of bytes of a file that are passed to the engine in one call. */
 const PART_BYTES = 1 << 20
@@ -50,7 +50,11 @@ export class Pleach {
 
   async privateDatabase (name, options) { return new Database(this.#client, await openOrCreate(this.#client, name, options)) }
   async database (name) { return new Database(this.#client, await this.#client.call('namedDatabase', { name })) }
-  async room (secret) { return new Database(this.#client, await this.#client.call('room', { secret })) }
+
+  async room (secret) {
+    writeExactly('secret', secret) // Different secrets must not open the same room.
+    return new Database(this.#client, await this.#client.call('room', { secret }))
+  }
 
   async createDatabase (given) {
     const options = optionsOf('createDatabase', given, { closed: FLAG, owner: TEXT })

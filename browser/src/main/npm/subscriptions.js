@@ -1,6 +1,6 @@
+import { filterOf } from './conditions.js'
 import { invalid } from './error.js'
 import { NUMBER, optionsOf } from './options.js'
-import { filterOf } from './values.js'
 
 const timeoutOf = (call, options) => ({ timeoutMillis: optionsOf(call, options, { timeout: NUMBER }).timeout })
 

@@ -1,5 +1,5 @@
 import { isBeforeCollection, reportFailure } from './error.js'
-import { write } from './values.js'
+import { write, writeExactly } from './values.js'
 
 /** Returns the characters of spans, without the marks. */
 export const textOf = spans => spans.map(span => span.insert).join('')
@@ -51,6 +51,7 @@ export class Text {
 
   /** Merges like `merge`, and also returns the changes that turn the user's text into the merged text. */
   async mergeChanges (seen, text) {
+    writeExactly('text', text) // The editor would otherwise differ from the stored text.
     const merged = await this.#call('mergeText', { seen, text, mustExist: this.#hasSeenDocument })
     this.#hasSeenDocument ||= seen !== text || merged.text !== ''
     return merged
@@ -100,6 +101,7 @@ export class Text {
 
   /** Applies the edits of a Delta if a version is the latest. Returns the next version, or null if nothing was written. */
   async editAt ({ key, number }, edits) {
+    writeExactly('edits', edits) // The watch would otherwise confirm an edit that differs from the editor's edit.
     const result = await this.#call('editTextAt', { key, version: number, edits, mustExist: this.#hasSeenDocument })
     return result === null ? null : { key, number: result }
   }

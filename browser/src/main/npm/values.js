@@ -1,6 +1,6 @@
 // Converts between JavaScript values and the strings that the engine reads and writes. The format is JSON, with
 // MongoDB's Extended JSON for the types that JSON lacks.
-import { describe, invalid } from './error.js'
+import { describe, invalid, warnOnce } from './error.js'
 
 const SAFE_INTEGER_MAX = BigInt(Number.MAX_SAFE_INTEGER)
 
@@ -58,9 +58,27 @@ function isOpaque (value) {
   return Object.keys(value).length === 0 || (tag !== 'Object' && tag in globalThis)
 }
 
-function checkText (key, text) {
-  if (text.isWellFormed?.() === false) {
-    throw invalid(`'${key.toWellFormed()}' contains an unpaired surrogate, as when an emoji is cut in two: toWellFormed() repairs the string`)
+/** The operators of filters that compare correctly with infinity. */
+const COMPARISON = /^\$(eq|ne|gte?|lte?)$/
+
+/** The classes of MongoDB's package `bson` whose JSON has the same value. */
+const CONVERTIBLE_BSON = ['Decimal128', 'Double', 'Int32']
+
+/** Warns about a value that is stored with another type or another meaning than in MongoDB. */
+function warnIfChanged (key, value) {
+  if (typeof value === 'number') {
+    if (Math.abs(value) <= Number.MAX_SAFE_INTEGER || COMPARISON.test(key)) return
+    if (!Number.isFinite(value)) {
+      warnOnce('infinity', `'${key}' is ${value}, which sorts after all other values and does not count as a number, ` +
+        'except as a bound in a filter: use null or a finite number')
+    } else if (Math.abs(value) < 2 ** 63) {
+      warnOnce('bigint', `'${key}' is ${value}, which is stored as an integer and read as a bigint: pass a bigint, or convert the result with Number()`)
+    }
+  } else if (ArrayBuffer.isView(value) && value.BYTES_PER_ELEMENT > 1) {
+    warnOnce('bytes', `'${key}' is ${describe(value)}, which is read as a Uint8Array: store Array.from(value), or a Uint8Array of the buffer`)
+  } else if (typeof value?._bsontype === 'string' && !CONVERTIBLE_BSON.includes(value._bsontype)) {
+    warnOnce('bson', `'${key}' is a value of MongoDB's class ${value._bsontype}, which is stored as plain JSON: ` +
+      "to keep the type, use the classes ObjectId and Uuid of 'pleach', a bigint or a Uint8Array")
   }
 }
 
@@ -78,8 +96,7 @@ const fromBase64 = text =>
 
 function typed (key, given) {
   const value = original(given)
-  checkText(key, key)
-  if (typeof value === 'string') checkText(key, value)
+  warnIfChanged(key, value)
   if (typeof value === 'bigint') return { $numberLong: String(value) }
   // JSON would write large numbers as integers, and the engine supports only 64-bit integers.
   if (typeof value === 'number' && !(Math.abs(value) < 2 ** 63)) return { $numberDouble: String(value) }
@@ -87,6 +104,9 @@ function typed (key, given) {
     throw invalid(`'${key}' is ${describe(value)}, which cannot be stored`)
   }
   if (value === null || typeof value !== 'object') return value
+  if (key === 'boundaries' && Array.isArray(value)) { // $bucket accepts infinite boundaries, so they cause no warning.
+    return value.map(one => one === Infinity || one === -Infinity ? { $numberDouble: String(one) } : one)
+  }
   if (value instanceof Date) {
     if (Number.isNaN(value.getTime())) throw invalid(`'${key}' is an invalid date`)
     return { $date: value.toISOString() }
@@ -112,13 +132,25 @@ function typed (key, given) {
   return value
 }
 
-/** Serializes a value. Undefined fields are omitted. */
-export function write (value) {
+function stringify (value) {
   // The replacer receives a date already converted to a string, so it reads the original value from the holder.
   return JSON.stringify(value, function (key, now) {
     const own = typed(key, this[key])
     return own === this[key] ? now : own
   })
+}
+
+/** JSON.stringify escapes a surrogate only if the surrogate is unpaired. The pattern also skips escaped backslashes. */
+const repair = json => json?.replace(/\\(?:\\|ud[89a-f]..)/g, escape => escape === '\\\\' ? escape : '\ufffd')
+
+/** Serializes a value. Undefined fields are omitted, and unpaired surrogates become U+FFFD. */
+export const write = value => repair(stringify(value))
+
+/** Serializes a value like `write`, but throws if `write` would replace an unpaired surrogate. */
+export function writeExactly (name, value) {
+  const json = stringify(value)
+  if (json === repair(json)) return json
+  throw invalid(`'${name}' contains an unpaired surrogate, as when an emoji is cut in two: toWellFormed() repairs the string`)
 }
 
 const READERS = {
@@ -158,24 +190,15 @@ export function read (text) {
   return exact.includes('"$') ? JSON.parse(exact, revive) : JSON.parse(exact)
 }
 
-function pathOfUndefined (value, path) {
-  if (value === undefined) return path
-  if (value === null || typeof value !== 'object' || ArrayBuffer.isView(value) || value.toJSON) return undefined
-  const parts = value instanceof Map ? value : isOpaque(value) ? [] : Object.entries(value)
-  for (const [name, part] of parts) {
-    const found = pathOfUndefined(part, path ? `${path}.${name}` : name)
-    if (found !== undefined) return found
-  }
-}
-
-/** Validates a filter. Undefined fields are rejected, because the filter would match more documents without them. */
-export function filterOf (filter) {
-  if (filter === null || typeof filter !== 'object' || Array.isArray(filter) || filter instanceof Promise) {
-    throw invalid(`a filter must be an object, such as { _id: 'hedge' } for one document or {} for all; got ${describe(filter)}`)
-  }
-  const path = pathOfUndefined(filter, '')
-  if (path !== undefined) {
-    throw invalid(`'${path}' is undefined in a filter: omit the field to match any value, or use null to find documents without it`)
-  }
-  return filter
+/** Returns the path of each undefined field and element that `write` would omit or replace with null. */
+export function undefinedPaths (given, path = [], found = []) {
+  const restored = original(given)
+  if (ArrayBuffer.isView(restored) || restored instanceof Attachment) return found
+  const value = typeof restored?.toJSON === 'function' ? restored.toJSON() : restored
+  if (value === undefined) found.push(path)
+  if (value === null || typeof value !== 'object') return found
+  const isList = Array.isArray(value) || value instanceof Set
+  const parts = isList ? [...value].entries() : value instanceof Map ? value : isOpaque(value) ? [] : Object.entries(value)
+  for (const [name, part] of parts) undefinedPaths(part, [...path, String(name)], found)
+  return found
 }

@@ -26,7 +26,6 @@ test('objects whose contents are not in their fields are rejected', async () => 
   await assertRejected(() => todos.deleteMany(new Map([['who', undefined]])), /'who' is undefined/)
   await assertRejected(() => todos.insertOne(new FormData()), /FormData/)
   await assertRejected(() => todos.insertOne({ x: Object.assign(new Event('input'), { own: 1 }) }), /'x' is an object of Event/)
-  await assertRejected(() => todos.insertOne({ title: '🌱'.slice(1) }), /'title' contains an unpaired surrogate/)
   await assertRejected(() => pleach.putAttachment({}), /takes a file/)
   await todos.updateOne(new Todo(), { $set: { link: new URL('https://example.org/'), none: {}, bare: Object.create(null) } })
   assert.deepEqual(await todos.find().project({ _id: 0 }), [{ who: 'a', link: 'https://example.org/', none: {}, bare: {} }])

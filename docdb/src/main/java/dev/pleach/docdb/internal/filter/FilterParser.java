@@ -243,7 +243,8 @@ public final class FilterParser {
     }
     Comparison comparison = COMPARISONS.get(key);
     if (comparison != null) {
-      return Condition.compare(comparison, operand, order);
+      return InfiniteBound.parse(comparison, operand, order)
+          .orElseGet(() -> Condition.compare(comparison, operand, order));
     }
     return switch (key) {
       case "$ne" -> Condition.not(Condition.compare(Comparison.EQ, operand, order));
