@@ -204,8 +204,8 @@ public final class Database implements JsonConvertible {
    * the option {@code keepsAttachments}. In a private database, the node becomes a relay, which
    * cannot read the data; adding the relay requires admin rights.
    *
-   * @param node the address of the hosting node; if the address includes {@code /p2p/} and the peer
-   *     id, no other node can obtain the token or the database
+   * @param node the multiaddr or URL of the hosting node; if the address includes {@code /p2p/} and
+   *     the peer id, no other node can obtain the token or the database
    * @param token the access token from the operator of the hosting node
    * @return the usage and quota of the user who first registered the database with the node
    * @throws NotHostedException if the node refuses, if the node stores the documents of a private
@@ -234,7 +234,7 @@ public final class Database implements JsonConvertible {
         executor,
         waiter,
         this,
-        ServerAddress.withoutTokens(node),
+        replica.resolve(ServerAddress.withoutTokens(node)),
         token,
         Duration.ofSeconds(30));
   }
@@ -259,7 +259,8 @@ public final class Database implements JsonConvertible {
   CompletionStage<Void> stopHostingAt(
       String node, String token, UnsentChanges unsent, Waiter waiter) {
     HostRemoval removal =
-        new HostRemoval(replica, executor, waiter, this, ServerAddress.withoutTokens(node));
+        new HostRemoval(
+            replica, executor, waiter, this, replica.resolve(ServerAddress.withoutTokens(node)));
     return CompletableFuture.completedFuture(unsent == UnsentChanges.KEEP)
         .thenAccept(this::joinDroppedIf)
         .thenCompose(joined -> removal.start(token, unsent));
@@ -1017,7 +1018,8 @@ public final class Database implements JsonConvertible {
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
     executor.awaitWrite(
-        () -> collections().opener().replicate(peer, collections, Optional.empty()));
+        () ->
+            collections().opener().replicate(replica.resolve(peer), collections, Optional.empty()));
   }
 
   /**
@@ -1027,7 +1029,10 @@ public final class Database implements JsonConvertible {
    */
   public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
     executor.awaitWrite(
-        () -> collections().opener().replicate(peer, collections, Optional.of(direction)));
+        () ->
+            collections()
+                .opener()
+                .replicate(replica.resolve(peer), collections, Optional.of(direction)));
   }
 
   /**

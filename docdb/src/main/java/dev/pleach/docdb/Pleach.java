@@ -673,7 +673,8 @@ public final class Pleach implements AutoCloseable {
     String self = "/p2p/" + replica.peerId();
     for (PeerAddress peer : peers) {
       if (replica.canDial(peer) && !peer.text().endsWith(self)) {
-        executor.await(() -> replica.syncStates().addReplicator(peer, common, true));
+        executor.await(
+            () -> replica.syncStates().addReplicator(replica.resolve(peer), common, true));
       }
     }
   }

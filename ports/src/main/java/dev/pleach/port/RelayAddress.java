@@ -29,7 +29,7 @@ public record RelayAddress(PeerAddress address, Optional<String> token) {
         || text.contains(CIRCUIT)
         || !ADDRESS.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "the address of a relay has the form /dns/NAME/tcp/PORT/p2p/ID:"
+          "the address of a relay has the form /dns/NAME/tcp/PORT/p2p/ID or wss://NAME/p2p/ID:"
               + " copy the address that 'pleach start --server' prints");
     }
     PeerId unused = peerOf(address);
@@ -38,14 +38,15 @@ public record RelayAddress(PeerAddress address, Optional<String> token) {
 
   /**
    * Parses {@code ADDRESS} or {@code ADDRESS/relay-token/TOKEN}. The suffixes {@code /p2p-circuit}
-   * and {@code /host-token/TOKEN} are ignored.
+   * and {@code /host-token/TOKEN} are ignored. The address is a multiaddr or a URL, and ends with
+   * {@code /p2p/ID}.
    *
    * @throws IllegalArgumentException if the string has another form; the message contains no token
    */
   public static RelayAddress parse(String text) {
     String[] parts = text.strip().split(HOST_TOKEN, 2)[0].split(RELAY_TOKEN, 2);
     return new RelayAddress(
-        new PeerAddress(parts[0].replaceFirst(CIRCUIT + "$", "")),
+        new PeerAddress(new PeerUrl(parts[0].replaceFirst(CIRCUIT + "$", "")).toMultiaddrIfValid()),
         parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
   }
 

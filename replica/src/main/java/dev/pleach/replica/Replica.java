@@ -20,6 +20,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.PeerUrl;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
@@ -938,7 +939,23 @@ public final class Replica implements AutoCloseable {
 
   /** Returns true if one of the transports can dial addresses of this form. */
   public boolean canDial(PeerAddress address) {
-    return engine.replicators().transportFor(address).isPresent();
+    return engine.replicators().transportFor(resolve(address)).isPresent();
+  }
+
+  /**
+   * Converts a URL to the multiaddr that is dialled and stored. Returns any other address
+   * unchanged, and also a URL that a custom transport dials.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public PeerAddress resolve(PeerAddress address) {
+    String converted = new PeerUrl(address.text()).toMultiaddrIfValid();
+    return converted.equals(address.text())
+            || converted.length() > PeerAddress.CHARS_MAX
+            || engine.replicators().transportFor(address).isPresent()
+        ? address
+        : new PeerAddress(converted);
   }
 
   /**
@@ -946,10 +963,11 @@ public final class Replica implements AutoCloseable {
    * have just closed a connection that already existed.
    */
   public CompletionStage<PeerId> connect(PeerAddress address) {
+    PeerAddress resolved = resolve(address);
     return engine
         .replicators()
-        .transportFor(address)
-        .map(transport -> transport.dial(address).thenApply(peer -> recordDial(peer, address)))
+        .transportFor(resolved)
+        .map(transport -> transport.dial(resolved).thenApply(peer -> recordDial(peer, resolved)))
         .orElseGet(
             () ->
                 FutureBackports.failedFuture(
@@ -988,7 +1006,8 @@ public final class Replica implements AutoCloseable {
    * sides have joined.
    */
   public CompletionStage<Void> addReplicator(PeerAddress address) {
-    return run(() -> engine.replicatorEditor().add(address, Selection.ALL, Optional.empty()));
+    return run(
+        () -> engine.replicatorEditor().add(resolve(address), Selection.ALL, Optional.empty()));
   }
 
   /**
@@ -1001,7 +1020,9 @@ public final class Replica implements AutoCloseable {
    * sides are in sync when the receiver has everything that the sender has.
    */
   public CompletionStage<Void> addReplicator(PeerAddress address, Direction direction) {
-    return run(() -> engine.replicatorEditor().add(address, Selection.ALL, Optional.of(direction)));
+    return run(
+        () ->
+            engine.replicatorEditor().add(resolve(address), Selection.ALL, Optional.of(direction)));
   }
 
   /**
@@ -1033,7 +1054,7 @@ public final class Replica implements AutoCloseable {
       return FutureBackports.failedFuture(
           new IllegalArgumentException("a replicator for '" + address + "' needs a scope"));
     }
-    return run(() -> engine.replicatorEditor().add(address, selection, direction));
+    return run(() -> engine.replicatorEditor().add(resolve(address), selection, direction));
   }
 
   /**
@@ -1041,12 +1062,12 @@ public final class Replica implements AutoCloseable {
    * it dials this replica. Completes with false if there is no such replicator.
    */
   public CompletionStage<Boolean> pauseReplicator(PeerAddress address) {
-    return executor.call(() -> engine.replicatorEditor().pause(address, true));
+    return executor.call(() -> engine.replicatorEditor().pause(resolve(address), true));
   }
 
   /** Resumes a paused replicator. Completes with false if there is no such replicator. */
   public CompletionStage<Boolean> resumeReplicator(PeerAddress address) {
-    return executor.call(() -> engine.replicatorEditor().pause(address, false));
+    return executor.call(() -> engine.replicatorEditor().pause(resolve(address), false));
   }
 
   /**
@@ -1054,7 +1075,7 @@ public final class Replica implements AutoCloseable {
    * replicator.
    */
   public CompletionStage<Boolean> removeReplicator(PeerAddress address) {
-    return executor.call(() -> engine.replicatorEditor().remove(address));
+    return executor.call(() -> engine.replicatorEditor().remove(resolve(address)));
   }
 
   /**
@@ -1062,7 +1083,7 @@ public final class Replica implements AutoCloseable {
    * persisted.
    */
   public CompletionStage<Void> stayConnected(PeerAddress address) {
-    return run(() -> engine.replicators().addAndDial(address));
+    return run(() -> engine.replicators().addAndDial(resolve(address)));
   }
 
   /**
@@ -1071,7 +1092,8 @@ public final class Replica implements AutoCloseable {
    */
   public ReplicationPool replicate(Topic topic, PoolOptions options) {
     warnIfDiscoveryIsUnsupported("a replication pool");
-    return startPool(topic, engine.network().pools().create(topic, options));
+    PoolOptions resolved = options.withFixed(options.fixed().stream().map(this::resolve).toList());
+    return startPool(topic, engine.network().pools().create(topic, resolved));
   }
 
   /**

@@ -29,6 +29,8 @@ class AnnounceTest {
     "HTTPS://Node.Example/, /dns/node.example/tcp/443/wss",
     "ws://node.example, /dns/node.example/tcp/80/ws",
     "wss://node.example:8443/a/b, /dns/node.example/tcp/8443/wss/http-path/a%2Fb",
+    "wss://node.example/my%20app/, /dns/node.example/tcp/443/wss/http-path/my%20app%2F",
+    "wss://node.example/p2p/app, /dns/node.example/tcp/443/wss/http-path/p2p%2Fapp",
     "tcp://203.0.113.7:4001, /ip4/203.0.113.7/tcp/4001",
     "tcp://[2001:db8::1]:4001, /ip6/2001:db8::1/tcp/4001",
     "/dns4/node.example/tcp/443/tls/ws, /dns4/node.example/tcp/443/tls/ws"

@@ -8,6 +8,7 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PurgeWarning;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.internal.network.ServerAddress;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.PeerStatus;
@@ -224,18 +225,18 @@ final class SyncCalls {
   }
 
   private PeerAddress dialable(Arguments in) {
-    PeerAddress address = new PeerAddress(in.string("address"));
+    PeerAddress address = ServerAddress.withoutTokens(in.string("address"));
     if (!pleach.replica().canDial(address)) {
       throw new IllegalArgumentException(
           "a web page can connect only to peers that listen for WebSockets, such as"
-              + " /dns4/example.org/tcp/443/wss; got "
+              + " wss://example.org or /dns4/example.org/tcp/443/wss; got "
               + address);
     }
     return address;
   }
 
   private Value removePeer(Arguments in) {
-    PeerAddress address = new PeerAddress(in.string("address"));
+    PeerAddress address = ServerAddress.withoutTokens(in.string("address"));
     return Value.of(pleach.replica().removeReplicator(address).toCompletableFuture().join());
   }
 

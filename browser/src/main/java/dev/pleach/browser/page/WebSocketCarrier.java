@@ -50,7 +50,11 @@ final class WebSocketCarrier implements Carrier {
       Consumer<String> failed) {
     String host = target.host().indexOf(':') < 0 ? target.host() : "[" + target.host() + "]";
     String url =
-        (webSocket.secure() ? "wss://" : "ws://") + host + ":" + target.port() + webSocket.path();
+        (webSocket.secure() ? "wss://" : "ws://")
+            + host
+            + ":"
+            + target.port()
+            + webSocket.encodedPath();
     InetSocketAddress remote = new InetSocketAddress(target.host(), target.port());
     var unused = new WebSocketCarrier(network.connect(url), remote, connected, failed);
   }

@@ -189,7 +189,8 @@ public final class NodeRuntime implements AutoCloseable {
           "'"
               + peer
               + "' is not an address that this node can dial: use an address such as"
-              + " /ip4/192.168.1.2/tcp/4001, or RELAY/p2p-circuit/p2p/PEER through a relay");
+              + " /ip4/192.168.1.2/tcp/4001 or wss://node.example.org, or"
+              + " RELAY/p2p-circuit/p2p/PEER through a relay");
     }
     return peer;
   }

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.address;
 
+import dev.pleach.port.PeerUrl;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -37,7 +38,12 @@ public record TcpTarget(String host, Family family, int port, Optional<WebSocket
    * @param server the name that the server's certificate must contain
    * @param path the unescaped path, which begins with a slash
    */
-  public record WebSocket(boolean secure, String server, String path) {}
+  public record WebSocket(boolean secure, String server, String path) {
+    /** Returns the path in the form of a URL, so that Java and web pages send the same request. */
+    public String encodedPath() {
+      return PeerUrl.percentEncode(path, "/-._~!$&'()*+,;=:@");
+    }
+  }
 
   /** Returns whether the host is an IP literal. */
   public boolean isLiteral() {

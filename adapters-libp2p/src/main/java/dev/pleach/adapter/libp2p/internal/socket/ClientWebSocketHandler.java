@@ -14,7 +14,6 @@ import io.netty.handler.codec.http.websocketx.WebSocketClientHandshaker13;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.net.URI;
-import java.net.URISyntaxException;
 
 /** Performs the client side of the WebSocket handshake. */
 final class ClientWebSocketHandler extends WebSocketByteHandler {
@@ -31,19 +30,20 @@ final class ClientWebSocketHandler extends WebSocketByteHandler {
             .set(HttpHeaderNames.ORIGIN, (webSocket.secure() ? "https://" : "http://") + authority);
     this.handshaker =
         new WebSocketClientHandshaker13(
-            request(webSocket.path()), WebSocketVersion.V13, "", false, headers, FRAME_BYTES_MAX);
+            request(webSocket.encodedPath()),
+            WebSocketVersion.V13,
+            "",
+            false,
+            headers,
+            FRAME_BYTES_MAX);
   }
 
   /**
    * Builds the request URI with a placeholder host. The real host is in the headers, because {@link
    * URI} does not accept host names with an underscore.
    */
-  private static URI request(String path) {
-    try {
-      return new URI("ws", "localhost", path, null);
-    } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("the path " + path + " does not fit into a URL", e);
-    }
+  private static URI request(String encodedPath) {
+    return URI.create("ws://localhost" + encodedPath);
   }
 
   @Override

@@ -268,7 +268,7 @@ public final class ClientCommand extends CommandGroup {
     }
 
     @Command(name = "connect", description = "Connects to a peer once.")
-    void connect(@Parameters(paramLabel = "MULTIADDR") String address) {
+    void connect(@Parameters(paramLabel = "ADDRESS") String address) {
       call("p2p/connect", "address", address);
     }
 
@@ -328,7 +328,7 @@ public final class ClientCommand extends CommandGroup {
           "Nothing else is exchanged with that peer."
         })
     void add(
-        @Parameters(paramLabel = "MULTIADDR") String address,
+        @Parameters(paramLabel = "ADDRESS") String address,
         @Option(
                 names = "--collection",
                 paramLabel = "COLLECTION",
@@ -362,12 +362,12 @@ public final class ClientCommand extends CommandGroup {
         description =
             "Pauses syncing with the peer until 'resume' is run. The pause persists across"
                 + " restarts.")
-    void pause(@Parameters(paramLabel = "MULTIADDR") String address) {
+    void pause(@Parameters(paramLabel = "ADDRESS") String address) {
       call("p2p/replicator/pause", "address", address);
     }
 
     @Command(name = "resume", description = "Resumes syncing with the peer.")
-    void resume(@Parameters(paramLabel = "MULTIADDR") String address) {
+    void resume(@Parameters(paramLabel = "ADDRESS") String address) {
       call("p2p/replicator/resume", "address", address);
     }
 
@@ -377,7 +377,7 @@ public final class ClientCommand extends CommandGroup {
     }
 
     @Command(name = "remove", description = "Stops syncing with the peer, and disconnects.")
-    void remove(@Parameters(paramLabel = "MULTIADDR") String address) {
+    void remove(@Parameters(paramLabel = "ADDRESS") String address) {
       call("p2p/replicator/remove", "address", address);
     }
   }

@@ -174,7 +174,7 @@ final class DatabaseCommands extends CommandGroup {
             + " hosting node becomes a relay."
       })
   void host(
-      @Parameters(paramLabel = "MULTIADDR", description = "The address of the hosting node.")
+      @Parameters(paramLabel = "ADDRESS", description = "The multiaddr or URL of the hosting node.")
           String address,
       @Parameters(
               paramLabel = "TOKEN",
@@ -460,7 +460,7 @@ final class DatabaseCommands extends CommandGroup {
       name = "unhost",
       description = "Asks a hosting node to delete its copy of this database.")
   void unhost(
-      @Parameters(paramLabel = "MULTIADDR", description = "The address of the hosting node.")
+      @Parameters(paramLabel = "ADDRESS", description = "The multiaddr or URL of the hosting node.")
           String address,
       @Parameters(paramLabel = "TOKEN", description = "The token that 'database host' used.")
           String token,

@@ -75,7 +75,7 @@ public final class PeerOptions {
 
   @Option(
       names = "--peer",
-      paramLabel = "MULTIADDR",
+      paramLabel = "ADDRESS",
       arity = "1..*",
       description =
           "Peers to stay connected to while the node runs. An address that ends with"
