@@ -83,6 +83,8 @@ export class Client {
     this.#monitor?.onMessage(data)
     if (data.cleared) {
       if (data.cleared === this.#storeId) this.close(clearedError())
+    } else if (data.failedEngine) {
+      this.close(errorOf(data.failedEngine))
     } else if (data.engine && data.call === undefined) {
       this.#switchEngine(data)
     } else if (data.to === this.#self) {

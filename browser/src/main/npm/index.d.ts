@@ -11,6 +11,12 @@ export class PleachError extends Error {
    *   role), or its role does not allow the call
    * - `WrongKey`: the `encryptionKey` of `open` is wrong or missing, or the data is not encrypted
    * - `BulkWrite`: some of several writes failed; the other writes remain in effect
+   * - `TransactionConflict`: the reads of a transaction changed in each of 100 attempts; nothing was written
+   * - `QueryMemory`: a sort or an aggregation needs more memory than its limit
+   * - `InvalidArchive`: the file is not a backup, or is damaged
+   * - `PurgeIncomplete`: the history of some documents was not purged; the message gives the reason
+   * - `Transport`: the peer at an address cannot be reached; check the address and the network
+   * - `NotHosted`: the node of `hostAt` or `stopHostingAt` refuses the request, or does not answer
    * - `Unavailable`: no connected peer sends the bytes of an attachment
    * - `Timeout`: other peers did not respond in time; an update or delete of a document outside the subscriptions
    *   has then changed nothing, and can be repeated
@@ -23,7 +29,11 @@ export class PleachError extends Error {
    *   retries by itself
    * - `Unresponsive`: the browser has suspended the tab that runs the engine, which has been silent for 15 seconds;
    *   switch to that tab once or close that tab, and then check whether a failed write was made
+   * - `EngineFailed`: a stack overflow or an internal fault has stopped the engine of all tabs; call `close` and `open`,
+   *   and check whether the last writes were made
+   * - `InUse`: in Node, a process already has the folder open
    * - `Store`: the browser cannot store more data, or refuses to
+   * - `CorruptData`: stored data is damaged
    * - `Unsupported`: the page is served without https, or the browser is too old or gives the page no files, as in
    *   a private window of Firefox; use a normal window, or `open({ memory: true })`. A call also fails in this way if
    *   another tab runs an earlier version of Pleach without the call; reload that tab
@@ -31,7 +41,8 @@ export class PleachError extends Error {
    */
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' | 'WrongKey' |
     'UnknownCollection' | 'UnknownDatabase' | 'NotAMember' | 'NotAllowed' | 'BulkWrite' | 'Unavailable' | 'Timeout' |
-    'Closed' | 'Cleared' | 'LoadFailed' | 'Unresponsive' |
+    'Closed' | 'Cleared' | 'LoadFailed' | 'Unresponsive' | 'EngineFailed' | 'Transport' | 'NotHosted' |
+    'QueryMemory' | 'InvalidArchive' | 'PurgeIncomplete' | 'CorruptData' |
     'Interrupted' | 'TransactionConflict' | 'InUse' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
 }
 
@@ -128,7 +139,10 @@ type FieldsOf<T, Kind, Value> = { [F in keyof T as NonNullable<T[F]> extends Kin
 type Lists<T, More = never> =
   { [F in keyof T as NonNullable<T[F]> extends readonly any[] ? F : never]?: Element<NonNullable<T[F]>> | More } & { [path: Path]: any }
 
-/** The changes to a document, as in MongoDB. docs/explanation/conflicts.md describes how concurrent changes are merged. */
+/**
+ * The changes to a document, as in MongoDB. docs/explanation/conflicts.md describes how concurrent changes are merged.
+ * `undefined` is rejected in a condition, such as that of `$pull`. Any other undefined operand is ignored with a warning.
+ */
 export interface Update<T = any> {
   $set?: Fields<T>
   $setOnInsert?: Fields<T>
@@ -171,6 +185,8 @@ export interface UpdateOptions {
   upsert?: boolean
   /** Selects the list elements that `$[name]` refers to in the paths of the update. */
   arrayFilters?: object[]
+  /** Turns off the warning for undefined operands, as in `{ $set: { ...patch } }`. Conditions still reject `undefined`. */
+  ignoreUndefined?: boolean
 }
 
 export interface FindOneAndOptions extends UpdateOptions {
@@ -211,7 +227,7 @@ export interface Results<T = any> extends Pick<Promise<T[]>, 'then' | 'catch' | 
 export type Change<T> = { type: 'restarted' } |
   { type: 'added' | 'changed' | 'removed', _id: WithId<T>['_id'], before: WithId<T> | null, after: WithId<T> | null, isLocal: boolean }
 
-/** A query, which runs when it is awaited. Each method that refines the query returns a new query. */
+/** A query, which runs when it is awaited. Each method that refines the query returns a new query, so use its result. */
 export interface Find<T = any> extends Results<T> {
   sort (order: Order, direction?: Direction): Find<T>
   skip (count: number): Find<T>
@@ -595,7 +611,10 @@ export interface Database {
 
   /**
    * Commits the writes of a function atomically, and returns its result. The function runs again if a result that it
-   * has read changes before the commit. If the function throws, nothing is written.
+   * has read changes before the commit. If the function throws, the writes through `tx` are discarded.
+   *
+   * Only the collections from `tx.collection` belong to the transaction. A write through any other collection takes
+   * effect at once, is not rolled back, and is repeated at each attempt.
    */
   transaction<R> (work: (tx: Transaction) => R | Promise<R>): Promise<R>
   /** Starts recording the writes to some collections, by default all. The default depth is 100 steps. */
@@ -847,7 +866,10 @@ export interface Pleach {
    * A recovery link is not stored: join again if this page closes before the device has reached a member or a host.
    */
   join (invite: string, options?: { device?: string, collections?: string[] }): Promise<Database>
-  /** Keeps the peer at an address, such as `wss://example.org` or `/dns4/example.org/tcp/443/wss`, up to date from now on. */
+  /**
+   * Keeps the peer at an address up to date from now on. The address is a URL with any path, such as
+   * `wss://example.org/pleach`, or a multiaddr, such as `/dns4/example.org/tcp/443/wss`.
+   */
   addPeer (address: string): Promise<void>
   removePeer (address: string): Promise<boolean>
   /**

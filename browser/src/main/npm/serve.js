@@ -43,11 +43,13 @@ export async function serve ({ channel, name, code, openFiles, signals, connecti
   const sendEvent = (observation, result) => {
     output.send({ to: observation.slice(0, observation.indexOf(' ')), observation, result })
   }
+  // Another engine would receive the same calls, and might fail again, so the clients close instead.
+  const onFailed = ({ kind, message }) => output.send({ failedEngine: { kind, message } })
   try {
     let server
     const opened = options.memory ? memoryFiles(FILES) : await openFiles()
     const files = onStopped ? watchHandles(opened, () => server?.stop()) : opened
-    const java = await openEngine(code, files, signals, connections, sendEvent, options)
+    const java = await openEngine(code, files, signals, connections, sendEvent, { ...options, onFailed })
     server = new Server({ channel, output, java, files, awaitEnd, onStopped, keyId: options.keyId })
     await server.start()
     return java

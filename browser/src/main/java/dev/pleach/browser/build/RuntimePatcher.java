@@ -27,12 +27,17 @@ final class RuntimePatcher {
       }
       """;
 
+  /**
+   * Every export and every callback of Java is called through this code. engine.js sets {@code
+   * imports.guard} to detect stack overflows and traps, which Java code cannot catch.
+   */
   private static final String CALLS_TO_JAVA =
       """
         function defineFunction(fn, vararg) {
+          const invoke = args => vararg ? fn(...args.splice(0, fn.length - 1), args) : fn(...args);
           return (...args) => {
             try {
-              return vararg ? fn(...args.splice(0, fn.length - 1), args) : fn(...args);
+              return imports.guard ? imports.guard(invoke, args) : invoke(args);
             } catch (e) {
               rethrowJavaAsJs(e);
             }

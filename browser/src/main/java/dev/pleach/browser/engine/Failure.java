@@ -29,7 +29,9 @@ record Failure(String kind, String message) {
   /** Replaces the names of Java and of the command line with the names of the npm package. */
   private static String message(Throwable cause) {
     return String.valueOf(cause.getMessage())
-        .replace("UnsentChanges.DISCARD (--discard-unsent)", "{ discardUnsent: true }");
+        .replace("UnsentChanges.DISCARD (--discard-unsent)", "{ discardUnsent: true }")
+        .replace("Members.joinFailure, or the status of a node", "database.joinFailure()")
+        .replace("Members.joinFailure", "database.joinFailure()");
   }
 
   private static String kind(Throwable cause) {

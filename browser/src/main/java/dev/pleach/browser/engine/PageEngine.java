@@ -2,6 +2,7 @@ package dev.pleach.browser.engine;
 
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Json;
+import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
@@ -18,6 +19,7 @@ public final class PageEngine implements AutoCloseable {
   private final Pleach pleach;
   private final Map<String, CallHandler> calls = new HashMap<>();
   private final Map<String, CallHandler.Async> asyncCalls = new HashMap<>();
+  private final DatabaseCalls databases;
   private final CollectionOpener collectionOpener;
   private final ErasingCalls erasing;
   private final CallDeduplicator deduplicator;
@@ -48,7 +50,7 @@ public final class PageEngine implements AutoCloseable {
     ObservationRegistry observations = new ObservationRegistry(executor, events);
     InviteLinks links = new InviteLinks(pleach, options.transports());
     PendingRecoveries recoveries = new PendingRecoveries(pleach.replica(), observations);
-    DatabaseCalls databases = new DatabaseCalls(pleach, links, recoveries);
+    databases = new DatabaseCalls(pleach, links, recoveries);
     erasing = new ErasingCalls(pleach, options.store(), executor, databases::collection);
     DocumentCalls documents = new DocumentCalls(databases::collection);
     AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
@@ -101,7 +103,8 @@ public final class PageEngine implements AutoCloseable {
       }
       boolean isAsync = asyncCalls.containsKey(name);
       Runnable work = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
-      Runnable call = () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, e)));
+      Runnable call =
+          () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, in, e)));
       collectionOpener.run(name, in, call);
     } catch (RuntimeException | Error e) {
       fail(answer, e);
@@ -127,7 +130,7 @@ public final class PageEngine implements AutoCloseable {
     } catch (CallLeases.MissingLeaseException e) {
       throw e; // The queue repeats the call.
     } catch (RuntimeException | Error e) {
-      fail(answer, e);
+      fail(answer, in, e);
     }
   }
 
@@ -139,6 +142,17 @@ public final class PageEngine implements AutoCloseable {
   private CallHandler handlerFor(String name) {
     return Optional.ofNullable(calls.get(name))
         .orElseThrow(() -> new IllegalArgumentException("there is no call '" + name + "'"));
+  }
+
+  /** Reports a failure. If the device is not a member, the message begins with the reason. */
+  private void fail(ResultCallback answer, Arguments in, Throwable thrown) {
+    Optional<String> reason =
+        thrown instanceof NotAMemberException ? databases.joinFailure(in) : Optional.empty();
+    if (reason.isPresent()) {
+      answer.accept("", "NotAMember", reason.get() + "; this device cannot read the database");
+    } else {
+      fail(answer, thrown);
+    }
   }
 
   private static void fail(ResultCallback answer, Throwable thrown) {

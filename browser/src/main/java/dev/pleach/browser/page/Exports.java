@@ -113,6 +113,12 @@ public final class Exports {
     EventLoop.stopTimers();
   }
 
+  /** Cancels the timers of a peer that has failed, and that therefore cannot be closed. */
+  @JSExport
+  public static void stopTimers() {
+    EventLoop.stopTimers();
+  }
+
   /**
    * Returns the result of {@link RandomDocuments#generate}. A test compares the result with that of
    * a JVM. The published module does not have this export.

@@ -41,6 +41,18 @@ class PackageUnderNodeTest {
 
   @Test
   @Timeout(300)
+  void operandTests_underNode_pass() throws Exception {
+    assertScriptPasses("operands.mjs");
+  }
+
+  @Test
+  @Timeout(300)
+  void failureTests_underNode_pass() throws Exception {
+    assertScriptPasses("failures.mjs");
+  }
+
+  @Test
+  @Timeout(300)
   void webRtcTests_underNode_pass() throws Exception {
     assertScriptPasses("webrtc.mjs");
   }
