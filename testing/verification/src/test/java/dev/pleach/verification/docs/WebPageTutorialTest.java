@@ -2,6 +2,7 @@ package dev.pleach.verification.docs;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.build.browser.BrowserTab;
@@ -9,11 +10,20 @@ import dev.pleach.build.browser.Chromium;
 import dev.pleach.build.manual.CodeBlocks;
 import dev.pleach.build.manual.Shell;
 import dev.pleach.build.manual.ShellJob;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Update;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -33,19 +43,26 @@ class WebPageTutorialTest {
   private static final String TITLES =
       "[...document.querySelectorAll('li')].map(item => item.textContent).sort().join()";
 
+  private static final String STATUS = "document.querySelector('output')?.textContent";
+  private static final String NOTES = "document.querySelector('textarea').value";
+
   private static final String TYPE_A_NOTE =
       "document.querySelector('textarea').focus(); document.execCommand('insertText', false, 'typed')";
 
   @TempDir private Path folder;
 
-  @Test
-  void tutorial_todosAddedOnlineAndOffline_appearInBothPages() throws Exception {
+  @BeforeEach
+  void linkPackages() throws IOException {
     Path browser = Repository.root().resolve("browser");
     assumeTrue(Files.exists(browser.resolve("target/npm/pleach.wasm")), "the page is not built");
     Path modules = browser.resolve("src/test/js/node_modules");
     assumeTrue(Files.exists(modules), "create-vite is missing: run .ci/interop-setup");
     Files.createSymbolicLink(folder.resolve("browser"), browser);
     Files.createSymbolicLink(folder.resolve("node_modules"), modules);
+  }
+
+  @Test
+  void tutorial_todosAddedOnlineAndOffline_appearInBothPages() throws Exception {
     List<String> nodeCommands = CodeBlocks.read(PAGE, "Start a node");
     String start = nodeCommands.get(0).replace("127.0.0.1:8001", "127.0.0.1:0");
     try (Shell shell = new Shell(folder);
@@ -73,10 +90,39 @@ class WebPageTutorialTest {
 
       addEditor();
       for (BrowserTab tab : List.of(ann, bob)) {
-        tab.awaitValue("document.querySelector('output')?.textContent", "All saved");
+        tab.awaitValue(STATUS, "All saved");
       }
       ann.run(TYPE_A_NOTE);
-      bob.await("document.querySelector('textarea').value", "typed");
+      bob.await(NOTES, "typed");
+    }
+  }
+
+  @Test
+  void tutorial_firstVisitToJavaApplication_bindsListTextAndStatus() throws Exception {
+    try (Pleach application =
+            Pleach.open(
+                folder.resolve("application"),
+                options -> options.listen("/ip4/127.0.0.1/tcp/0/ws"));
+        Shell shell = new Shell(folder);
+        Chromium browser = Chromium.start(Files.createDirectory(folder.resolve("first")))) {
+      Database database = application.privateDatabase("garden");
+      Collection todos = database.createCollection("todos");
+      todos.insertOne(Document.of("_id", "hedge", "title", "from Java"));
+      createPage(shell, database.members().inviteOwnDevice(Optional.of(Duration.ofDays(7))).link());
+      addEditor();
+      String url = shell.start("cd list && npm run dev").awaitMatch("(http://localhost:\\d+/)");
+      BrowserTab page = open(browser, url);
+
+      page.await(TITLES, "from Java");
+      page.await(STATUS, "All saved");
+      todos.updateOne(Filter.eq("_id", "hedge"), Update.set("notes", "cut"));
+      page.await(NOTES, "cut");
+      add(page, "from the page");
+      await().until(() -> todos.countDocuments(Filter.eq("title", "from the page")) == 1);
+
+      BrowserTab laterVisit = open(browser, url);
+      laterVisit.await(TITLES, "from Java,from the page");
+      laterVisit.await(NOTES, "cut");
     }
   }
 
