@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.KeyStore;
@@ -26,6 +27,7 @@ public interface Starter {
    *
    * @throws UnsupportedOperationException if this starter cannot encrypt, which is the default
    */
+  @CheckReturnValue
   default Starter withPassword(byte[] password) {
     throw new UnsupportedOperationException(
         getClass().getName() + " cannot encrypt a folder: use the artifact dev.pleach:pleach");

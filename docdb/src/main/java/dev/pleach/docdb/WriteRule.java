@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import java.util.Optional;
@@ -49,6 +50,7 @@ public interface WriteRule {
    *
    * @param version a number that is higher than the versions of all earlier rules
    */
+  @CheckReturnValue
   default WriteRule withVersion(int version) {
     WriteRule rule = this;
     return new WriteRule() {

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Expression;
+import dev.pleach.docdb.UndoManager;
 import dev.pleach.verification.Repository;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -62,6 +63,7 @@ class IgnoredResultsTest {
                 // These types are mutable, or their results are only ever arguments.
                 .filter(type -> !type.getSimpleName().equals("Builder"))
                 .filter(type -> !type.isEquivalentTo(Database.class))
+                .filter(type -> !type.isEquivalentTo(UndoManager.class))
                 .filter(type -> !type.isAssignableTo(Expression.class))
                 .flatMap(type -> type.getMethods().stream())
                 .filter(method -> method.getRawReturnType().equals(method.getOwner()))

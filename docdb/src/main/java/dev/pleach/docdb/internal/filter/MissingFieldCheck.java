@@ -1,12 +1,11 @@
-package dev.pleach.docdb.internal.mapping;
+package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Mapping;
-import dev.pleach.docdb.internal.filter.Condition;
-import dev.pleach.docdb.internal.filter.ObservedCondition;
+import dev.pleach.docdb.internal.mapping.FilterFieldWarnings;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;

@@ -1,4 +1,4 @@
-package dev.pleach.docdb.internal.mapping;
+package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.dag.Value;
 import java.util.LinkedHashSet;
