@@ -29,9 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @Tag("extended")
 class MongoInteropTest {
-  private static final String SKIP_MESSAGE =
-      "MongoDB is not installed. Set PLEACH_MONGOD, or run .ci/interop-setup with micromamba.";
-
   private static MongoServer server;
 
   @BeforeAll
@@ -40,13 +37,13 @@ class MongoInteropTest {
     if (executable.isPresent()) {
       server = MongoServer.start(executable.get(), folder);
     } else {
-      System.out.println(SKIP_MESSAGE);
+      System.out.println(MongoServer.SKIP_MESSAGE);
     }
   }
 
   @BeforeEach
   void requireServer() {
-    assumeTrue(server != null, SKIP_MESSAGE);
+    assumeTrue(server != null, MongoServer.SKIP_MESSAGE);
   }
 
   @AfterAll

@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /** Runs a MongoDB server as a child process that listens only on the loopback interface. */
 record MongoServer(Process process, MongoClient client) implements AutoCloseable {
+  static final String SKIP_MESSAGE =
+      "MongoDB is not installed. Set PLEACH_MONGOD, or run .ci/interop-setup with micromamba.";
+
   private static final String HOST = "127.0.0.1";
 
   /** Searches the variable {@code PLEACH_MONGOD}, {@code target/interop} and the {@code PATH}. */
@@ -60,7 +63,8 @@ record MongoServer(Process process, MongoClient client) implements AutoCloseable
       if (!process.isAlive()) {
         throw new IOException("MongoDB did not start:\n" + Files.readString(log));
       }
-      return new MongoServer(process, MongoClients.create("mongodb://" + HOST + ":" + port));
+      String uri = "mongodb://" + HOST + ":" + port + "/?uuidRepresentation=standard";
+      return new MongoServer(process, MongoClients.create(uri));
     } catch (IOException | RuntimeException e) {
       process.destroyForcibly();
       throw e;
