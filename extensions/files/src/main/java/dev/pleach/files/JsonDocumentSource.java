@@ -288,6 +288,9 @@ final class JsonDocumentSource implements DocumentSource {
    * so the line number is omitted for a single-line document.
    */
   private static String rejectionReason(String text, InvalidJsonException e) {
+    if (text.length() > CHARS_MAX) { // The text is truncated, so a syntax error would mislead.
+      return "the document has more than " + CHARS_MAX + " characters";
+    }
     Optional<String> fault = JsonFault.of(text);
     if (fault.isPresent()) {
       return "it is not JSON"

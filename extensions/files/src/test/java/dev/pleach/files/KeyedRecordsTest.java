@@ -112,6 +112,17 @@ class KeyedRecordsTest {
   }
 
   @Test
+  void cutEmoji_inAnyLayout_isStoredAsTheReplacementCharacter() {
+    Document expected = Document.of("_id", "a", "t", "Party \ufffd");
+
+    assertThat(read("{'a': {'t': 'Party \\ud83c'}}", "*").documents()).containsExactly(expected);
+    for (String layout : List.of("%s", "[%s]", "{'data': [%s]}")) {
+      String json = layout.formatted("{'_id': 'a', 't': 'Party \\ud83c'}");
+      assertThat(read(json, "").documents()).as(json).containsExactly(expected);
+    }
+  }
+
+  @Test
   @Tag("long")
   void wildcard_objectAboveTheLimitOfADocument_yieldsAllRecords() {
     String record = "{'text': '" + "x".repeat(Json.CHARS_MAX / 100) + "'}";
@@ -121,6 +132,10 @@ class KeyedRecordsTest {
             .collect(Collectors.joining(",", "{'users': {", "}}"));
 
     assertThat(read(json, "users.*").documents()).hasSize(101);
+    ParsedFile withoutPath = read(json, "");
+    assertThat(withoutPath.allNotes()).contains(OptionNames.array("users.*"));
+    assertThat(withoutPath.refused())
+        .containsExactly("1: the document has more than " + Json.CHARS_MAX + " characters");
   }
 
   @ParameterizedTest
