@@ -38,11 +38,14 @@ test('the error after a used invite begins with that cause', async t => {
   const link = await database.invite({ role: 'write' })
   await (await bob.join(link)).awaitCollection('todos')
   await network.awaitInSync()
+  await network.disconnect(eve)
   const refused = await eve.join(link)
-  while (!/has used th(e|is) invite/.test(await refused.joinFailure())) await new Promise(resolve => setImmediate(resolve))
+  await assert.rejects(async () => refused.collection('todos').find(), { kind: 'NotAMember', message: /\(database.joinFailure\(\)\)/ })
+  await network.reconnect(eve)
+  while (!/used/.test(await refused.joinFailure())) await new Promise(resolve => setImmediate(resolve))
   const todos = refused.collection('todos')
   for (const call of [() => todos.find(), () => todos.insertOne({})]) {
-    await assert.rejects(async () => call(), { kind: 'NotAMember', message: /^another device has used th(e|is) invite(?!.*Members)/ })
+    await assert.rejects(async () => call(), { kind: 'NotAMember', message: /^The invite was already used(?!.*Members)/ })
   }
 })
 

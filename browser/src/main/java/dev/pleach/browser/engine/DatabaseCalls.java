@@ -14,7 +14,6 @@ import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Subscription;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -92,15 +91,6 @@ final class DatabaseCalls {
     return database.collectionNames().contains(name)
         ? database.collectionAsync(name)
         : database.createCollectionAsync(name);
-  }
-
-  /** Returns the reason why this device has not joined the database, or empty. Never throws. */
-  Optional<String> joinFailure(Arguments in) {
-    try {
-      return database(in).members().joinFailure();
-    } catch (RuntimeException e) {
-      return Optional.empty(); // The caller reports the original failure.
-    }
   }
 
   /** Subscribes to the commits in a scope. */

@@ -30,8 +30,7 @@ record Failure(String kind, String message) {
   private static String message(Throwable cause) {
     return String.valueOf(cause.getMessage())
         .replace("UnsentChanges.DISCARD (--discard-unsent)", "{ discardUnsent: true }")
-        .replace("Members.joinFailure, or the status of a node", "database.joinFailure()")
-        .replace("Members.joinFailure", "database.joinFailure()");
+        .replace("joinFailure, or the status of a node", "database.joinFailure()");
   }
 
   private static String kind(Throwable cause) {

@@ -2,7 +2,6 @@ package dev.pleach.browser.engine;
 
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Json;
-import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
@@ -19,7 +18,6 @@ public final class PageEngine implements AutoCloseable {
   private final Pleach pleach;
   private final Map<String, CallHandler> calls = new HashMap<>();
   private final Map<String, CallHandler.Async> asyncCalls = new HashMap<>();
-  private final DatabaseCalls databases;
   private final CollectionOpener collectionOpener;
   private final ErasingCalls erasing;
   private final CallDeduplicator deduplicator;
@@ -50,7 +48,7 @@ public final class PageEngine implements AutoCloseable {
     ObservationRegistry observations = new ObservationRegistry(executor, events);
     InviteLinks links = new InviteLinks(pleach, options.transports());
     PendingRecoveries recoveries = new PendingRecoveries(pleach.replica(), observations);
-    databases = new DatabaseCalls(pleach, links, recoveries);
+    DatabaseCalls databases = new DatabaseCalls(pleach, links, recoveries);
     erasing = new ErasingCalls(pleach, options.store(), executor, databases::collection);
     DocumentCalls documents = new DocumentCalls(databases::collection);
     AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
@@ -103,8 +101,7 @@ public final class PageEngine implements AutoCloseable {
       }
       boolean isAsync = asyncCalls.containsKey(name);
       Runnable work = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
-      Runnable call =
-          () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, in, e)));
+      Runnable call = () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, e)));
       collectionOpener.run(name, in, call);
     } catch (RuntimeException | Error e) {
       fail(answer, e);
@@ -130,7 +127,7 @@ public final class PageEngine implements AutoCloseable {
     } catch (CallLeases.MissingLeaseException e) {
       throw e; // The queue repeats the call.
     } catch (RuntimeException | Error e) {
-      fail(answer, in, e);
+      fail(answer, e);
     }
   }
 
@@ -142,17 +139,6 @@ public final class PageEngine implements AutoCloseable {
   private CallHandler handlerFor(String name) {
     return Optional.ofNullable(calls.get(name))
         .orElseThrow(() -> new IllegalArgumentException("there is no call '" + name + "'"));
-  }
-
-  /** Reports a failure. If the device is not a member, the message begins with the reason. */
-  private void fail(ResultCallback answer, Arguments in, Throwable thrown) {
-    Optional<String> reason =
-        thrown instanceof NotAMemberException ? databases.joinFailure(in) : Optional.empty();
-    if (reason.isPresent()) {
-      answer.accept("", "NotAMember", reason.get() + "; this device cannot read the database");
-    } else {
-      fail(answer, thrown);
-    }
   }
 
   private static void fail(ResultCallback answer, Throwable thrown) {
