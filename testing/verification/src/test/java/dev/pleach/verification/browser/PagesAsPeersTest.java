@@ -147,11 +147,14 @@ class PagesAsPeersTest {
   }
 
   private static void checkRefusedWrite(BrowserTab tab) throws Exception {
-    String edit =
-        "const title = document.querySelector('li textarea'); title.value = %s; title.oninput()";
-    tab.run(edit.formatted("String.fromCharCode(0xd800)")); // An unpaired surrogate is refused.
+    String title = "const title = document.querySelector('li textarea'); ";
+    // Every string of a moderate length can be stored, so the element returns an invalid date.
+    tab.run(
+        title
+            + "Object.defineProperty(title, 'value', { value: new Date(NaN), configurable: true });"
+            + " title.oninput(); delete title.value");
     tab.await(SAVED, "Not saved");
-    tab.run(edit.formatted("'hedge'"));
+    tab.run(title + "title.value = 'hedge'; title.oninput()");
     tab.await(SAVED, "All saved");
   }
 
