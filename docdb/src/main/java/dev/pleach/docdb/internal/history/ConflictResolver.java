@@ -173,7 +173,7 @@ public final class ConflictResolver {
                   + " in '"
                   + scope.name()
                   + "' stays unresolved",
-              cause);
+              cause != null ? cause : failure);
           return null;
         });
   }
