@@ -7,11 +7,13 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.Update;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -38,6 +40,15 @@ final class FieldApp extends App {
       List<Attachment> photos) {}
 
   record Part(String id, long count) {}
+
+  /** Stores the state in lower case, so that filters and updates need the converter. */
+  private static final Mapping<Job> JOBS =
+      Mapping.of(Job.class)
+          .withConverter(
+              State.class,
+              String.class,
+              state -> state.name().toLowerCase(Locale.ROOT),
+              name -> State.valueOf(name.toUpperCase(Locale.ROOT)));
 
   private final String user;
 
@@ -90,7 +101,7 @@ final class FieldApp extends App {
         database().subscriptions("jobs").subscribe("mine", mine);
       }
       stock = database().collection("stock", Part.class);
-      jobs = database().collection("jobs", Job.class);
+      jobs = database().collection("jobs").as(JOBS);
     }
     return jobs != null;
   }
@@ -100,7 +111,8 @@ final class FieldApp extends App {
   }
 
   List<Job> openJobs() {
-    return jobs.find(Filter.and(Filter.eq("technician", user), Filter.eq("state", "OPEN")))
+    return jobs.find(
+            Filter.and(Filter.eq("technician", user), Filter.nin("state", List.of(State.DONE))))
         .toList();
   }
 
@@ -139,7 +151,9 @@ final class FieldApp extends App {
 
   /** Closes a job, and takes its parts from the stock. */
   boolean finish(String id, String remark, String part, int used) {
-    Update done = Update.combine(Update.set("state", "DONE"), Update.push("remarks", remark));
+    Update done =
+        Update.combine(
+            List.of(Update.set("state", State.DONE), Update.pushEach("remarks", List.of(remark))));
     AtomicBoolean isPresent = new AtomicBoolean();
     database()
         .runInTransaction(
@@ -147,6 +161,7 @@ final class FieldApp extends App {
               isPresent.set(
                   transaction
                           .collection("jobs")
+                          .as(JOBS)
                           .updateOne(Filter.eq("_id", id), done)
                           .matchedCount()
                       > 0);
