@@ -25,6 +25,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
@@ -45,8 +46,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the members of a private database: their invites, roles and devices. Each change is
@@ -89,7 +88,7 @@ import org.slf4j.LoggerFactory;
  * called on the engine thread.
  */
 public final class Members {
-  private static final Logger LOG = LoggerFactory.getLogger(Members.class);
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Members.class);
   private static final int ID_CHARS_MIN = 4;
   private static final int ID_CHARS = 16;
 
@@ -605,10 +604,11 @@ public final class Members {
   private void warnIfUnprotected() {
     int count = unprotectedCollections().size();
     if (count > 0) {
-      LOG.warn(
-          "the decision does not limit writes to {} collections that this device lacks;"
-              + " an admin device that has them will set the limit. If only the removed devices have a collection, grant the role again and sync that collection first",
-          count);
+      WARNINGS.warn(
+          "the decision does not limit writes to "
+              + count
+              + " collections that this device lacks;"
+              + " an admin device that has them will set the limit. If only the removed devices have a collection, grant the role again and sync that collection first");
     }
   }
 

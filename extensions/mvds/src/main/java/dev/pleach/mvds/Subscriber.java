@@ -9,14 +9,13 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * Delivers a group's log to one listener and tracks the listener's position in the log. After the
  * subscription has been set up, all delivery runs on the serial executor.
  */
 final class Subscriber implements Subscription {
-  private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
-
   /** The maximum number of messages that are delivered before the executor runs other tasks. */
   static final int MESSAGES_PER_TASK_MAX = 64;
 
@@ -27,6 +26,7 @@ final class Subscriber implements Subscription {
   private final Consumer<Subscriber> onClose;
   private final AtomicBoolean isDeliveryScheduled = new AtomicBoolean();
   private long lastDelivered;
+  private boolean hasPrintedFailure;
   private volatile boolean isClosed;
 
   Subscriber(
@@ -88,7 +88,20 @@ final class Subscriber implements Subscription {
     try {
       notification.accept(listener);
     } catch (RuntimeException e) {
-      LOG.error("a listener of the group {} failed", group.hex(), e);
+      report(e);
+    }
+  }
+
+  /** Without a provider, SLF4J discards everything, so the first failure goes to standard error. */
+  private void report(RuntimeException failure) {
+    String message = "a listener of the group " + group.hex() + " failed";
+    Logger logger = LoggerFactory.getLogger(Subscriber.class);
+    if (!(logger instanceof NOPLogger)) {
+      logger.error(message, failure);
+    } else if (!hasPrintedFailure) {
+      hasPrintedFailure = true;
+      System.err.println("pleach: " + message + "; add an SLF4J provider to see further failures");
+      failure.printStackTrace(System.err);
     }
   }
 
