@@ -81,7 +81,7 @@ final class JsonDocumentSource implements DocumentSource {
 
   /** Decides which values are the documents, and returns the notes about that decision. */
   private List<String> choosePath() throws IOException {
-    if (path.filter(JsonSelector::hasWildcard).isPresent()) {
+    if (path.isPresent() && JsonSelector.hasWildcard(path.get())) {
       usesWildcards = !canSelect(path.get(), (line, keys, parser) -> parser.skipChildren());
       return usesWildcards
           ? List.of()
