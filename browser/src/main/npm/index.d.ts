@@ -511,8 +511,8 @@ export interface Transaction {
 export type UndoResult = 'reverted' | 'partly_reverted' | 'nothing_to_revert' | 'no_step'
 
 /**
- * Reverts the writes of this browser, in all its tabs, and preserves the changes of other devices. Each write call is
- * one step. The steps are kept in memory, and are forgotten when another tab takes over the engine.
+ * Reverts the writes of this browser, in all its tabs, and preserves the changes that have arrived from other devices.
+ * Each write call is one step. The steps are kept in memory, and are forgotten when another tab takes over the engine.
  */
 export interface UndoManager {
   undo (): Promise<UndoResult>
