@@ -129,11 +129,12 @@ public final class Aggregation {
 
   /**
    * Returns this aggregation with results that a mapping converts. The mapping also converts the
-   * operands of the stages, unless the collection {@linkplain TypedCollection#documents has a
-   * mapping} of its own.
+   * operands of the stages that have the application's own types, unless the collection {@linkplain
+   * TypedCollection#documents has a mapping} of its own.
    */
   public <T> TypedAggregation<T> as(Mapping<T> mapping) {
-    Template<List<StageDefinition>> mapped = Template.constant(stages.get(mapping.operands()));
+    Template<List<StageDefinition>> mapped =
+        Template.constant(stages.get(mapping.operands().ignoringPaths()));
     return new TypedAggregation<>(
         new Aggregation(collection, collections, mapped, collation, maxTime), mapping);
   }

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -115,6 +116,7 @@ public final class Collection {
   private final Function<String, Collection> collectionsByName;
 
   private final OperandConverter operands;
+  private final UnaryOperator<Filter> filterCheck;
 
   Collection(
       LocalCollection local,
@@ -127,7 +129,8 @@ public final class Collection {
         local.orderedWriter(access),
         executor,
         collectionsByName,
-        OperandConverter.PLAIN);
+        OperandConverter.PLAIN,
+        filter -> filter);
   }
 
   private Collection(
@@ -136,8 +139,10 @@ public final class Collection {
       CollectionWriter writer,
       EngineInvoker executor,
       Function<String, Collection> collectionsByName,
-      OperandConverter operands) {
+      OperandConverter operands,
+      UnaryOperator<Filter> filterCheck) {
     this.operands = operands;
+    this.filterCheck = filterCheck;
     this.local = local;
     this.scope = local.scope();
     this.executor = executor;
@@ -543,7 +548,13 @@ public final class Collection {
       BulkWriteOptions options) {
     Collection steps =
         new Collection(
-            local, target, local.stepWriter(target, peers), executor, collectionsByName, operands);
+            local,
+            target,
+            local.stepWriter(target, peers),
+            executor,
+            collectionsByName,
+            operands,
+            filterCheck);
     return target.asOneUndoStep(
         new BulkWrite(steps, steps.writer, steps.updates, operations, options)::run);
   }
@@ -1262,9 +1273,8 @@ public final class Collection {
         options.withOperands(operands, update));
   }
 
-  /** Converts the Java operands of a filter. */
-  Filter stored(Filter filter) {
-    return filter.withOperands(operands);
+  private Filter stored(Filter filter) {
+    return filterCheck.apply(filter.withOperands(operands));
   }
 
   private Value storedId(Object id) {
@@ -1275,9 +1285,13 @@ public final class Collection {
     return operands;
   }
 
-  /** Returns a view of this collection that converts operands and ids with a mapping. */
-  Collection withOperands(OperandConverter converter) {
-    return new Collection(local, access, writer, executor, collectionsByName, converter);
+  /**
+   * Returns a view of this collection that converts operands and ids with a mapping.
+   *
+   * @param check receives each converted filter, and returns an equivalent filter
+   */
+  Collection withOperands(OperandConverter converter, UnaryOperator<Filter> check) {
+    return new Collection(local, access, writer, executor, collectionsByName, converter, check);
   }
 
   /** Returns a view of this collection that reads and writes through a transaction. */

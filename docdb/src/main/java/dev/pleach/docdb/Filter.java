@@ -221,7 +221,7 @@ public final class Filter implements FilterLike {
       return eq(path, values);
     }
     List<Object> given = OperandLists.ofArguments(values);
-    return of(Template.operand(path, given).map(list -> inValues(path, given, list)));
+    return of(Template.operand(path, given.toArray()).map(list -> inValues(path, given, list)));
   }
 
   private static Filter inValues(String path, List<Object> given, Value list) {

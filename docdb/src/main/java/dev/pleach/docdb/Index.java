@@ -18,6 +18,9 @@ import java.util.List;
  * Put a value that must be unique into the {@code _id}, so that two inserts of the value merge into
  * one document.
  *
+ * <p>Add further paths with the methods whose names begin with {@code then}. Java compiles {@code
+ * Index.ascending("a").descending("b")}, but discards the first path, because the method is static.
+ *
  * <p>Immutable.
  */
 public final class Index implements JsonConvertible {

@@ -18,6 +18,9 @@ import java.util.Locale;
  * different types sort in this order: null, numbers, strings, maps, lists, bytes, links, false,
  * true, UUIDs, ObjectIds, dates. Documents that are equal on all paths are ordered by {@code _id}.
  *
+ * <p>Add further paths with the methods whose names begin with {@code then}. Java compiles {@code
+ * Sort.ascending("a").descending("b")}, but discards the first path, because the method is static.
+ *
  * <p>Immutable.
  */
 public final class Sort {

@@ -16,9 +16,11 @@ import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One stage of an {@link Aggregation} pipeline, which transforms the documents that the previous
@@ -39,14 +41,16 @@ public final class Stage implements StageLike {
   /** The maximum number of stages in one aggregation. */
   public static final int STAGES_MAX = 100;
 
+  /** The stages after which each field still has the type that a mapped class declares. */
+  private static final Set<String> KEEPING_TYPES =
+      Set.of("$match", "$sort", "$skip", "$limit", "$sample", "$unwind");
+
+  private final String name;
   private final Template<StageDefinition> definition;
 
-  private Stage(Template<StageDefinition> definition) {
+  private Stage(String name, Template<StageDefinition> definition) {
+    this.name = name;
     this.definition = definition.map(Stage::validate);
-  }
-
-  private Stage(StageDefinition definition) {
-    this(Template.constant(definition));
   }
 
   private static StageDefinition validate(StageDefinition definition) {
@@ -59,7 +63,7 @@ public final class Stage implements StageLike {
   }
 
   private static Stage of(String name, Template<Value> operand) {
-    return new Stage(operand.map(value -> StageParser.parse(Fields.of(name, value))));
+    return new Stage(name, operand.map(value -> StageParser.parse(Fields.of(name, value))));
   }
 
   private static Stage of(String name, List<String> options, List<Template<Value>> values) {
@@ -77,7 +81,8 @@ public final class Stage implements StageLike {
    *     the message names the cause
    */
   public static Stage parse(Document stage) {
-    return new Stage(StageParser.parse(stage.toValue()));
+    StageDefinition definition = StageParser.parse(stage.toValue());
+    return new Stage(stage.fields().firstKey(), Template.constant(definition));
   }
 
   /**
@@ -98,6 +103,7 @@ public final class Stage implements StageLike {
   @CheckReturnValue
   public static Stage match(FilterLike filter) {
     return new Stage(
+        "$match",
         Filter.of(filter)
             .template()
             .<StageDefinition>map(
@@ -202,6 +208,7 @@ public final class Stage implements StageLike {
                             Value.of(List.of()),
                             Value.of(as))));
     return new Stage(
+        "$lookup",
         options.<List<StageDefinition>, StageDefinition>combine(
             templates(pipeline).adapt(OperandConverter::ignoringPaths),
             (operand, stages) -> context -> List.of(new LookupStage(operand, stages, context))));
@@ -230,6 +237,7 @@ public final class Stage implements StageLike {
   @CheckReturnValue
   public static Stage unionWith(String collection, StageLike... pipeline) {
     return new Stage(
+        "$unionWith",
         templates(List.of(pipeline))
             .adapt(OperandConverter::ignoringPaths)
             .<StageDefinition>map(
@@ -268,7 +276,9 @@ public final class Stage implements StageLike {
    */
   @CheckReturnValue
   public static Stage sort(Sort order) {
-    return new Stage(context -> List.of(StageExecutor.Sorting.of(order.order(), context)));
+    return new Stage(
+        "$sort",
+        Template.constant(context -> List.of(StageExecutor.Sorting.of(order.order(), context))));
   }
 
   /** Returns a stage that skips the given number of documents. */
@@ -357,7 +367,7 @@ public final class Stage implements StageLike {
         List.of("groupBy", "boundaries", "default", "output"),
         List.of(
             key.template(),
-            Template.operand(key.fieldPath(), boundaries),
+            Template.operand(key.fieldPath(), boundaries.toArray()),
             Template.operand(OperandConverter.NO_PATH, otherId),
             fields.length == 0 ? Template.constant(Missing.VALUE) : Accumulator.template(fields)));
   }
@@ -370,6 +380,7 @@ public final class Stage implements StageLike {
   public static Stage facet(Map<String, ? extends List<? extends StageLike>> pipelines) {
     List<String> names = List.copyOf(pipelines.keySet());
     return new Stage(
+        "$facet",
         Template.all(pipelines.values().stream().map(Stage::templates).toList())
             .map(stages -> facet(names, stages)));
   }
@@ -415,12 +426,16 @@ public final class Stage implements StageLike {
 
   /** Returns the template of a pipeline. */
   static Template<List<StageDefinition>> templates(List<? extends StageLike> stages) {
-    return Template.all(
-            stages.stream()
-                .map(
-                    one ->
-                        (one instanceof Stage parsed ? parsed : parse((Document) one)).definition)
-                .toList())
-        .adapt(OperandConverter::forPipeline);
+    List<Template<StageDefinition>> definitions = new ArrayList<>();
+    boolean areTypesKnown = true;
+    for (StageLike one : stages) {
+      Stage stage = one instanceof Stage parsed ? parsed : parse((Document) one);
+      definitions.add(
+          areTypesKnown
+              ? stage.definition
+              : stage.definition.adapt(OperandConverter::ignoringPaths));
+      areTypesKnown &= KEEPING_TYPES.contains(stage.name);
+    }
+    return Template.all(definitions);
   }
 }

@@ -44,10 +44,10 @@ import java.util.stream.Stream;
  *
  * <p><b>Queries.</b> Filters, sorts, updates and paths use the stored field names. The mapping
  * converts ids, and the operands of the builders of {@link Filter}, {@link Update}, {@link Stage}
- * and {@link Expression}. A stored value is accepted too. A {@link Document} has converted its
- * values already, so give a document the result of {@link Mapping#toValue}. A warning is logged if
- * a filter or a sort uses a field that the class does not store, and if a filter misses an old
- * document only because that document lacks a new field of the class.
+ * and {@link Expression}. An operand of the stored type is not converted. A {@link Document} has
+ * converted its values already, so give a document the result of {@link Mapping#toValue}. A warning
+ * is logged if a filter or a sort uses a field that the class does not store, and if a filter
+ * misses an old document only because that document lacks a new field of the class.
  *
  * <p><b>Schema violations.</b> A document cannot be converted if, for example, a field has the
  * wrong type or contains an enum constant that only a newer version of the application knows. Such
@@ -73,7 +73,8 @@ public final class TypedCollection<T> {
   }
 
   TypedCollection(Collection documents, Mapping<T> mapping) {
-    this.documents = documents.withOperands(mapping.operands());
+    this.documents =
+        documents.withOperands(mapping.operands(), filter -> checkMissingFields(mapping, filter));
     this.mapping = mapping;
     this.writes = documents.objectWrites(mapping);
   }
@@ -198,14 +199,19 @@ public final class TypedCollection<T> {
     return find(filter).first();
   }
 
-  /** Converts the operands of a filter, and warns about the fields that the filter may misread. */
+  /**
+   * Converts the operands of a filter, and warns about the fields that the class does not store.
+   */
   private Filter checkFields(Filter filter) {
-    Filter stored = documents.stored(filter);
-    FilterPaths paths = FilterPaths.of(stored.toValue());
-    paths.all().forEach(path -> checkPath("filter", path));
-    return MissingFieldCheck.of(mapping.type(), mapping, paths)
-        .map(stored::observedBy)
-        .orElse(stored);
+    Filter stored = filter.withOperands(documents.operands());
+    FilterPaths.of(stored.toValue()).all().forEach(path -> checkPath("filter", path));
+    return stored;
+  }
+
+  private static Filter checkMissingFields(Mapping<?> mapping, Filter filter) {
+    return MissingFieldCheck.of(mapping.type(), mapping, FilterPaths.of(filter.toValue()))
+        .map(filter::observedBy)
+        .orElse(filter);
   }
 
   /** Starts a write. An invalid operand fails the write like any other mistake. */

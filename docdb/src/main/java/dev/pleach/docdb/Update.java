@@ -8,6 +8,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.filter.OperandLists;
+import dev.pleach.docdb.internal.mapping.MapKeys;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
@@ -21,6 +22,7 @@ import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,13 +83,23 @@ public final class Update implements UpdateLike {
    */
   private final @Nullable Template<Update> template;
 
+  /**
+   * The updates that the template combines. Combining these parts again avoids a deep recursion if
+   * a loop adds one update at a time.
+   */
+  private final List<Template<Update>> parts;
+
   Update(List<UpdateStep> steps) {
-    this(steps, List.of(), null);
+    this(steps, List.of(), null, List.of());
   }
 
   private Update(
-      List<UpdateStep> steps, List<StageDefinition> stages, @Nullable Template<Update> template) {
+      List<UpdateStep> steps,
+      List<StageDefinition> stages,
+      @Nullable Template<Update> template,
+      List<Template<Update>> parts) {
     this.template = template;
+    this.parts = parts;
     this.stages = stages;
     this.steps = List.copyOf(steps);
     if (steps.size() > PATHS_MAX) {
@@ -141,7 +153,7 @@ public final class Update implements UpdateLike {
 
   private static Update ofStages(List<StageDefinition> definitions) {
     var unused = PipelineUpdate.bind(definitions, QueryContext.UNBOUND); // Validates the stages.
-    return new Update(List.of(), definitions, null);
+    return new Update(List.of(), definitions, null, List.of());
   }
 
   /** Returns an update with the given stages. See {@link #pipeline(List)}. */
@@ -225,13 +237,19 @@ public final class Update implements UpdateLike {
    */
   @CheckReturnValue
   public static Update pull(String path, Object value) {
-    return withOperand("$pull", path, value);
+    if (!(value instanceof Map<?, ?> condition)) {
+      return withOperand("$pull", path, value);
+    }
+    Set<?> keys = new HashSet<>(condition.keySet());
+    return of(
+        Template.operand(path, value)
+            .map(stored -> operator("$pull", path, MapKeys.matchingKeysOrPaths(stored, keys))));
   }
 
   /** Returns an update that removes from a list all elements that equal one of the values. */
   @CheckReturnValue
   public static Update pullAll(String path, Iterable<?> values) {
-    return withOperand("$pullAll", path, OperandLists.copyOf(values));
+    return withOperand("$pullAll", path, OperandLists.copyOf(values).toArray());
   }
 
   /**
@@ -246,7 +264,8 @@ public final class Update implements UpdateLike {
   @CheckReturnValue
   public static Update pushEach(String path, Iterable<?> values) {
     return of(
-        Template.operand(path, OperandLists.copyOf(values)).map(list -> pushValues(path, list)));
+        Template.operand(path, OperandLists.copyOf(values).toArray())
+            .map(list -> pushValues(path, list)));
   }
 
   private static Update pushValues(String path, Value list) {
@@ -418,9 +437,13 @@ public final class Update implements UpdateLike {
   }
 
   private static Update of(Template<Update> template) {
+    return of(template, List.of(template));
+  }
+
+  private static Update of(Template<Update> template, List<Template<Update>> parts) {
     return template.isConstant()
         ? template.get(OperandConverter.PLAIN)
-        : new Update(List.of(), List.of(), template);
+        : new Update(List.of(), List.of(), template, parts);
   }
 
   /** Returns this update with stored values in place of its Java operands. */
@@ -428,8 +451,8 @@ public final class Update implements UpdateLike {
     return template == null ? this : template.get(operands);
   }
 
-  private Template<Update> template() {
-    return template == null ? Template.constant(this) : template;
+  private List<Template<Update>> parts() {
+    return template == null ? List.of(Template.constant(this)) : parts;
   }
 
   /** Returns an update whose operand is a value or an element of the field at the path. */
@@ -449,15 +472,25 @@ public final class Update implements UpdateLike {
    */
   @CheckReturnValue
   public static Update combine(Update... updates) {
-    return combine(List.of(updates));
+    List<Template<Update>> all = new ArrayList<>();
+    for (Update update : updates) {
+      all.addAll(update.parts());
+    }
+    return of(Template.all(all).map(Update::join), all);
   }
 
-  /** Returns an update that applies all of the given updates. See {@link #combine(Update...)}. */
+  /**
+   * Returns an update that applies all of the given updates. See {@link #combine(Update...)}.
+   *
+   * @throws InvalidQueryException also if there is no update, as in MongoDB
+   */
   @CheckReturnValue
   public static Update combine(Iterable<Update> updates) {
-    List<Template<Update>> parts =
-        OperandLists.copyOf(updates).stream().map(Update::template).toList();
-    return of(Template.all(parts).map(Update::join));
+    List<Update> all = OperandLists.copyOf(updates);
+    if (all.isEmpty()) {
+      throw new InvalidQueryException("Update.combine received an empty list; skip the update");
+    }
+    return combine(all.toArray(new Update[0]));
   }
 
   /**

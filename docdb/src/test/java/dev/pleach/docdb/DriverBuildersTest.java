@@ -88,6 +88,7 @@ class DriverBuildersTest {
     assertSelects(both.stream().reduce(Filter::and).orElseThrow(), "{'a':1,'b':1}", "{'a':1}");
     assertThatThrownBy(() -> Filter.and(List.of())).hasMessageContaining("empty list");
     assertThatThrownBy(() -> Filter.or(List.of())).hasMessageContaining("empty list");
+    assertThatThrownBy(() -> Update.combine(List.of())).hasMessageContaining("empty list");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,6 +190,78 @@ class TypedOperandsTest {
     assertThat(stored.instant("other")).hasValue(at);
     assertThat(items.find(Filter.expr(Expression.number("price").multiply(two).eq(800))).count())
         .isOne();
+  }
+
+  @Test
+  void builtInOperand_whereTheTypeIsUnknown_keepsItsStoredForm() {
+    record Event(int id, Instant at) {}
+    Mapping<Event> mapping =
+        Mapping.of(Event.class)
+            .withConverter(Instant.class, Long.class, Instant::toEpochMilli, Instant::ofEpochMilli);
+    Instant at = Instant.ofEpochMilli(7);
+    Collection dated = database.createCollection("dated");
+    dated.insertOne(Document.of("_id", 2, "at", at));
+    Collection events = database.createCollection("events").as(mapping).documents();
+    events.insertOne(mapping.toDocument(new Event(1, at)));
+    Expression date = Expression.field("at").convertToDate();
+    Stage isAt = Stage.match(Filter.eq("at", at));
+
+    assertThat(events.countDocuments(Filter.expr(date.eq(at)))).isOne();
+    assertThat(events.aggregate(Stage.limit(9), isAt).toList()).hasSize(1);
+    assertThat(events.aggregate(Stage.set("at", date), isAt).toList()).hasSize(1);
+    assertThat(events.aggregate(Stage.unionWith("dated", isAt)).toList()).hasSize(2);
+    assertThat(
+            dated
+                .aggregate(isAt, Stage.set("at", Expression.field("at").convertToLong()))
+                .as(mapping)
+                .toList())
+        .containsExactly(new Event(2, at));
+  }
+
+  @Test
+  void converterToTheSameTypeOrOfAList_leavesStoredOperandsUnchanged() {
+    record Note(int id, String text, List<String> tags) {}
+    TypedCollection<Note> notes =
+        database
+            .createCollection("notes")
+            .as(
+                Mapping.of(Note.class)
+                    .withConverter(
+                        String.class, String.class, text -> "#" + text, text -> text.substring(1))
+                    .withConverter(
+                        List.class, String.class, tags -> (String) tags.get(0), List::of));
+    notes.insertOne(new Note(1, "a", List.of("x")));
+
+    notes.updateOne(
+        Filter.and(Filter.eq("text", "#a"), Filter.in("tags", "x", "y")), Update.set("text", "#b"));
+
+    assertThat(notes.findById(1)).hasValue(new Note(1, "b", List.of("x")));
+  }
+
+  @Test
+  void pull_conditionOnMaps_keepsItsOperatorsAndPaths() {
+    record Sheet(int id, List<Map<String, Object>> rows) {}
+    TypedCollection<Sheet> sheets = database.createCollection("sheets").as(Mapping.of(Sheet.class));
+    sheets.insertOne(
+        new Sheet(
+            1,
+            List.of(
+                Map.of("q", 1), Map.of("q", 3), Map.of("m", Map.of("k", 1)), Map.of("m.k", 1))));
+
+    sheets.updateOne(Filter.all(), Update.pull("rows", Map.of("q", Map.of("$gt", 2))));
+    sheets.updateOne(Filter.all(), Update.pull("rows", Map.of("m.k", 1)));
+
+    assertThat(sheets.findById(1)).hasValue(new Sheet(1, List.of(Map.of("q", 1))));
+  }
+
+  @Test
+  void combine_oneUpdateAtATime_reachesTheLimitOfPaths() {
+    Update all =
+        IntStream.range(1, Update.PATHS_MAX)
+            .mapToObj(i -> Update.set("f" + i, i))
+            .reduce(Update.set("sum", new Money(1)), Update::combine);
+    bills.updateOne(IS_OPEN, all);
+    assertThat(open().sum()).isEqualTo(new Money(1));
   }
 
   @Test

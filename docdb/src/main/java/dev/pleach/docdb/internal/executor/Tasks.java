@@ -29,7 +29,7 @@ public final class Tasks {
   }
 
   private static void log(Throwable failure) {
-    WARNINGS.error("a task failed", failure);
+    WARNINGS.error("a listener or a background task failed", failure);
   }
 
   /**

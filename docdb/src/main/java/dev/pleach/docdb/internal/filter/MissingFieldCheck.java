@@ -20,7 +20,9 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Warns if a filter gives another result for a stored document than for the object that the class
@@ -34,6 +36,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MissingFieldCheck implements ObservedCondition.Observer {
   private static final int FIRST_FILTERS = 16;
   private static final int CONVERSIONS_PER_FILTER_MAX = 5_000;
+
+  /** A field that is simply null would otherwise cause a conversion of most documents. */
+  private static final int CONVERSIONS_WITHOUT_DEFAULT_MAX = 20;
 
   private static final ApplicationWarnings WARNINGS =
       ApplicationWarnings.of(MissingFieldCheck.class);
@@ -53,12 +58,14 @@ public final class MissingFieldCheck implements ObservedCondition.Observer {
   private final Mapping<?> mapping;
   private final List<CheckedPath> paths;
   private final AtomicInteger conversionsLeft = new AtomicInteger(CONVERSIONS_PER_FILTER_MAX);
+  private final AtomicIntegerArray conversionsWithoutDefault;
   private final AtomicBoolean areIndexesChecked = new AtomicBoolean();
 
   private MissingFieldCheck(Class<?> type, Mapping<?> mapping, List<CheckedPath> paths) {
     this.type = type;
     this.mapping = mapping;
     this.paths = paths;
+    this.conversionsWithoutDefault = new AtomicIntegerArray(paths.size());
   }
 
   /** Returns the check for one filter, or empty if this filter is not checked. */
@@ -96,8 +103,10 @@ public final class MissingFieldCheck implements ObservedCondition.Observer {
     if (conversionsLeft.get() <= 0 || !(document instanceof Value.MapValue stored)) {
       return;
     }
-    for (CheckedPath one : paths) {
-      if (!one.isReported().get() && lacks(stored, one)) {
+    for (int i = 0; i < paths.size(); i++) {
+      if (!paths.get(i).isReported().get()
+          && conversionsWithoutDefault.get(i) < CONVERSIONS_WITHOUT_DEFAULT_MAX
+          && lacks(stored, paths.get(i))) {
         conversionsLeft.decrementAndGet();
         ApiBridge.roundTrip(mapping, ApiBridge.mergedDocument(stored))
             .ifPresent(read -> compare(condition, stored, read.toValue(), isMatch));
@@ -111,21 +120,37 @@ public final class MissingFieldCheck implements ObservedCondition.Observer {
   }
 
   private void compare(Condition condition, Value.MapValue stored, Value read, boolean isMatch) {
-    List<CheckedPath> defaulted =
-        paths.stream().filter(one -> lacks(stored, one) && !lacks(read, one)).toList();
-    if (defaulted.isEmpty()) {
-      return;
+    List<CheckedPath> defaulted = new ArrayList<>();
+    for (int i = 0; i < paths.size(); i++) {
+      if (lacks(read, paths.get(i))) {
+        conversionsWithoutDefault.incrementAndGet(i);
+      } else if (lacks(stored, paths.get(i))) {
+        defaulted.add(paths.get(i));
+      }
     }
-    // The other fields stay as they are stored, because the class may not know all of them.
-    Map<String, Value> fields = Fields.copy(stored);
-    defaulted.forEach(one -> fields.put(one.path().first(), Fields.get(read, one.path().first())));
+    Predicate<List<CheckedPath>> changesResult =
+        some -> !some.isEmpty() && condition.matches(withDefaults(stored, read, some)) != isMatch;
     try {
-      if (condition.matches(Value.of(fields)) != isMatch) {
-        defaulted.forEach(one -> warnOnce(one, stored, isMatch));
+      if (changesResult.test(defaulted)) {
+        // A path is a cause if its default is sufficient, or is necessary beside the others.
+        for (CheckedPath one : defaulted) {
+          if (changesResult.test(List.of(one))
+              || !changesResult.test(
+                  defaulted.stream().filter(other -> !other.equals(one)).toList())) {
+            warnOnce(one, stored, isMatch);
+          }
+        }
       }
     } catch (InvalidQueryException e) {
       // An expression has failed on the default value, which must not fail the query.
     }
+  }
+
+  /** The other fields stay as they are stored, because the class may not know all of them. */
+  private static Value withDefaults(Value.MapValue stored, Value read, List<CheckedPath> some) {
+    Map<String, Value> fields = Fields.copy(stored);
+    some.forEach(one -> fields.put(one.path().first(), Fields.get(read, one.path().first())));
+    return Value.of(fields);
   }
 
   private void warnOnce(CheckedPath one, Value stored, boolean isMatch) {
@@ -140,10 +165,10 @@ public final class MissingFieldCheck implements ObservedCondition.Observer {
               + field
               + "; "
               + type.getName()
-              + " reads a default value there, but filters see only stored values; "
+              + " reads a default value for that field, but filters see only stored values; "
               + (isMatch
                   ? "to exclude such documents, add Filter.exists(" + field + ", true)"
-                  : "to include such documents, use Filter.or(condition, Filter.exists("
+                  : "to include such documents, exclude the other values with Filter.ne, or use Filter.or(condition, Filter.exists("
                       + field
                       + ", false))"));
     }

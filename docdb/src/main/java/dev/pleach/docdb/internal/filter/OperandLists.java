@@ -1,14 +1,19 @@
 package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.dag.Value;
+import dev.pleach.replica.ApplicationWarnings;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Collects the operands of the builders that take several values. */
 public final class OperandLists {
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(OperandLists.class);
+  private static final AtomicBoolean IS_EMPTY_OPTIONAL_REPORTED = new AtomicBoolean();
+
   private OperandLists() {}
 
   /** Returns a new list of the elements. */
@@ -29,6 +34,11 @@ public final class OperandLists {
   private static List<Object> elementsOf(Object argument) {
     if (argument instanceof Optional<?> optional && optional.isPresent()) {
       return elementsOf(optional.get());
+    }
+    if (argument instanceof Optional && !IS_EMPTY_OPTIONAL_REPORTED.getAndSet(true)) {
+      WARNINGS.warn(
+          "Filter.in or Filter.nin has received an empty Optional, which stands for null and not"
+              + " for a list; pass optional.orElseThrow(), or Value.NULL if null is intended");
     }
     if (argument instanceof Value.ListValue list) {
       return copyOf(list.values());

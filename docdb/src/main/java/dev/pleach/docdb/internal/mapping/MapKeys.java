@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.docdb.internal.value.WellFormedText;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,33 @@ public final class MapKeys {
   /** Returns the field name for a key. A valid field name is returned unchanged. */
   public static String escape(String key) {
     return isValid(key) ? key : PREFIX + key.replace("%", "%25").replace(".", "%2E");
+  }
+
+  /**
+   * Widens the condition of a {@code $pull} whose keys a mapping has escaped. The key {@code a.b}
+   * may name an entry of a stored map or a nested field, so the result matches both.
+   *
+   * @param givenKeys the keys of the Java map from which the condition was converted
+   */
+  public static Value matchingKeysOrPaths(Value condition, Set<?> givenKeys) {
+    if (!PathValues.isObject(condition)) {
+      return condition;
+    }
+    Map<String, Value> withPaths = new HashMap<>();
+    ((Value.MapValue) condition)
+        .entries()
+        .forEach(
+            (name, value) -> {
+              String key = unescape(name);
+              boolean isPath =
+                  givenKeys.contains(key)
+                      && Arrays.stream(key.split("\\.", -1)).allMatch(MapKeys::isValid);
+              withPaths.put(isPath ? key : name, value);
+            });
+    Value alternative = Value.of(withPaths);
+    return alternative.equals(condition)
+        ? condition
+        : Value.of(Map.of("$or", Value.of(List.of(condition, alternative))));
   }
 
   /** Returns the key for a field name. Only a result of {@link #escape} is decoded. */

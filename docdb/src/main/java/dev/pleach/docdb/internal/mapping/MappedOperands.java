@@ -2,7 +2,9 @@ package dev.pleach.docdb.internal.mapping;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.replica.ApplicationWarnings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The declared type of the path decides whether the mapping applies. For example, a converter
  * for {@code Long} must not change the operand 500 if the path has the type {@code Money}, because
- * that operand is already a stored value.
+ * that operand is already a stored value. If the type is unknown, as for the output of a stage, the
+ * mapping applies to the application's own types. An operand that may be meant either way stays
+ * unconverted, and causes a warning.
  *
  * @param typesAt returns the declared types of the stored value at a path
  * @param toValue converts an object with the mapping
- * @param hasOtherFields whether the mapping also applies at paths that the class does not declare,
- *     because a stage or an upcast may have moved a value there
+ * @param hasOtherFields whether an upcast may have moved a mapped value to an undeclared path
  */
 public record MappedOperands(
     DeclaredPaths paths,
@@ -33,94 +37,127 @@ public record MappedOperands(
     Function<Object, Value> toValue,
     boolean hasOtherFields)
     implements OperandConverter {
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(MappedOperands.class);
 
-  @Override
-  public OperandConverter forPipeline() {
-    // A group stage can put a value of any field into _id.
-    return new MappedOperands(
-        paths,
-        path -> path.get(0).equals(Document.ID) ? Set.of() : typesAt.apply(path),
-        converters,
-        toValue,
-        true);
-  }
+  /** The names of the operand classes that have caused a warning. */
+  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
   @Override
   public Value convert(String path, Object operand) {
-    if (isJsonScalar(operand) && !hasConverter(operand)) {
-      return ValueConverter.of(operand);
+    if (operand instanceof String && converterOf(operand).isEmpty()) {
+      return ValueConverter.of(operand); // The most common operand needs no reflection.
     }
-    return path.isEmpty() && !hasOtherFields
-        ? forPipeline().convert(path, operand)
-        : convert(path.isEmpty() ? Set.of() : typesAt.apply(split(path)), operand);
+    Set<JavaType> types = path.isEmpty() ? Set.of() : typesAt.apply(split(path));
+    return new Conversion(this, hasOtherFields || path.isEmpty(), hasOperators(operand))
+        .convert(types, operand);
   }
 
-  private Value convert(Set<JavaType> types, @Nullable Object operand) {
-    if (operand == null || operand instanceof Value || operand instanceof Document) {
-      return ValueConverter.ofNullable(operand);
+  /**
+   * Converts the parts of one operand.
+   *
+   * @param mayBeMapped whether a path without a declared type may contain mapped values
+   * @param isCondition whether the operand has operators, so that its keys must not be escaped
+   */
+  private record Conversion(MappedOperands mapping, boolean mayBeMapped, boolean isCondition) {
+    Value convert(Set<JavaType> types, @Nullable Object operand) {
+      if (operand == null || operand instanceof Value || operand instanceof Document) {
+        return ValueConverter.ofNullable(operand);
+      }
+      boolean isUnknown = types.isEmpty() && mayBeMapped;
+      boolean isDeclared = mapping.paths.canHold(types, operand);
+      Optional<Converter<?, ?>> converter = mapping.converterOf(operand);
+      if (converter.isPresent() || KotlinValueClasses.isInstance(operand)) {
+        if (!ValueConverter.isStorable(operand)) {
+          return mapping.toValue.apply(operand);
+        }
+        boolean isAmbiguous =
+            isUnknown
+                ? ObjectReader.isScalar(operand.getClass())
+                : isDeclared && converter.orElseThrow().stored().isInstance(operand);
+        return isAmbiguous ? mapping.keepAndWarn(operand) : leaf(isUnknown || isDeclared, operand);
+      }
+      if (operand instanceof Optional<?> optional) {
+        return convert(types, optional.orElse(null));
+      }
+      if (operand instanceof Collection<?> items) {
+        return convertElements(types, items);
+      }
+      if (operand instanceof Object[] items) {
+        return convertElements(types, Arrays.asList(items));
+      }
+      if (operand instanceof Map<?, ?> map && (isCondition || !isDeclared)) {
+        return convertEntries(types, map);
+      }
+      if (operand instanceof Record && !isDeclared && !types.isEmpty()) {
+        return convertEntries(types, ObjectType.of(operand.getClass()).read(operand));
+      }
+      return leaf(isUnknown || isDeclared, operand);
     }
-    boolean isMapped =
-        types.isEmpty() ? hasOtherFields && !isJsonScalar(operand) : paths.canHold(types, operand);
-    if (hasConverter(operand) || KotlinValueClasses.isInstance(operand)) {
-      return isMapped || !ValueConverter.isStorable(operand)
-          ? toValue.apply(operand)
-          : ValueConverter.of(operand);
+
+    private Value leaf(boolean isMapped, Object operand) {
+      return isMapped ? mapping.toValue.apply(operand) : ValueConverter.of(operand);
     }
-    if (operand instanceof Optional<?> optional) {
-      return convert(types, optional.orElse(null));
+
+    private Value convertElements(Set<JavaType> types, Collection<?> items) {
+      List<Value> values = new ArrayList<>(items.size());
+      items.forEach(item -> values.add(convert(types, item)));
+      if (!ValueConverter.hasOrder(items)) {
+        values.sort(DocumentOrder.INSTANCE);
+      }
+      return ValueConverter.of(values);
     }
-    if (operand instanceof Collection<?> items) {
-      return convertElements(types, items);
+
+    /** Converts a map that is a condition, or that gives the fields of an object by name. */
+    private Value convertEntries(Set<JavaType> types, Map<?, ?> map) {
+      Map<Object, Value> entries = new LinkedHashMap<>();
+      map.forEach(
+          (key, value) -> {
+            String name = String.valueOf(key);
+            Set<JavaType> inner =
+                name.startsWith("$") ? types : mapping.paths.typesAt(types, split(name));
+            entries.put(key, convert(inner, value));
+          });
+      return ValueConverter.of(entries);
     }
-    if (operand instanceof Object[] items) {
-      return convertElements(types, Arrays.asList(items));
-    }
-    if (operand instanceof Map<?, ?> map && (!isMapped || MapKeys.areOperators(map.keySet()))) {
-      return convertEntries(types, map);
-    }
-    if (operand instanceof Record && !isMapped && !types.isEmpty()) {
-      return convertEntries(types, ObjectType.of(operand.getClass()).read(operand));
-    }
-    return isMapped ? toValue.apply(operand) : ValueConverter.of(operand);
   }
 
-  private Value convertElements(Set<JavaType> types, Collection<?> items) {
-    List<Value> values = new ArrayList<>(items.size());
-    items.forEach(item -> values.add(convert(types, item)));
-    if (!ValueConverter.hasOrder(items)) {
-      values.sort(DocumentOrder.INSTANCE);
+  private Value keepAndWarn(Object operand) {
+    Value plain = ValueConverter.of(operand);
+    String type = operand.getClass().getName();
+    if (!REPORTED.contains(type) && wouldChange(operand, plain) && REPORTED.add(type)) {
+      WARNINGS.warn(
+          "an operand of the type "
+              + type
+              + " is used without the mapping's converter, because the operand may be meant as a"
+              + " stored or computed value; if the converter should apply, pass"
+              + " mapping.toValue(operand)");
     }
-    return ValueConverter.of(values);
+    return plain;
   }
 
-  /** Converts a map that is a condition, or that gives the fields of an object by their names. */
-  private Value convertEntries(Set<JavaType> types, Map<?, ?> map) {
-    Map<Object, Value> entries = new LinkedHashMap<>();
-    map.forEach(
-        (key, value) -> {
-          String name = String.valueOf(key);
-          entries.put(
-              key,
-              convert(name.startsWith("$") ? types : paths.typesAt(types, split(name)), value));
-        });
-    return ValueConverter.of(entries);
+  private boolean wouldChange(Object operand, Value plain) {
+    try {
+      return !toValue.apply(operand).equals(plain);
+    } catch (InvalidDocumentException e) {
+      return false; // The converter rejects the operand, so the operand is a stored value.
+    }
   }
 
-  private boolean hasConverter(Object operand) {
+  private Optional<Converter<?, ?>> converterOf(Object operand) {
     for (Converter<?, ?> converter : converters) {
       if (converter.type().isInstance(operand)) {
-        return true;
+        return Optional.of(converter);
       }
     }
-    return false;
+    return Optional.empty();
   }
 
-  private static boolean isJsonScalar(Object operand) {
-    return operand instanceof String
-        || operand instanceof Boolean
-        || operand instanceof Integer
-        || operand instanceof Long
-        || operand instanceof Double;
+  private static boolean hasOperators(@Nullable Object operand) {
+    if (operand instanceof Map<?, ?> map) {
+      return MapKeys.areOperators(map.keySet()) || hasOperators(map.values());
+    }
+    return operand instanceof Collection<?> items
+        && items.stream().anyMatch(MappedOperands::hasOperators);
   }
 
   private static List<String> split(String path) {

@@ -20,11 +20,6 @@ public interface OperandConverter {
    */
   Value convert(String path, Object operand);
 
-  /** Returns a converter for the stages of a pipeline, which can create new fields. */
-  default OperandConverter forPipeline() {
-    return this;
-  }
-
   /** Returns a converter for paths that are relative to the elements of a list. */
   default OperandConverter within(String list) {
     return this == PLAIN
@@ -32,7 +27,9 @@ public interface OperandConverter {
         : (path, operand) -> convert(path.isEmpty() ? path : list + "." + path, operand);
   }
 
-  /** Returns a converter for paths in another collection, whose fields are unknown. */
+  /**
+   * Returns a converter for another collection or the output of a stage, whose fields are unknown.
+   */
   default OperandConverter ignoringPaths() {
     return this == PLAIN ? this : (path, operand) -> convert(NO_PATH, operand);
   }

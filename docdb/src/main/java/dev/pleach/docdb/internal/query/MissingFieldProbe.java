@@ -5,6 +5,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.filter.ObservedCondition;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -32,10 +33,18 @@ final class MissingFieldProbe {
           Iterator<Document> found =
               PlannedQuery.create(scope, indexes, lacking, Sort.BY_ID, DOCUMENTS_MAX).candidates();
           for (int i = 0; i < DOCUMENTS_MAX && found.hasNext(); i++) {
-            boolean unused = condition.matches(found.next().toValue());
+            test(condition, found.next());
           }
         }
       }
+    }
+  }
+
+  private static void test(ObservedCondition condition, Document document) {
+    try {
+      boolean unused = condition.matches(document.toValue());
+    } catch (InvalidQueryException e) {
+      // An expression has failed on a document that the query itself does not examine.
     }
   }
 

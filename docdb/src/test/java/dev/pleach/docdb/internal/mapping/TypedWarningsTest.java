@@ -6,6 +6,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Mapping;
@@ -16,6 +17,7 @@ import dev.pleach.docdb.Update;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -126,6 +128,53 @@ class TypedWarningsTest {
       long unused = typed(Task.class).find(filter).count();
     }
     assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void filter_withSeveralNewFields_namesOnlyTheCause_alsoThroughDocuments() {
+    record Task(String id, boolean archived, int rank) {}
+    Filter filter = Filter.and(Filter.ne("archived", true), Filter.lt("rank", 3));
+    assertThat(typed(Task.class).documents().countDocuments(filter)).isZero();
+    assertOneWarning("lacks the field \"rank\"");
+  }
+
+  @Test
+  void filter_expressionFailsOnADocumentThatTheIndexExcludes_succeeds() {
+    record Task(String id, String owner, String team) {}
+    documents.createIndex(Index.ascending("team"));
+    Filter isLarge = Filter.expr(Expression.field("owner").convertToLong().gt(5));
+    assertThat(typed(Task.class).find(Filter.and(isLarge, Filter.eq("team", "a"))).count())
+        .isZero();
+  }
+
+  @Test
+  void filter_fieldIsNullInManyDocuments_convertsFewOfThem() {
+    record Task(String id, String note) {}
+    documents.insertMany(
+        IntStream.range(0, 300).mapToObj(i -> Document.of("_id", "t" + i)).toList());
+    AtomicInteger conversions = new AtomicInteger();
+    Mapping<Task> mapping =
+        Mapping.of(Task.class)
+            .withLift(stored -> stored.with("count", conversions.incrementAndGet()), task -> task);
+    assertThat(documents.as(mapping).findOne(Filter.eq("note", "x"))).isEmpty();
+    assertThat(conversions.get()).isBetween(1, 20);
+  }
+
+  @Test
+  void operand_mayBeAStoredValue_warns() {
+    record Task(String id, LocalTime at) {}
+    Mapping<Task> mapping =
+        Mapping.of(Task.class)
+            .withConverter(
+                LocalTime.class, Long.class, LocalTime::toNanoOfDay, LocalTime::ofNanoOfDay);
+    long unused = documents.as(mapping).find(Filter.eq("at", LocalTime.NOON)).count();
+    assertThat(warnings()).isEmpty();
+    unused =
+        documents
+            .as(mapping)
+            .find(Filter.expr(Expression.field("at").ifNull(0).eq(LocalTime.NOON)))
+            .count();
+    assertOneWarning("java.time.LocalTime is used without the mapping's converter");
   }
 
   @Test

@@ -129,8 +129,8 @@ final class VoidedWriteScan {
         "the write rule of this device forbids earlier writes, which have lost their effect in "
             + (count == 1 ? "" : count + " documents, such as ")
             + first.description()
-            + ". A write rule also applies to the past. The writes are still stored, and diagnose"
-            + " lists them. To restore them, allow them in a higher version of the rule; to"
+            + ". A write rule also applies to the past. The writes are still stored, and Pleach.diagnose"
+            + " lists the writes. To restore the writes, allow them in a higher version of the rule; to"
             + " restrict only future writes, use setRules";
     WARNINGS.warn(message);
     Problem.Kind kind = Problem.Kind.WRITES_VOIDED_BY_RULE;
