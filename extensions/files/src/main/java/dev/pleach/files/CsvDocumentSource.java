@@ -208,6 +208,19 @@ final class CsvDocumentSource implements DocumentSource {
     if (!renamed.isEmpty()) {
       notes.add("some column names are not valid field names, so " + renamed);
     }
+    String padded =
+        columns.stream()
+            .map(CsvColumn::field)
+            .filter(field -> !field.equals(field.strip()))
+            .map(field -> "'" + field.replace("\t", "\\t") + "'")
+            .distinct()
+            .collect(Collectors.joining(", "));
+    if (!padded.isEmpty() && !layout.isExport() && options.names().isEmpty()) {
+      notes.add(
+          ("spaces and tabs inside quotes are kept, so these field names begin or end with"
+                  + " whitespace: %s; for other names use %s with %s")
+              .formatted(padded, OptionNames.header(layout.header().line()), OptionNames.COLUMNS));
+    }
     String repeated =
         columns.stream()
             .filter(CsvColumn::isRepeated)

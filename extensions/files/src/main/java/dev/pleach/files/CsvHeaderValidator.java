@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Checks that a detected CSV header is not a data row, which the import would lose. */
 final class CsvHeaderValidator {
@@ -23,15 +24,23 @@ final class CsvHeaderValidator {
           Pattern.compile("(?i)true|false").asMatchPredicate(),
           cell -> Amount.parse(cell).filter(amount -> !amount.unit().isEmpty()).isPresent());
 
+  private static final List<Predicate<String>> NUMBER_AND_VALUE_TYPES =
+      Stream.<Predicate<String>>concat(Stream.of(NumberStyle::isNumber), VALUE_TYPES.stream())
+          .toList();
+
   private CsvHeaderValidator() {}
 
   /**
    * Returns a note if nothing distinguishes the header from the rows below.
    *
+   * @param otherHeader the advice about another possible header, which an error includes
    * @throws InvalidFileException if the header has a number, or a value of its column's type
    */
   static Optional<String> validate(
-      String fileName, CsvRowReader.Row header, List<CsvRowReader.Row> data) {
+      String fileName,
+      CsvRowReader.Row header,
+      List<CsvRowReader.Row> data,
+      Optional<String> otherHeader) {
     if (header.cells().stream().anyMatch(Document.ID::equalsIgnoreCase)) {
       return Optional.empty();
     }
@@ -47,7 +56,8 @@ final class CsvHeaderValidator {
               && VALUE_TYPES.stream().anyMatch(type -> type.test(cell) && type.test(below)))) {
         throw new InvalidFileException(
             "%s: line %s should be the header, but contains '%s'; %s"
-                .formatted(fileName, header.line(), cell, remedy));
+                    .formatted(fileName, header.line(), cell, remedy)
+                + otherHeader.map(advice -> "; " + advice).orElse(""));
       }
     }
     return isDistinct
@@ -68,6 +78,21 @@ final class CsvHeaderValidator {
 
   static boolean hasCommonName(CsvRowReader.Row header) {
     return header.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate());
+  }
+
+  /**
+   * Returns true if a cell is a number, an email address, a URL, a date, a boolean or an amount.
+   */
+  static boolean hasValueType(String cell) {
+    return NUMBER_AND_VALUE_TYPES.stream().anyMatch(type -> type.test(cell));
+  }
+
+  /** Returns the number of cells that have the most frequent value type of a column. */
+  static long countValuesOfOneType(List<CsvRowReader.Row> rows, int column) {
+    return NUMBER_AND_VALUE_TYPES.stream()
+        .mapToLong(type -> rows.stream().filter(row -> type.test(row.cell(column))).count())
+        .max()
+        .orElse(0);
   }
 
   /** Returns true if a cell resembles a number, a date or another value, and not a name. */

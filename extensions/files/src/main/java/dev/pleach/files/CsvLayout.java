@@ -88,18 +88,64 @@ record CsvLayout(
       if (separator == ',' && options.headerLine().isEmpty()) {
         requireUnambiguousComma(fileName, sample, header, rows);
       }
-      if (header.cells().size() == 1
-          && header.cell(0).contains(" ")
-          && CsvSeparatorDetector.tableLength(sample, ' ') > 1) {
-        notes.add(
-            "the file is read as one column; if spaces separate the cells, use --separator ' ' (Java: separator(' '))");
-      }
+      describeOtherSeparator(sample, separator, header).ifPresent(notes::add);
     }
     List<CsvRowReader.Row> data = below(header, rows);
     if (options.headerLine().isEmpty()) {
-      CsvHeaderValidator.validate(fileName, header, data).ifPresent(notes::add);
+      Optional<String> other =
+          isExport ? Optional.empty() : describeOtherHeader(sample, header, rows);
+      CsvHeaderValidator.validate(fileName, header, data, other).ifPresent(notes::add);
+      other.ifPresent(notes::add);
     }
     return new CsvLayout(separator, header, data, isExport, keepsLongTexts, notes);
+  }
+
+  /** Returns a note if commas or spaces may separate the cells of what is read as one column. */
+  private static Optional<String> describeOtherSeparator(
+      String sample, char separator, CsvRowReader.Row header) {
+    if (separator == '\t' && header.nonBlankCount() == 1 && header.cell(0).contains(", ")) {
+      return Optional.of(
+          "the file is read as one column; if commas separate the cells, use "
+              + OptionNames.separator(','));
+    }
+    if (header.cells().size() == 1
+        && header.cell(0).contains(" ")
+        && CsvSeparatorDetector.tableLength(sample, ' ') > 1) {
+      return Optional.of(
+          "the file is read as one column; if spaces separate the cells, use "
+              + OptionNames.separator(' '));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns a note with the options that select a wider table below the header, if there may be
+   * such a table. Below a single column, the wider table may have another separator.
+   */
+  private static Optional<String> describeOtherHeader(
+      String sample, CsvRowReader.Row header, List<CsvRowReader.Row> rows) {
+    Optional<CsvRowReader.Row> wider = CsvPreamble.findWiderHeader(rows, header);
+    if (wider.isPresent() || header.cells().size() > 1) {
+      return wider.map(row -> suggestHeader(row.line()));
+    }
+    for (char other : List.of(',', ';', '|', '\t')) {
+      List<CsvRowReader.Row> split = CsvRowReader.readSample(sample, other);
+      Optional<Long> line =
+          split.stream()
+              .findFirst()
+              .flatMap(first -> CsvPreamble.findWiderHeader(split, first))
+              .map(CsvRowReader.Row::line);
+      if (line.isPresent()) {
+        return Optional.of(suggestHeader(line.get()) + " with " + OptionNames.separator(other));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String suggestHeader(long line) {
+    return ("line %s may be the header of another table; to import that table and skip the lines"
+            + " above, use %s")
+        .formatted(line, OptionNames.header(line));
   }
 
   /**

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * <p>A narrow table in which some cells contain the separator looks similar. A header is therefore
  * accepted only with two of three signs: an empty line above, at least three columns, and a common
- * name or a name above a column of values.
+ * name or a name above a column of values. Rows that {@linkplain NarrowTableDetector may be a
+ * table} are never a preamble, because the import would omit those rows.
  */
 final class CsvPreamble {
   /** The maximum number of non-blank rows above the header. */
@@ -33,11 +34,32 @@ final class CsvPreamble {
    */
   static Optional<CsvRowReader.Row> findHeader(
       List<CsvRowReader.Row> rows, CsvRowReader.Row assumed) {
-    return IntStream.range(rows.indexOf(assumed) + 1, Math.min(rows.size() - 1, ROWS_MAX + 1))
-        .filter(index -> rows.get(index).nonBlankCount() > assumed.cells().size())
-        .filter(index -> beginsTable(rows, index) && endsPreamble(rows, index, assumed))
+    return findCandidates(rows, assumed)
+        .filter(index -> isPreamble(rows, index, assumed))
         .mapToObj(rows::get)
         .findFirst();
+  }
+
+  /** Returns the first row that may begin a wider table, even if the rows above are a table too. */
+  static Optional<CsvRowReader.Row> findWiderHeader(
+      List<CsvRowReader.Row> rows, CsvRowReader.Row assumed) {
+    return findCandidates(rows, assumed).mapToObj(rows::get).findFirst();
+  }
+
+  private static IntStream findCandidates(List<CsvRowReader.Row> rows, CsvRowReader.Row assumed) {
+    return IntStream.range(rows.indexOf(assumed) + 1, Math.min(rows.size() - 1, ROWS_MAX + 1))
+        .filter(index -> rows.get(index).nonBlankCount() > assumed.cells().size())
+        .filter(index -> beginsTable(rows, index) && resemblesHeader(rows, index, assumed));
+  }
+
+  /** Returns true if the rows above an index are a preamble. */
+  private static boolean isPreamble(
+      List<CsvRowReader.Row> rows, int index, CsvRowReader.Row assumed) {
+    return medianCellCount(rows.subList(0, index)) <= LABELLED_CELLS
+        && !NarrowTableDetector.mayBeTable(
+            assumed,
+            rows.subList(rows.indexOf(assumed) + 1, index),
+            CsvHeaderValidator.isDistinct(rows.get(index), dataRows(rows, index)));
   }
 
   /** Returns true if a row has only names, and if the rows below fit, apart from a footer. */
@@ -53,12 +75,11 @@ final class CsvPreamble {
     return regularRows * 100 >= data.size() * (long) CsvSeparatorDetector.REGULAR_ROWS_PERCENT;
   }
 
-  private static boolean endsPreamble(
+  private static boolean resemblesHeader(
       List<CsvRowReader.Row> rows, int index, CsvRowReader.Row assumed) {
     CsvRowReader.Row header = rows.get(index);
-    int preambleWidth = medianCellCount(rows.subList(0, index));
     boolean hasGap = header.line() > rows.get(index - 1).line() + 1;
-    if (preambleWidth > LABELLED_CELLS || (!hasGap && mayContinueTable(rows, index, assumed))) {
+    if (!hasGap && mayContinueTable(rows, index, assumed)) {
       return false;
     }
     boolean isWide = header.nonBlankCount() > LABELLED_CELLS;
@@ -93,7 +114,7 @@ final class CsvPreamble {
   }
 
   /** Returns true if a row has a cell for each name, and no value beyond the header. */
-  private static boolean fits(CsvRowReader.Row row, CsvRowReader.Row header) {
+  static boolean fits(CsvRowReader.Row row, CsvRowReader.Row header) {
     return row.cells().size() >= header.nonBlankCount()
         && row.cells().stream().skip(header.cells().size()).allMatch(String::isBlank);
   }

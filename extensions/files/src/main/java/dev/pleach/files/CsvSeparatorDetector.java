@@ -63,6 +63,9 @@ final class CsvSeparatorDetector {
     }
     // If the tabs only end the lines, the file may also be one column whose cells contain commas.
     boolean mayBeOneColumn = !TAB_BEFORE_SEPARATOR.matcher(firstLine).find();
+    if (mayBeOneColumn && firstLine.contains(", ")) { // A space follows a comma in text.
+      return Optional.empty();
+    }
     return findLongestTable(sample, VISIBLE_SEPARATORS)
         .filter(other -> !mayBeOneColumn || tableLength(sample, other) >= table.size())
         .or(() -> findWidestHeader(sample, VISIBLE_SEPARATORS));

@@ -56,7 +56,7 @@ final class JsonDocumentSource implements DocumentSource {
   }
 
   private JsonCommentFilter open() throws IOException {
-    return new JsonCommentFilter(file.open());
+    return new JsonCommentFilter(new SurrogateEscapeFilter(file.open()));
   }
 
   @Override
@@ -85,7 +85,9 @@ final class JsonDocumentSource implements DocumentSource {
       usesWildcards = !canSelect(path.get(), (line, keys, parser) -> parser.skipChildren());
       return usesWildcards
           ? List.of()
-          : List.of("'*' is read as the name of a field, because no value lacks that field");
+          : List.of(
+              "the file has a field that is named '*', so only that field is imported; to import"
+                  + " the records of all keys, rename that field in the file");
     }
     Optional<String> keyedRecords = findKeyedRecords();
     List<String> notes = new ArrayList<>();

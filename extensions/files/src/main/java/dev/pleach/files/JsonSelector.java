@@ -155,9 +155,13 @@ final class JsonSelector {
   }
 
   private InvalidFileException missingField(long line, String name) {
+    String cause =
+        usesWildcards && name.equals(WILDCARD)
+            ? "is neither an object nor an array, so '*' matches no records"
+            : "has no field '" + name + "'";
     return new InvalidFileException(
-        "%s: the value in line %s has no field '%s'; give the path of the documents with %s"
-            .formatted(fileName, line, name, OptionNames.array("PATH")));
+        "%s: the value in line %s %s; give the path of the documents with %s"
+            .formatted(fileName, line, cause, OptionNames.array("PATH")));
   }
 
   private static List<String> append(List<String> keys, String key) {

@@ -20,6 +20,12 @@ final class OptionNames {
     return "--header %s (Java: header(%s))".formatted(line, line);
   }
 
+  static String separator(char separator) {
+    return separator == '\t'
+        ? "--separator tab (Java: separator('\\t'))"
+        : "--separator '%s' (Java: separator('%s'))".formatted(separator, separator);
+  }
+
   static String skipLines(String lines) {
     return "--skip-lines %s (Java: skipLines(%s))".formatted(lines, lines);
   }

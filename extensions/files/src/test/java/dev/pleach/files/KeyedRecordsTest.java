@@ -107,6 +107,8 @@ class KeyedRecordsTest {
   void wildcard_fieldWithThatName_selectsOnlyTheField() {
     assertThat(read("{'*': [{'n': 1}], 'count': 1}", "*").documents())
         .isEqualTo(documents("{'n': 1}"));
+    assertThat(read("{'*': {'n': 1}, 'a': {'n': 2}}", "*").allNotes())
+        .contains("only that field is imported", "rename that field");
     assertThat(read("{'*': [{'n': 1}], 'count': 1}", "").documents())
         .isEqualTo(documents("{'n': 1}"));
   }
@@ -120,6 +122,32 @@ class KeyedRecordsTest {
       String json = layout.formatted("{'_id': 'a', 't': 'Party \\ud83c'}");
       assertThat(read(json, "").documents()).as(json).containsExactly(expected);
     }
+  }
+
+  @Test
+  void cutEmoji_inAKey_isStoredAsTheReplacementCharacter() {
+    assertThat(read("{'a\\ud83c': {'n': 1}}", "*").documents())
+        .containsExactly(Document.of("_id", "a\ufffd", "n", 1));
+    for (String layout : List.of("%s", "[%s]", "{'data': [%s]}")) {
+      String json = layout.formatted("{'k\\uD83C': 1}");
+      assertThat(read(json, "").documents()).as(json).containsExactly(Document.of("k\ufffd", 1));
+    }
+  }
+
+  @Test
+  void escapes_acrossTheEndOfABuffer_areReadAsInOneDocument() {
+    String json = "{'\\ud83c\\udf89 \\\\ud83c \\\\\\udf89 \\ud83c\\ud83c\\udf89': 1}";
+    for (int spaces = 8_110; spaces < 8_200; spaces++) {
+      assertThat(read("[" + " ".repeat(spaces) + json + "]", "").documents())
+          .isEqualTo(documents(json));
+    }
+  }
+
+  @Test
+  void wildcard_valueWithoutKeys_isRefusedWithTheCause() {
+    assertThatThrownBy(() -> read("{'users': null}", "users.*"))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining("is neither an object nor an array");
   }
 
   @Test

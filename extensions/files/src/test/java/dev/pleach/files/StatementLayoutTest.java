@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.docdb.Document;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -116,9 +117,147 @@ class StatementLayoutTest {
 
   @Test
   void preamble_aboveTableWithoutNumbers_isSkipped() {
-    assertThat(
-            ParsedFile.of("Report\nBy Ann\nDraft\n\nCity;Land;River\nUlm;BW;Donau\n").documents())
+    String text = "Report: rivers\nBy: Ann\nDraft\n\nCity;Land;River\nUlm;BW;Donau\n";
+
+    assertThat(ParsedFile.of(text).documents())
         .containsExactly(Document.of("City", "Ulm", "Land", "BW", "River", "Donau"));
+  }
+
+  @Test
+  void oneColumn_aboveTableWithAnotherSeparator_isImportedWithANoteAboutBothOptions() {
+    String text = "Report\nBy Ann\nDraft\n\nCity;Land;River\nUlm;BW;Donau\n";
+
+    ParsedFile parsed = ParsedFile.of(text);
+
+    assertThat(parsed.documents()).hasSize(4).startsWith(Document.of("Report", "By Ann"));
+    assertThat(parsed.allNotes())
+        .contains(OptionNames.header(5) + " with " + OptionNames.separator(';'));
+    assertThat(ParsedFile.of(text, ImportOptions.builder().header(5).separator(';')).documents())
+        .containsExactly(Document.of("City", "Ulm", "Land", "BW", "River", "Donau"));
+  }
+
+  /** Each element has a header and the pattern of a row. A tilde stands for the separator. */
+  @Provide
+  Arbitrary<List<String>> narrowTables() {
+    return Arbitraries.of(
+        List.of("Date~Amount", "2026-12-%02d~1.25"),
+        List.of("Date:~Amount:", "2026-12-%02d~1.25"),
+        List.of("name~email", "Ann~p%d@example.org"),
+        List.of("word~translation", "Hund %d~dog"),
+        List.of("Film~Year", "Part %d: The Return~1999"),
+        List.of("First: why?~Second: how?", "Reason %d~somehow"),
+        List.of("Product~2026-12-01", "Item %d~7"),
+        List.of("title", "Task %d for Ann: call"),
+        List.of("address", "Main Street %d"),
+        List.of("weight", "%d"));
+  }
+
+  @Provide
+  Arbitrary<String> widerBlocks() {
+    return Arbitraries.of(
+        "Count~Sum~Average\n30~480.25~16.75\n",
+        "Exported by~Department~Date\nAnn~Sales~2026-12-01\n",
+        "gehen~go~walk\nsehen~see~look\n",
+        "Name~Sessions~Users~Share~Rank\nDirect~5~4~3~2\nSearch~7~6~5~4\n");
+  }
+
+  @Property(tries = 500)
+  void narrowTable_aboveAWiderBlock_isImportedWithANoteAboutTheOtherHeader(
+      @ForAll("narrowTables") List<String> table,
+      @ForAll("widerBlocks") String block,
+      @ForAll("separators") String separator,
+      @ForAll @IntRange(min = 3, max = 31) int count) {
+    String narrow =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(row -> String.format(Locale.ROOT, table.get(1), row) + "\n")
+            .collect(Collectors.joining("", table.get(0) + "\n", ""));
+    String text = (narrow + "\n" + block).replace("~", separator);
+
+    ParsedFile parsed = ParsedFile.of(text);
+
+    assertThat(parsed.documents().size() + parsed.refused().size())
+        .as(text)
+        .isEqualTo(count + block.lines().count());
+    assertThat(parsed.documents().get(0).fields()).hasSize(table.get(0).split("~", -1).length);
+    assertThat(parsed.documents()).as(text).hasSizeGreaterThanOrEqualTo(count);
+    assertThat(parsed.allNotes()).as(text).contains(OptionNames.header(count + 3));
+  }
+
+  @Test
+  void oneRow_belowNamesWithColonsAndAboveAWiderBlock_isImported() {
+    ParsedFile parsed = ParsedFile.of("Item:,Price:\nTea,2\n\nCount,Sum,Max\n1,2,2\n");
+
+    assertThat(parsed.documents()).hasSize(1);
+    assertThat(parsed.refused()).hasSize(2);
+  }
+
+  /** The preambles have the layouts of real statements. A tilde stands for the separator. */
+  @Provide
+  Arbitrary<String> statementPreambles() {
+    return Arbitraries.of(
+        "Statement\nName: Ann\nAccount: 12\nFor your records only\n\n",
+        "Account~123\nName~Ann\nFrom~2026-12-01\nTo~2026-12-31\n\n",
+        "Account Name:~Flex\nBalance:~£100.00\nAvailable: ~£90.00\nLimit:~£5.00\n\n",
+        "Girokonto~DE0212\n\nKontostand vom 30.12.2026:~12 €\n\n",
+        "Umsätze~Erstellt am: 04.01.2027\n\nIBAN~DE02\nKonto~Giro\nBank~ABC\nKunde~Ann\n"
+            + "Saldo~12~EUR\n\nSortierung~Datum\n\nDie Datei enthält alle Umsätze.\n\n",
+        "导出信息：\n姓名：某\n共2笔记录\n\n特别提示\n1.仅供对账\n2.涂改无效\n3.以实际为准\n\n",
+        "--------\n导出信息：\n姓名：某\n\n1.仅供对账\n2.涂改无效\n3.以实际为准\n\n----回单----\n");
+  }
+
+  @Property(tries = 300)
+  void preamble_ofAStatementAboveAShortTable_isSkipped(
+      @ForAll("statementPreambles") String preamble,
+      @ForAll("separators") String separator,
+      @ForAll @IntRange(min = 1, max = 9) int count) {
+    String text =
+        preamble.replace("~", separator)
+            + (line(NAMES, separator, 0) + "\n")
+            + rows(count, separator, 0, "");
+
+    ParsedFile parsed = ParsedFile.of(text);
+
+    assertThat(parsed.documents()).as(text).isEqualTo(documents(count));
+    assertThat(parsed.refused()).isEmpty();
+  }
+
+  @Test
+  void summaryTable_aboveTheTransactions_isImportedWithANoteThatSelectsTheTransactions() {
+    String text =
+        "Description,,Sum\nOpening,,10\nCredits,,7\nDebits,,-2\n\n"
+            + (line(NAMES, ",", 0) + "\n")
+            + rows(2, ",", 0, "");
+
+    ParsedFile parsed = ParsedFile.of(text);
+
+    assertThat(parsed.documents()).hasSize(3);
+    assertThat(parsed.allNotes()).contains(OptionNames.header(6));
+    assertThat(ParsedFile.of(text, ImportOptions.builder().header(6)).documents())
+        .isEqualTo(documents(2));
+  }
+
+  @Test
+  void tableWithoutHeader_aboveAWiderBlock_isRefusedWithBothRemedies() {
+    assertThatThrownBy(() -> ParsedFile.of("Ann,1\nBob,2\nCy,4\nDi,8\n\nCount,Sum,Max\n4,15,8\n"))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContainingAll(OptionNames.COLUMNS, OptionNames.header(6));
+  }
+
+  @Test
+  void tabs_afterOneColumnWithCommasInText_keepOneColumnWithANote() {
+    ParsedFile parsed = ParsedFile.of("Last, First\t\nDoe, Ann\t\n");
+
+    assertThat(parsed.documents()).containsExactly(Document.of("Last, First", "Doe, Ann"));
+    assertThat(parsed.allNotes()).contains(OptionNames.separator(','));
+  }
+
+  @Test
+  void tabs_insideQuotedNames_areKeptWithANote() {
+    ParsedFile parsed = ParsedFile.of("\"Date\t\",\"Amount\"\n\"2026-12-01\",\"12.25\"\n");
+
+    assertThat(parsed.documents())
+        .containsExactly(Document.of("Date\t", "2026-12-01", "Amount", 12.25));
+    assertThat(parsed.allNotes()).contains("'Date\\t'", OptionNames.COLUMNS);
   }
 
   @ParameterizedTest
