@@ -12,9 +12,9 @@ import dev.pleach.docdb.internal.limit.BufferMemory;
 import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
-import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.NonFiniteOrder;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,15 +32,12 @@ final class BucketStages {
   private static final MemoryUse MEMORY_USE =
       new MemoryUse("$bucketAuto", "use $bucket, remove unused fields with $project");
 
-  private static final Value INFINITY = Fields.of("$numberDouble", Value.of("Infinity"));
-  private static final Value NEGATIVE_INFINITY = Fields.of("$numberDouble", Value.of("-Infinity"));
-
   private BucketStages() {}
 
   static StageExecutor bucket(Operand source, ExpressionParser parser) {
     Operand given = source.options("groupBy boundaries default? output?").get("boundaries");
     List<Value> boundaries = given.list().stream().map(Operand::value).toList();
-    Comparator<Value> order = Comparator.comparing(BucketStages::finite, parser.context().order());
+    Comparator<Value> order = new NonFiniteOrder(parser.context().order());
     if (boundaries.size() < 2
         || boundaries.stream().anyMatch(ExpressionParser::isOperator)
         || IntStream.range(1, boundaries.size())
@@ -68,13 +65,6 @@ final class BucketStages {
                           "$bucket without a 'default'", "values within its boundaries", value));
         };
     return GroupStage.of(key, output(source), parser);
-  }
-
-  /** Replaces an infinite boundary, which is not a number in {@link DocumentOrder}. */
-  private static Value finite(Value value) {
-    return value.equals(INFINITY)
-        ? Value.of(Double.MAX_VALUE)
-        : value.equals(NEGATIVE_INFINITY) ? Value.of(-Double.MAX_VALUE) : value;
   }
 
   private static Optional<Value> lowerBound(

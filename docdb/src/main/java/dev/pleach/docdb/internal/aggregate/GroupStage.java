@@ -20,6 +20,7 @@ import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.NonFiniteOrder;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,7 +100,8 @@ record GroupStage(
             groups.values().stream()
                 .sorted(
                     Comparator.comparing(
-                        group -> group.id, QueryCancellation.checking(context.order())))
+                        group -> group.id,
+                        QueryCancellation.checking(new NonFiniteOrder(context.order()))))
                 .map(this::result));
   }
 

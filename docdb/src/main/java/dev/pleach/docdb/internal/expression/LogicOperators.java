@@ -4,6 +4,7 @@ import static dev.pleach.docdb.internal.expression.OperatorTable.ANY;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.NonFiniteOrder;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,8 @@ public final class LogicOperators {
 
   static void register(OperatorTable table) {
     table.positional("$cmp", 2, 2, in -> Value.of((long) Integer.signum(compare(in))));
-    comparison(table, "$eq", order -> order == 0);
-    comparison(table, "$ne", order -> order != 0);
+    table.positional("$eq", 2, 2, in -> Value.of(areEqual(in)));
+    table.positional("$ne", 2, 2, in -> Value.of(!areEqual(in)));
     comparison(table, "$gt", order -> order > 0);
     comparison(table, "$gte", order -> order >= 0);
     comparison(table, "$lt", order -> order < 0);
@@ -46,12 +47,14 @@ public final class LogicOperators {
     table.positional(name, 2, 2, in -> Value.of(test.test(compare(in))));
   }
 
+  private static boolean areEqual(Arguments in) {
+    return in.context().equality().compare(in.get(0).value(), in.get(1).value()) == 0;
+  }
+
   private static int compare(Arguments in) {
-    Value left = in.get(0).value();
-    Value right = in.get(1).value();
-    return in.context().equality().compare(left, right) == 0
+    return areEqual(in)
         ? 0
-        : in.context().order().compare(left, right);
+        : new NonFiniteOrder(in.context().order()).compare(in.get(0).value(), in.get(1).value());
   }
 
   private static Evaluator shortCircuit(List<Evaluator> operands, boolean decisive) {

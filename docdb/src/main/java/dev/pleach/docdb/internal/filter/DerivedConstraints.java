@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.KeyRanges;
 import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.NonFiniteOrder;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathKeys;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -113,7 +114,7 @@ final class DerivedConstraints {
 
   /**
    * Unlike a filter, an expression compares values of different types, and compares a list as a
-   * whole.
+   * whole. The keys of NaN and the infinities sort last, although these values compare as numbers.
    */
   private static KeyBounds compare(
       Comparison comparison,
@@ -126,12 +127,13 @@ final class DerivedConstraints {
       return KeyBounds.within(sameType);
     }
     KeyRange bracket = KeyBounds.bracketOf(operand).span();
-    KeyRange otherTypes =
+    KeyRanges otherTypes =
         comparison == Comparison.GT || comparison == Comparison.GTE
-            ? new KeyRange(bracket.below(), OrderedKey.ANY.below())
-            : new KeyRange(OrderedKey.ANY.from(), bracket.from());
-    return shape == PathKeys.Shape.SINGLE
-        ? KeyBounds.within(sameType.union(KeyRanges.of(otherTypes)))
+            ? KeyRanges.of(new KeyRange(bracket.below(), OrderedKey.ANY.below()))
+            : KeyRanges.of(new KeyRange(OrderedKey.ANY.from(), bracket.from()))
+                .union(KeyBounds.bracketOf(NonFiniteOrder.INFINITY));
+    return shape == PathKeys.Shape.SINGLE && !NonFiniteOrder.isNonFinite(operand)
+        ? KeyBounds.within(sameType.union(otherTypes))
         : KeyBounds.UNKNOWN;
   }
 }

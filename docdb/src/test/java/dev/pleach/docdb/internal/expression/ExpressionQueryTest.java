@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,61 @@ class ExpressionQueryTest {
 
   private static Document json(String text) {
     return Document.parse(text.replace('\'', '"'));
+  }
+
+  private static String nonFinite(String text) {
+    return "{'$numberDouble':'" + text + "'}";
+  }
+
+  @Test
+  void comparison_nonFiniteValues_ordersThemAmongNumbersWithAndWithoutIndex() {
+    List<String> ascending =
+        List.of(
+            "null",
+            nonFinite("NaN"),
+            nonFinite("-Infinity"),
+            "{'$numberDecimal':'-1e400'}",
+            "0",
+            "1.5e308",
+            nonFinite("Infinity"),
+            "'text'",
+            "true");
+    int size = ascending.size();
+    for (int i = 0; i < size; i++) {
+      orders.insertOne(json("{'_id':" + i + ",'n':" + ascending.get(i) + "}"));
+    }
+    for (boolean isIndexed : List.of(false, true)) {
+      if (isIndexed) {
+        orders.createIndex(Index.ascending("n"));
+      }
+      for (int i = 0; i < size; i++) {
+        String pair = "['$n'," + ascending.get(i) + "]";
+        assertMatchesIds("{'$lt':" + pair + "}", 0, i);
+        assertMatchesIds("{'$lte':" + pair + "}", 0, i + 1);
+        assertMatchesIds("{'$eq':" + pair + "}", i, i + 1);
+        assertMatchesIds("{'$gte':" + pair + "}", i, size);
+        assertMatchesIds("{'$gt':" + pair + "}", i + 1, size);
+        assertMatchesIds("{'$eq':[{'$cmp':" + pair + "},-1]}", 0, i);
+      }
+    }
+  }
+
+  private void assertMatchesIds(String expression, long from, long below) {
+    assertThat(orders.find(json("{'$expr':" + expression + "}")).toList())
+        .as(expression)
+        .extracting(document -> document.id().orElseThrow())
+        .containsExactlyInAnyOrderElementsOf(
+            LongStream.range(from, below).<Value>mapToObj(Value::of).toList());
+  }
+
+  @Test
+  void bucket_negativeInfiniteBoundary_returnsThatBucketFirst() {
+    orders.insertMany(List.of(json("{'n':30}"), json("{'n':3}")));
+    String boundaries = nonFinite("-Infinity") + ",10," + nonFinite("Infinity");
+    Document bucket = json("{'$bucket':{'groupBy':'$n','boundaries':[" + boundaries + "]}}");
+    assertThat(orders.aggregate(bucket).toList())
+        .containsExactly(
+            json("{'_id':" + nonFinite("-Infinity") + ",'count':1}"), json("{'_id':10,'count':1}"));
   }
 
   @Test
