@@ -1,4 +1,4 @@
-import { filterOf, projectionOf, updateOf } from './conditions.js'
+import { filterOf, projectionOf, stageOf, updateOf } from './conditions.js'
 import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
 import { Find, Results, orderOf } from './find.js'
 import { ANY, FLAG, LIST, NUMBER, TEXT, driverOptionsOf, optionsOf } from './options.js'
@@ -43,17 +43,15 @@ const OPERATIONS = {
   deleteMany: {}
 }
 
-/** Validates an operation of bulkWrite, and returns the operation to send. */
-function operationOf (operation, options) {
-  let result = operation
+/** Validates an operation of bulkWrite. */
+function checkOperation (operation, options) {
   for (const [name, known] of Object.entries(OPERATIONS)) {
     const given = operation[name]
     if (!given) continue
     const { filter, update } = driverOptionsOf(name, given, { filter: ANY, ...known })
     filterOf(filter)
-    if (update) result = { ...result, [name]: { ...given, update: updateOf(update, { ...options, ...given }) } }
+    if (update) updateOf(update, { ...options, ...given })
   }
-  return result
 }
 
 export class Collection {
@@ -83,8 +81,8 @@ export class Collection {
 
   #find (call, filter, options) {
     const { sort, ...more } = driverOptionsOf(call, options, FIND)
-    projectionOf(more.projection)
-    return new Find(this.#client, { filter: filterOf(filter), sort: sort && orderOf(sort), ...more, ...this.#place })
+    projectionOf(more.projection, options)
+    return new Find(this.#client, { filter: filterOf(filter), sort: sort && orderOf(sort), ...more, ...this.#place }, options)
   }
 
   find (filter = {}, options) { return this.#find('find', filter, options) }
@@ -97,7 +95,7 @@ export class Collection {
   aggregate (stages, given) {
     const options = driverOptionsOf('aggregate', given, { collation: ANY })
     if (!Array.isArray(stages)) throw invalid(`aggregate takes an array of stages, got ${describe(stages)}`)
-    stages.forEach(filterOf)
+    stages.forEach(stageOf)
     return new Results(() => this.#call('aggregate', { ...options, stages }))
   }
 
@@ -190,8 +188,9 @@ export class Collection {
 
   async bulkWrite (operations, options) {
     const { ordered = true } = driverOptionsOf('bulkWrite', options, { ordered: FLAG })
-    const checked = [...operations].map(operation => operationOf(operation, options))
-    return this.#call('bulkWrite', { operations: checked, unordered: !ordered })
+    const list = [...operations]
+    for (const operation of list) checkOperation(operation, options)
+    return this.#call('bulkWrite', { operations: list, unordered: !ordered })
   }
 
   async createIndex (index, options) {

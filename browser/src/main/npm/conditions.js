@@ -1,64 +1,84 @@
 // Validates filters, updates and projections. JSON omits an undefined field, and a condition would match more without
-// the field. Undefined is therefore rejected in a condition. Elsewhere undefined causes a warning, because an update such
-// as { $set: { ...patch } } often relies on the omission.
+// the field. An undefined field is therefore rejected in a condition. Elsewhere the field causes a warning, because an
+// update such as { $set: { ...patch } } often relies on the omission. An undefined element of a list becomes null, as in
+// MongoDB's driver. With the option ignoreUndefined, the driver omits undefined fields too, so only filters are checked.
 import { describe, invalid, warnOnce } from './error.js'
-import { undefinedPaths } from './values.js'
+import { undefinedParts } from './values.js'
 
 /** Matches the paths in a pipeline or a projection that lead into a condition. */
 const IN_CONDITION =
   /(^|\.)\$(elemMatch|eq|ne|gte?|lte?|cmp|in|and|or|not|regexMatch|setEquals|setIsSubset|filter\.cond|cond\.(0|if)|switch\.branches\.\d+\.case)(\.|$)/
 
-function rejectInCondition (path) {
-  throw invalid(`'${path.join('.')}' is undefined in a filter: omit the field to match any value, or use null to find documents without it`)
+/** Matches the arguments of operators for which null and an omission have the same meaning. */
+const OPTIONAL_ARGUMENT = /\$(regex\w+\.options|filter\.limit|\w+\.onNull)$/
+
+/** The remedy for an undefined operand, for the update operators that accept null or ignore their operand. */
+const REMEDIES = {
+  $set: 'use null, or $unset to remove the field',
+  $unset: 'use true to remove the field',
+  $setOnInsert: 'use null',
+  $push: 'use null',
+  $addToSet: 'use null',
+  $pull: 'use null'
 }
 
-/** Validates a filter or a stage of an aggregation. */
-export function filterOf (filter) {
-  if (filter === null || typeof filter !== 'object' || Array.isArray(filter) || filter instanceof Promise) {
-    throw invalid(`a filter must be an object, such as { _id: 'hedge' } for one document or {} for all; got ${describe(filter)}`)
+const undefinedFields = value => undefinedParts(value).filter(part => !part.isElement).map(part => part.path)
+
+function reject (path) {
+  throw invalid(`'${path.join('.')}' is undefined: pass a value or null`)
+}
+
+/** Validates a filter or a stage. Also rejects an array with undefined, because null would match all missing fields. */
+function check (source, isFilter) {
+  if (source === null || typeof source !== 'object' || Array.isArray(source) || source instanceof Promise) {
+    throw invalid(`a filter must be an object, such as { _id: 'hedge' } for one document or {} for all; got ${describe(source)}`)
   }
-  undefinedPaths(filter).forEach(rejectInCondition)
-  return filter
+  for (const { path, isElement, isExplicit } of undefinedParts(source)) {
+    if (isElement && !isExplicit) continue
+    if (isElement || path.includes('$expr') || !isFilter(path)) reject(path)
+    throw invalid(`'${path.join('.')}' is undefined in a filter: omit the field to match any value, or use null to find documents without it`)
+  }
+  return source
 }
 
-/** Rejects undefined in the conditions of an expression, and as the whole operand of an operator. */
-function checkExpressions (expressions) {
-  undefinedPaths(expressions).filter(path => path.at(-1)?.startsWith('$') || IN_CONDITION.test(path.join('.'))).forEach(rejectInCondition)
+/** Validates a filter. */
+export const filterOf = filter => check(filter, () => true)
+
+/** Validates a stage of an aggregation. */
+export const stageOf = stage => check(stage, path => path.slice(0, -1).includes('$match'))
+
+/** Rejects an undefined field in a condition of an expression, and as the whole operand of an operator. */
+function checkExpressionField (path) {
+  const text = path.join('.')
+  if (path.at(-1)?.startsWith('$') || (IN_CONDITION.test(text) && !OPTIONAL_ARGUMENT.test(text))) reject(path)
 }
 
 /** Validates a projection. An undefined path is not selected. */
-export function projectionOf (projection) {
-  checkExpressions(projection)
+export function projectionOf (projection, options) {
+  if (!options?.ignoreUndefined) undefinedFields(projection).forEach(checkExpressionField)
   return projection
 }
 
-/** Removes the undefined elements from the operands of $pullAll, because they would become null and match null. */
-function withoutUndefinedElements (lists) {
-  const clean = list => Array.isArray(list) || list instanceof Set ? [...list].filter(one => one !== undefined) : list
-  return Object.fromEntries((lists instanceof Map ? [...lists] : Object.entries(lists)).map(([path, list]) => [path, clean(list)]))
-}
-
 /**
- * Validates an update, and returns the update to send.
+ * Validates an update.
  *
  * @param {{ arrayFilters?: object[], ignoreUndefined?: boolean }} [options] the options of the call
  */
 export function updateOf (update, options) {
-  undefinedPaths(options?.arrayFilters ?? [], ['arrayFilters']).forEach(rejectInCondition)
+  if (options?.ignoreUndefined) return update
+  undefinedFields({ arrayFilters: options?.arrayFilters ?? [] }).forEach(reject)
   const isPipeline = Array.isArray(update)
-  if (isPipeline) checkExpressions(update)
-  let result = update
-  for (const path of undefinedPaths(update)) {
+  for (const path of undefinedFields(update)) {
     const [operator, field, ...inner] = isPipeline ? path.slice(1) : path
-    if (operator === '$pull' && inner.length > 0) rejectInCondition(path)
-    const isPulledElement = operator === '$pullAll' && inner.length === 1
-    if (isPulledElement && update.$pullAll) result = { ...update, $pullAll: withoutUndefinedElements(update.$pullAll) }
+    if (field === undefined) continue
+    if (isPipeline) checkExpressionField(path)
+    if (operator === '$pull' && inner.length > 0) reject(path)
     // An undefined field inside a value causes no warning, because an insert omits the field too.
-    const isOperand = field !== undefined && (inner.length === 0 || (inner.length === 1 && inner[0].startsWith('$')))
-    if ((isOperand || isPulledElement) && !options?.ignoreUndefined) {
+    if (inner.length === 0 || (inner.length === 1 && inner[0].startsWith('$'))) {
+      const remedy = (inner.length === 0 && REMEDIES[operator]) || 'pass a value, or omit the field'
       warnOnce(`undefined ${operator}`, `'${path.join('.')}' is undefined, so the update ignores that part, whereas MongoDB's driver ` +
-        'sends null: use null, or $unset to remove a field; the option ignoreUndefined: true turns this warning off')
+        `sends null: ${remedy}; the option ignoreUndefined: true turns this warning off`)
     }
   }
-  return result
+  return update
 }

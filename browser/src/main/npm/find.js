@@ -51,60 +51,67 @@ function applyDifference (previous, parts) {
   return documents
 }
 
-const UNUSED_REFINEMENT = "a query has run, but the result of its sort, skip, limit, project or collation was not used. Unlike a cursor of MongoDB's " +
-  'driver, a query is immutable: write query = query.limit(1) instead of query.limit(1)'
+const UNUSED_REFINEMENT = 'a query has run, and the result of a sort, skip, limit, project or collation may have been discarded by mistake. ' +
+  "Unlike a cursor of MongoDB's driver, a query is immutable: write query = query.limit(1) instead of query.limit(1). " +
+  'Ignore this warning if the program keeps that result for later'
+
+/** The time that a program has to use the other refinements of a query that has run. */
+const REFINEMENT_DELAY_MILLIS = 1000
 
 /** A query, which can also be refined and observed. */
 export class Find extends Results {
   #client
   #query
-  /** The query that this query refines, until this query is used. */
-  #base
-  #unusedRefinements = 0
+  #options
+  /** The number of unused refinements, which all queries from one call of `find` share. */
+  #unused = { count: 0 }
+  #isUnused = false
 
-  constructor (client, query) {
-    super(() => this.#use(() => client.call('find', query)))
+  constructor (client, query, options) {
+    super(() => this.#run('find'))
     this.#client = client
     this.#query = query
+    this.#options = options
   }
 
   #with (more) {
-    const refined = new Find(this.#client, { ...this.#query, ...more })
-    refined.#base = this
-    this.#unusedRefinements++
+    this.#markUsed()
+    const refined = new Find(this.#client, { ...this.#query, ...more }, this.#options)
+    refined.#unused = this.#unused
+    refined.#isUnused = true
+    this.#unused.count++
     return refined
   }
 
   #markUsed () {
-    if (!this.#base) return
-    this.#base.#unusedRefinements--
-    this.#base.#markUsed()
-    this.#base = undefined
+    if (this.#isUnused) this.#unused.count--
+    this.#isUnused = false
   }
 
-  /** Starts this query. The check is deferred, because a program may start a query together with its refinements. */
-  #use (start) {
+  #run (call) {
     this.#markUsed()
-    if (this.#unusedRefinements > 0) setTimeout(() => this.#unusedRefinements > 0 && warnOnce('refinement', UNUSED_REFINEMENT))
-    return start()
+    const unused = this.#unused
+    if (unused.count > 0) setTimeout(() => unused.count > 0 && warnOnce('refinement', UNUSED_REFINEMENT), REFINEMENT_DELAY_MILLIS)
+    return this.#client.call(call, this.#query)
   }
 
   sort (order, direction) { return this.#with({ sort: orderOf(order, direction) }) }
   skip (count) { return this.#with({ skip: count }) }
   limit (count) { return this.#with({ limit: count }) }
-  project (paths) { return this.#with({ projection: projectionOf(paths) }) }
+  project (paths) { return this.#with({ projection: projectionOf(paths, this.#options) }) }
   collation (collation) { return this.#with({ collation }) }
-  explain () { return this.#use(() => this.#client.call('explain', this.#query)) }
+  explain () { return this.#run('explain') }
 
   /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
   observe (next, failed = reportFailure) {
-    return this.#use(() => this.#client.observe('observe', this.#query, () => {
+    this.#markUsed() // The driver has no such call, so an unused refinement causes no warning here.
+    return this.#client.observe('observe', this.#query, () => {
       let documents = []
       return parts => {
         documents = applyDifference(documents, parts)
         next(documents.slice()) // a callback that sorts its array must not change the base of the next difference
       }
-    }, failed, isBeforeCollection))
+    }, failed, isBeforeCollection)
   }
 
   /** Subscribes an observer, for RxJS and other libraries that accept observables. */

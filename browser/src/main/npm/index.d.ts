@@ -185,7 +185,10 @@ export interface UpdateOptions {
   upsert?: boolean
   /** Selects the list elements that `$[name]` refers to in the paths of the update. */
   arrayFilters?: object[]
-  /** Turns off the warning for undefined operands, as in `{ $set: { ...patch } }`. Conditions still reject `undefined`. */
+  /**
+   * Omits the undefined fields of the update and of `arrayFilters` without a warning, as in `{ $set: { ...patch } }`.
+   * The conditions of `$pull` then match more elements. The filter of the call still rejects `undefined`.
+   */
   ignoreUndefined?: boolean
 }
 
@@ -336,7 +339,7 @@ export interface Collection<T = any> {
   findOneAndUpdate (filter: Filter<T>, update: Update<T> | Pipeline, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndReplace (filter: Filter<T>, replacement: Replacement<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndDelete (filter: Filter<T>, options?: { sort?: Order }): Promise<WithId<T> | null>
-  bulkWrite (operations: readonly Operation<T>[], options?: { ordered?: boolean }): Promise<{
+  bulkWrite (operations: readonly Operation<T>[], options?: { ordered?: boolean, ignoreUndefined?: boolean }): Promise<{
     insertedCount: number
     matchedCount: number
     modifiedCount: number
@@ -867,8 +870,9 @@ export interface Pleach {
    */
   join (invite: string, options?: { device?: string, collections?: string[] }): Promise<Database>
   /**
-   * Keeps the peer at an address up to date from now on. The address is a URL with any path, such as
-   * `wss://example.org/pleach`, or a multiaddr, such as `/dns4/example.org/tcp/443/wss`.
+   * Syncs with another peer from now on. The address is a URL with any path, such as `wss://example.org/pleach`, or a
+   * multiaddr, such as `/dns4/example.org/tcp/443/wss`. The call does not wait for a connection; {@link status} gives the
+   * cause if the peer cannot be reached.
    */
   addPeer (address: string): Promise<void>
   removePeer (address: string): Promise<boolean>

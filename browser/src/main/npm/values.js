@@ -58,8 +58,10 @@ function isOpaque (value) {
   return Object.keys(value).length === 0 || (tag !== 'Object' && tag in globalThis)
 }
 
-/** The operators of filters that compare correctly with infinity. */
-const COMPARISON = /^\$(eq|ne|gte?|lte?)$/
+/** The operators of filters and expressions that compare correctly with infinity. */
+const COMPARISON = /^\$(eq|ne|gte?|lte?|cmp)$/
+
+const isNonFinite = value => typeof value === 'number' && !Number.isFinite(value)
 
 /** The classes of MongoDB's package `bson` whose JSON has the same value. */
 const CONVERTIBLE_BSON = ['Decimal128', 'Double', 'Int32']
@@ -68,13 +70,13 @@ const CONVERTIBLE_BSON = ['Decimal128', 'Double', 'Int32']
 function warnIfChanged (key, value) {
   if (typeof value === 'number') {
     if (Math.abs(value) <= Number.MAX_SAFE_INTEGER || COMPARISON.test(key)) return
-    if (!Number.isFinite(value)) {
-      warnOnce('infinity', `'${key}' is ${value}, which sorts after all other values and does not count as a number, ` +
-        'except as a bound in a filter: use null or a finite number')
+    if (isNonFinite(value)) {
+      warnOnce(Number.isNaN(value) ? 'NaN' : 'infinity', `'${key}' is ${value}, which sorts after all other values and does not count as a number` +
+        `${Number.isNaN(value) ? '' : ', except as the bound of a comparison'}: use null or a finite number`)
     } else if (Math.abs(value) < 2 ** 63) {
       warnOnce('bigint', `'${key}' is ${value}, which is stored as an integer and read as a bigint: pass a bigint, or convert the result with Number()`)
     }
-  } else if (ArrayBuffer.isView(value) && value.BYTES_PER_ELEMENT > 1) {
+  } else if (ArrayBuffer.isView(value) && (value.BYTES_PER_ELEMENT > 1 || value instanceof Int8Array)) {
     warnOnce('bytes', `'${key}' is ${describe(value)}, which is read as a Uint8Array: store Array.from(value), or a Uint8Array of the buffer`)
   } else if (typeof value?._bsontype === 'string' && !CONVERTIBLE_BSON.includes(value._bsontype)) {
     warnOnce('bson', `'${key}' is a value of MongoDB's class ${value._bsontype}, which is stored as plain JSON: ` +
@@ -96,7 +98,6 @@ const fromBase64 = text =>
 
 function typed (key, given) {
   const value = original(given)
-  warnIfChanged(key, value)
   if (typeof value === 'bigint') return { $numberLong: String(value) }
   // JSON would write large numbers as integers, and the engine supports only 64-bit integers.
   if (typeof value === 'number' && !(Math.abs(value) < 2 ** 63)) return { $numberDouble: String(value) }
@@ -104,8 +105,9 @@ function typed (key, given) {
     throw invalid(`'${key}' is ${describe(value)}, which cannot be stored`)
   }
   if (value === null || typeof value !== 'object') return value
-  if (key === 'boundaries' && Array.isArray(value)) { // $bucket accepts infinite boundaries, so they cause no warning.
-    return value.map(one => one === Infinity || one === -Infinity ? { $numberDouble: String(one) } : one)
+  // The boundaries of $bucket and the arguments of a comparison may be infinite, so they cause no warning.
+  if ((key === 'boundaries' || COMPARISON.test(key)) && Array.isArray(value) && value.some(isNonFinite)) {
+    return value.map(one => isNonFinite(one) ? { $numberDouble: String(one) } : one)
   }
   if (value instanceof Date) {
     if (Number.isNaN(value.getTime())) throw invalid(`'${key}' is an invalid date`)
@@ -135,6 +137,9 @@ function typed (key, given) {
 function stringify (value) {
   // The replacer receives a date already converted to a string, so it reads the original value from the holder.
   return JSON.stringify(value, function (key, now) {
+    // A count is not stored, and the engine refuses an invalid count.
+    const isCount = key === '$limit' || key === '$skip' || (this === value && (key === 'limit' || key === 'skip'))
+    if (!isCount) warnIfChanged(key, this[key])
     const own = typed(key, this[key])
     return own === this[key] ? now : own
   })
@@ -190,15 +195,28 @@ export function read (text) {
   return exact.includes('"$') ? JSON.parse(exact, revive) : JSON.parse(exact)
 }
 
-/** Returns the path of each undefined field and element that `write` would omit or replace with null. */
-export function undefinedPaths (given, path = [], found = []) {
-  const restored = original(given)
-  if (ArrayBuffer.isView(restored) || restored instanceof Attachment) return found
-  const value = typeof restored?.toJSON === 'function' ? restored.toJSON() : restored
-  if (value === undefined) found.push(path)
-  if (value === null || typeof value !== 'object') return found
-  const isList = Array.isArray(value) || value instanceof Set
-  const parts = isList ? [...value].entries() : value instanceof Map ? value : isOpaque(value) ? [] : Object.entries(value)
-  for (const [name, part] of parts) undefinedPaths(part, [...path, String(name)], found)
+/**
+ * Finds each undefined field, which `write` omits, and each undefined element, which `write` replaces with null.
+ *
+ * @returns {{ path: string[], isElement: boolean, isExplicit: boolean }[]} `isExplicit` is false for a hole of an
+ *   array, and for the contents of a Set or of the result of toJSON.
+ */
+export function undefinedParts (root) {
+  const found = []
+  const ancestors = new Set() // A circular value is left to `write`, whose error names the cause.
+  function visit (given, path, isElement, isExplicit) {
+    const restored = original(given)
+    if (ancestors.has(given) || ArrayBuffer.isView(restored) || restored instanceof Attachment) return
+    const value = typeof restored?.toJSON === 'function' ? restored.toJSON() : restored
+    const isPlain = isExplicit && Object.is(value, restored) && !(value instanceof Set)
+    if (value === undefined) found.push({ path, isElement, isExplicit: isPlain })
+    if (value === null || typeof value !== 'object') return
+    const isList = Array.isArray(value) || value instanceof Set
+    const parts = isList ? [...value].entries() : value instanceof Map ? value : isOpaque(value) ? [] : Object.entries(value)
+    ancestors.add(given)
+    for (const [name, part] of parts) visit(part, [...path, String(name)], isList, isPlain && (!isList || name in value))
+    ancestors.delete(given)
+  }
+  visit(root, [], false, true)
   return found
 }

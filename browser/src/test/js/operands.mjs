@@ -31,8 +31,56 @@ test('an undefined operand of an update is ignored with one warning', async t =>
   await todos.updateOne({}, [{ $set: patch }, { $replaceWith: { $mergeObjects: ['$$ROOT', patch] } }])
   assert.equal(warnings(), '')
   await todos.bulkWrite([{ updateOne: { filter: {}, update: { $pullAll: { tags: ['a', undefined, { n: 1, note: undefined }] } } } }])
-  assert.match(warnings(), /'\$pullAll.tags.1' is undefined/)
-  assert.deepEqual(await todos.find(), [{ _id: 1, n: 1, note: 'x', inner: {}, tags: [null] }])
+  assert.equal(warnings(), '')
+  await todos.updateOne({}, { $set: { n: 1 }, $unset: { note: undefined } })
+  assert.match(warnings(), /: use true to remove the field;/)
+  await todos.updateOne({}, { $set: { n: 1 }, $inc: { m: undefined } })
+  assert.match(warnings(), /: pass a value, or omit the field;/)
+  assert.deepEqual(await todos.find(), [{ _id: 1, n: 1, note: 'x', inner: {}, tags: [] }])
+})
+
+test('an undefined element is null, and ignoreUndefined omits fields, as in the driver', async t => {
+  const warnings = recordWarnings(t)
+  const lists = database.collection('elements')
+  const items = [{ id: 1 }, { id: null }]
+  const optional = { id: 1, label: undefined }
+  const ignoring = { ignoreUndefined: true }
+  const filtered = cond => [{ $set: { items: { $filter: { input: '$items', cond } } } }]
+  for (const [update, expected, options] of [
+    [{ $pull: { tags: { $in: ['p', undefined] } } }, { tags: ['q'] }],
+    [{ $pull: new Map([['items', { id: { $in: new Set([undefined]) } }]]) }, { items: [{ id: 1 }] }],
+    [{ $pullAll: { tags: ['p', undefined] } }, { tags: ['q'] }],
+    [{ $set: { 'tags.$[e]': 'x' } }, { tags: ['p', 'x', 'q'] }, { arrayFilters: [{ e: { $in: [undefined] } }] }],
+    [filtered({ $ne: ['$$this.id', undefined] }), { items: [{ id: 1 }] }],
+    [[{ $set: { items: { $cond: [undefined, '$items', []] } } }], { items: [] }],
+    [[{ $set: { items: { $regexMatch: { input: 'a', regex: 'a', options: undefined } } } }], { items: true }],
+    [{ $pull: { items: optional } }, { items: [{ id: null }] }, ignoring],
+    [filtered({ $eq: ['$$this', optional] }), { items: [{ id: 1 }] }, ignoring],
+    [{ $set: { 'items.$[e].id': 2 } }, { items: [{ id: 2 }, { id: null }] }, { ...ignoring, arrayFilters: [{ 'e.id': 1, 'e.label': undefined }] }]
+  ]) {
+    const list = { _id: 'a', tags: ['p', null, 'q'], items }
+    await lists.replaceOne({ _id: 'a' }, list, { upsert: true })
+    await lists.updateOne({}, update, options)
+    assert.deepEqual(await lists.findOne(), { ...list, ...expected }, write(update))
+  }
+  const withHole = Object.assign([], { 0: 'a', 2: 'b' })
+  for (const $in of [withHole, new Set(['a', undefined])]) assert.equal(await lists.countDocuments({ _id: { $in } }), 1)
+  const projection = { items: { $elemMatch: { id: 2, label: undefined } } }
+  for (const query of [lists.find({}, { ...ignoring, projection }), lists.find({}, ignoring).project(projection)]) {
+    assert.deepEqual(await query, [{ _id: 'a', items: [{ id: 2 }] }])
+  }
+  assert.equal(warnings(), '')
+})
+
+test('the refusal of a circular value names that cause', async () => {
+  const todos = database.collection('circles')
+  const circle = {}
+  circle.self = circle
+  for (const call of [() => todos.updateOne({}, { $set: { circle } }), () => todos.deleteOne({ circle })]) {
+    await assert.rejects(call, /circular structure/)
+  }
+  const shared = { id: undefined }
+  await assertRejected(() => todos.updateOne({}, { $set: { shared }, $pull: { items: shared } }), /'\$pull.items.id' is undefined: pass/)
 })
 
 test('an unused refinement of a query causes a warning, and a reused query does not', async t => {
@@ -41,13 +89,21 @@ test('an unused refinement of a query causes a warning, and a reused query does 
   const base = database.collection('queries').find()
   const started = [base.toArray(), base.sort('n').limit(1).toArray()]
   String(base.skip(1))
-  t.mock.timers.tick(1)
-  assert.equal(warnings(), '')
-  base.sort('n').limit(1)
+  const later = base.limit(1)
   started.push(base.toArray())
-  t.mock.timers.tick(1)
+  t.mock.timers.tick(500)
+  started.push(later.toArray())
+  t.mock.timers.tick(1000)
+  base.limit(5) // A page observes either this query or the base.
+  base.observe(() => {})()
+  t.mock.timers.tick(1000)
+  assert.equal(warnings(), '')
+  const query = database.collection('queries').find()
+  query.limit(1)
+  started.push(query.sort('n').toArray())
+  t.mock.timers.tick(1000)
   t.mock.timers.reset()
-  assert.match(warnings(), /query = query.limit\(1\)/)
+  assert.match(warnings(), /may have been discarded.*query = query.limit\(1\)/)
   await Promise.all(started)
 })
 
@@ -56,9 +112,12 @@ test('a value that is read with another type or meaning causes a warning', async
   const values = database.collection('types')
   await values.insertOne({ bytes: Buffer.from('a'), n: Number.MAX_SAFE_INTEGER, large: 1e300, long: 2n ** 60n })
   await values.aggregate([{ $match: { n: { $lte: Infinity } } }, { $bucket: { groupBy: '$n', boundaries: [-Infinity, 0, Infinity] } }])
+  assert.equal((await values.deleteMany({ $expr: { $lt: ['$n', -Infinity] } })).deletedCount, 0)
+  await assert.rejects(async () => values.find().limit(Infinity), { kind: /^Invalid/ })
   assert.equal(warnings(), '')
   for (const [value, expected] of [
-    [new Float32Array(1), /read as a Uint8Array/],
+    [new Int8Array(1), /read as a Uint8Array/],
+    [NaN, /does not count as a number: use null/],
     [1e17, /read as a bigint/],
     [-Infinity, /does not count as a number/],
     [{ _bsontype: 'ObjectId', toJSON: () => 'ab'.repeat(12) }, /class ObjectId/]
@@ -110,11 +169,11 @@ test('undefined is rejected in every kind of condition, in every call', async ()
   const filtered = cond => ({ items: { $filter: { input: '$items', cond } } })
   for (const [update, options] of [
     [{ $pull: { items: { id } } }],
-    [{ $pull: new Map([['items', { id: { $in: new Set([id]) } }]]) }],
+    [{ $pull: new Map([['items', { $or: new Set([{ id }]) }]]) }],
     [{ $pull: { items: { toJSON: () => ({ id }) } } }],
     [{ $set: { 'items.$[e].done': true } }, { arrayFilters: [{ 'e.id': id, 'e.done': null }] }],
-    [[{ $set: filtered({ $eq: ['$$this.id', id] }) }]],
-    [[{ $set: { items: { $cond: [id, '$items', []] } } }]]
+    [[{ $set: filtered({ $eq: ['$$this', { id }] }) }]],
+    [[{ $set: { items: { $cond: { if: id, then: '$items', else: [] } } } }]]
   ]) {
     for (const call of [
       () => lists.updateOne({}, update, options),
@@ -127,12 +186,15 @@ test('undefined is rejected in every kind of condition, in every call', async ()
   }
   for (const call of [
     () => lists.find().project({ items: { $elemMatch: { id } } }),
-    () => lists.findOne({}, { projection: filtered({ $ne: ['$$this.id', id] }) }),
-    () => lists.deleteMany({ owner: { $in: new Set([id]) } }),
+    () => lists.findOne({}, { projection: filtered({ $ne: ['$$this', { id }] }) }),
+    () => lists.deleteMany({ owner: { $in: [id] } }),
+    () => lists.deleteMany({ $or: new Set([{ id }]) }),
+    () => lists.deleteMany({ id }, { ignoreUndefined: true }),
     () => lists.aggregate([{ $graphLookup: { restrictSearchWithMatch: { id } } }]),
     () => lists.watch({ id }, () => {}),
     () => database.subscriptions('lists').subscribe('one', { id })
   ]) await assertRejected(call, /is undefined/)
+  await assertRejected(() => lists.aggregate([{ $set: { id: { $literal: id } } }]), /is undefined: pass a value or null/)
   assert.deepEqual(await lists.find().project({ items: 1, note: undefined }), [list])
 })
 
@@ -141,12 +203,14 @@ test('undefined is rejected in every kind of condition, in every call', async ()
 const resource = name => fs.readFileSync(new URL(`../../../../docdb/src/test/resources/dev/pleach/docdb/mongodb/${name}`, import.meta.url), 'utf8')
 const isContainer = value => Array.isArray(value) || value?.constructor === Object
 
-/** Yields the path and a copy of a value for each part that can be replaced with undefined. */
+/** Yields the path of each part of a value, and a function that copies the value with a replacement for that part. */
 function * variantsOf (value) {
   for (const [key, part] of isContainer(value) ? Object.entries(value) : []) {
     const copyWith = replacement => Array.isArray(value) ? value.with(Number(key), replacement) : { ...value, [key]: replacement }
-    yield [key, copyWith(undefined)]
-    for (const [path, variant] of variantsOf(part)) yield [`${key}.${path}`, copyWith(variant)]
+    yield { path: key, isElement: Array.isArray(value), copyWith }
+    for (const inner of variantsOf(part)) {
+      yield { ...inner, path: `${key}.${inner.path}`, copyWith: replacement => copyWith(inner.copyWith(replacement)) }
+    }
   }
 }
 
@@ -175,7 +239,7 @@ async function effectsOf (collection, documents, { find, aggregate, distinct, fi
     return [...ids, ...contentOf(found.map(one => Object.fromEntries(['_id', ...paths].map(path => [path, one[path]]))).filter(() => paths.length > 0))]
   }
   const before = await collection.find()
-  const { matchedCount } = await collection[many ? 'updateMany' : 'updateOne'](filter, update, { upsert, arrayFilters, ignoreUndefined: true })
+  const { matchedCount } = await collection[many ? 'updateMany' : 'updateOne'](filter, update, { upsert, arrayFilters })
   const now = await collection.find()
   await collection.deleteMany({ _id: { $nin: documents.map(one => one._id) } })
   for (const document of documents) await collection.replaceOne({ _id: document._id }, document)
@@ -184,12 +248,14 @@ async function effectsOf (collection, documents, { find, aggregate, distinct, fi
   return [...Array(matchedCount).fill('match'), ...new Set(changed), ...without(contentOf(before), contentOf(now))]
 }
 
-/** Matches an argument of a computation in a pipeline. Such an argument is a new value, and becomes null as in MongoDB. */
-const COMPUTED_VALUE = /^\d+\.\$set\..*\$(max|mergeObjects)\.\d+$/
+const PARTS_THAT_REFUSE_ELEMENTS = ['find', 'filter', 'aggregate']
 
-test('undefined in a recorded call is refused, or matches and changes no more than the call', async () => {
+// An undefined field is refused, or matches and changes no more than the recorded call. An undefined element has the
+// effects of null, which the driver sends.
+test('undefined in a recorded call never widens a condition', async t => {
+  recordWarnings(t)
   const widened = []
-  const counts = { refused: 0, accepted: 0 }
+  const counts = { refused: 0, accepted: 0, asNull: 0 }
   const orRefusal = effects => effects.catch(e => { if (!/^Invalid/.test(e.kind)) throw e })
   for (const set of ['shop', 'rentals']) {
     const recorded = await pleach.createDatabase()
@@ -199,10 +265,16 @@ test('undefined in a recorded call is refused, or matches and changes no more th
       const run = one => orRefusal(effectsOf(recorded.collection(call.collection), data[call.collection] ?? [], one))
       let original
       for (const part of ['find', 'filter', 'update', 'arrayFilters', 'projection', 'aggregate']) {
-        for (const [path, variant] of variantsOf(call[part])) {
-          if (part === 'update' && COMPUTED_VALUE.test(path)) continue
-          const effects = await run({ ...call, [part]: variant })
+        for (const { path, isElement, copyWith } of variantsOf(call[part])) {
+          const effects = await run({ ...call, [part]: copyWith(undefined) })
           counts[effects ? 'accepted' : 'refused']++
+          if (isElement) {
+            if (!effects && PARTS_THAT_REFUSE_ELEMENTS.includes(part)) continue
+            const withNull = await run({ ...call, [part]: copyWith(null) })
+            assert.deepEqual(effects, withNull, `${call.name}, with undefined at ${part}.${path}`)
+            if (effects) counts.asNull++
+            continue
+          }
           if (!effects) continue
           original ??= await run(call) ?? effects // The original call may be one that must fail.
           const [extra] = without(effects, original)
@@ -212,5 +284,5 @@ test('undefined in a recorded call is refused, or matches and changes no more th
     }
   }
   assert.deepEqual(widened, [])
-  assert.ok(counts.refused > 1000 && counts.accepted > 50, write(counts))
+  assert.ok(counts.refused > 1000 && counts.accepted - counts.asNull > 50 && counts.asNull > 20, write(counts))
 })

@@ -47,6 +47,15 @@ test('all declarations compile in strict mode', () => {
   assertCompiles('--strict', ...fs.globSync('node_modules/pleach/*.d.ts', { cwd: inProject() }))
 })
 
+test('the declarations accept the option ignoreUndefined in every update', () => {
+  fs.writeFileSync(inProject('options.ts'), `declare const todos: import('pleach').Collection
+    const update = { $set: { note: undefined } }
+    todos.updateOne({}, update, { ignoreUndefined: true })
+    todos.findOneAndUpdate({}, update, { ignoreUndefined: true })
+    todos.bulkWrite([{ updateOne: { filter: {}, update } }], { ignoreUndefined: true })`)
+  assertCompiles('--strict', '--skipLibCheck', 'options.ts')
+})
+
 test('all examples match the declarations', () => {
   for (const { file, code } of examples) fs.writeFileSync(inProject(file), code)
   assertCompiles('--checkJs', '--strict', 'false', '--skipLibCheck', '--jsx', 'react-jsx', 'prelude.d.ts', ...examples.map(one => one.file))
