@@ -15,6 +15,8 @@ test('URLs and multiaddrs with any path are dialled', async t => {
   t.after(() => pleach.close())
   for (const [address, expected] of [
     ['ws://127.0.0.1:1', 'ws://127.0.0.1:1/'],
+    ['ws://127.0.0.1:7/?token=1', 'ws://127.0.0.1:7/'],
+    ['http://127.0.0.1:8/?token=1', 'ws://127.0.0.1:8/'],
     ['wss://127.0.0.1:2/api/pleach', 'wss://127.0.0.1:2/api/pleach'],
     ['http://127.0.0.1:3/my%20app/ü/', 'ws://127.0.0.1:3/my%20app/%C3%BC/'],
     [`ws://127.0.0.1:4/api/p2p/${PEER}`, 'ws://127.0.0.1:4/api'],
@@ -27,6 +29,19 @@ test('URLs and multiaddrs with any path are dialled', async t => {
     assert.equal(await pleach.removePeer(address), true)
   }
   await assert.rejects(pleach.addPeer('tcp://127.0.0.1:6'), { kind: 'InvalidArgument', message: /WebSockets/ })
+  await assert.rejects(pleach.addPeer('ws://127.0.0.1:6/api?token=1'), { kind: 'InvalidArgument', message: /remove the query/ })
+})
+
+test('an exception from the constructor of a WebSocket is a failure to connect', async t => {
+  const network = { listen: () => '', connect () { throw new DOMException('the connection is insecure', 'SecurityError') } }
+  const pleach = await openPeer({ memory: true, network })
+  t.after(() => pleach.close())
+  const cause = /the browser refuses to connect: SecurityError: the connection is insecure/
+  await pleach.addPeer('ws://127.0.0.1:1')
+  while (!(await pleach.status()).addresses[0].lastError) await new Promise(resolve => setImmediate(resolve))
+  assert.match((await pleach.status()).addresses[0].lastError, cause)
+  const database = await pleach.createDatabase()
+  await assert.rejects(database.hostAt('ws://127.0.0.1:2', 'token'), { kind: 'Transport', message: cause })
 })
 
 test('the error after a used invite begins with that cause', async t => {

@@ -23,6 +23,10 @@ public record PeerUrl(String text) {
       "use an address such as wss://node.example.org, tcp://203.0.113.7:4001 or"
           + " /dns/node.example.org/tcp/4001";
 
+  /** The end of a message about a URL with a query or a fragment. */
+  public static final String REMOVE_QUERY =
+      "remove the query or fragment, which the address of a peer cannot contain";
+
   private static final String HOST = "([a-z0-9._-]+|\\[[0-9a-f:.]+\\])";
 
   /** A peer id has at least 46 characters, so a path such as {@code /p2p/app} stays a path. */
@@ -34,13 +38,14 @@ public record PeerUrl(String text) {
               + HOST
               + "(?::([0-9]{1,5}))?(/[^?#]*?)??"
               + PEER_ID_AND_REST
-              + "?",
+              + "?([?#].*)?",
           Pattern.CASE_INSENSITIVE);
 
   /**
    * Converts a URL to a multiaddr. The schemes {@code http} and {@code https} stand for {@code ws}
    * and {@code wss}. The suffix {@code /p2p/ID}, and everything after the suffix, is copied. The
-   * transport validates the result.
+   * transport validates the result. A query or fragment directly after the host of a WebSocket URL
+   * is dropped, as web pages have always done.
    *
    * @throws IllegalArgumentException if the text is not the URL of a peer; the message gives only
    *     the remedy
@@ -60,6 +65,11 @@ public record PeerUrl(String text) {
     String host = hostPart(url.group(2).toLowerCase(Locale.ROOT)) + "/tcp/";
     String path = Objects.requireNonNullElse(url.group(4), "/").substring(1);
     String peer = Objects.requireNonNullElse(url.group(5), "");
+    // Without its peer id, an address would accept any peer.
+    if (url.group(6) != null
+        && (scheme.equals("tcp") || !path.isEmpty() || text.contains("/p2p/"))) {
+      throw new IllegalArgumentException(REMOVE_QUERY);
+    }
     if (scheme.equals("tcp")) {
       if (port.isEmpty() || !path.isEmpty()) {
         throw new IllegalArgumentException(
@@ -78,6 +88,24 @@ public record PeerUrl(String text) {
       return text.startsWith("/") ? text : toMultiaddr();
     } catch (IllegalArgumentException e) {
       return text;
+    }
+  }
+
+  /** Returns whether the text has the query or the fragment of a URL. */
+  public boolean hasQuery() {
+    return !text.startsWith("/") && (text.contains("?") || text.contains("#"));
+  }
+
+  /**
+   * Returns a colon and the remedy for an invalid URL, as the end of a message. Returns an empty
+   * string for a valid URL or a multiaddr.
+   */
+  public String remedySuffix() {
+    try {
+      String unused = text.startsWith("/") ? text : toMultiaddr();
+      return "";
+    } catch (IllegalArgumentException e) {
+      return ": " + e.getMessage();
     }
   }
 

@@ -25,9 +25,21 @@ class PeerUrlTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/ip4/127.0.0.1/tcp/1", "node.example", "mqtt://a", "wss://a/?b=c"})
+  @ValueSource(strings = {"/ip4/127.0.0.1/tcp/1", "node.example", "mqtt://a", "wss://a/b?c=d"})
   void toMultiaddrIfValid_otherText_returnsText(String text) {
     assertThat(new PeerUrl(text).toMultiaddrIfValid()).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ws://a:1/?token=1", "ws://a:1?token=1", "ws://a:1/#top"})
+  void toMultiaddr_queryWithoutPath_dropsQuery(String url) {
+    assertThat(new PeerUrl(url).toMultiaddr()).isEqualTo("/dns/a/tcp/1/ws");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ws://a/b?c", "tcp://a:1?b", "ws://a/?b" + PEER, "ws://a" + PEER + "?b"})
+  void remedySuffix_queryWithPathOrPeerId_namesQuery(String url) {
+    assertThat(new PeerUrl(url).remedySuffix()).startsWith(": remove the query");
   }
 
   @Test

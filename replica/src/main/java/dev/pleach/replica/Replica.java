@@ -971,7 +971,11 @@ public final class Replica implements AutoCloseable {
         .orElseGet(
             () ->
                 FutureBackports.failedFuture(
-                    new TransportException("no transport can dial '" + address + "'")));
+                    new TransportException(
+                        "no transport can dial '"
+                            + address
+                            + "'"
+                            + new PeerUrl(address.text()).remedySuffix())));
   }
 
   private PeerId recordDial(PeerId peer, PeerAddress address) {

@@ -11,6 +11,7 @@ import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.internal.network.ServerAddress;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.PeerUrl;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaStatus;
@@ -227,6 +228,10 @@ final class SyncCalls {
   private PeerAddress dialable(Arguments in) {
     PeerAddress address = ServerAddress.withoutTokens(in.string("address"));
     if (!pleach.replica().canDial(address)) {
+      if (new PeerUrl(address.text()).hasQuery()) {
+        throw new IllegalArgumentException(
+            "cannot dial '" + address + "': " + PeerUrl.REMOVE_QUERY);
+      }
       throw new IllegalArgumentException(
           "a web page can connect only to peers that listen for WebSockets, such as"
               + " wss://example.org or /dns4/example.org/tcp/443/wss; got "

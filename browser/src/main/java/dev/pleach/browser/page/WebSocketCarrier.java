@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.teavm.jso.JSBody;
 import org.teavm.jso.JSObject;
 
 /** Carries a libp2p link over a WebSocket of the browser. */
@@ -56,8 +57,24 @@ final class WebSocketCarrier implements Carrier {
             + target.port()
             + webSocket.encodedPath();
     InetSocketAddress remote = new InetSocketAddress(target.host(), target.port());
-    var unused = new WebSocketCarrier(network.connect(url), remote, connected, failed);
+    JSObject socket =
+        tryConnect(
+            network, url, cause -> failed.accept("the browser refuses to connect: " + cause));
+    if (socket != null) {
+      var unused = new WebSocketCarrier(socket, remote, connected, failed);
+    }
   }
+
+  /**
+   * Returns null if the constructor of the socket throws, as for {@code ws://} on an HTTPS page.
+   * The exception would otherwise prevent the dials of the peer's other addresses.
+   */
+  @JSBody(
+      params = {"network", "url", "refused"},
+      script =
+          "try { return network.connect(url); } catch (e) { refused(String(e)); return null; }")
+  private static native JSObject tryConnect(
+      Network network, String url, SignalSockets.StringCallback refused);
 
   /** Accepts a socket from another peer in the same process. */
   static void accept(JSObject socket, Function<Carrier, Link> accepted) {

@@ -1,6 +1,7 @@
 package dev.pleach.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.HostTerms;
@@ -47,6 +48,17 @@ class UrlAddressTest {
       assertThat(garden.invite().peers())
           .contains(new PeerAddress(multiaddr + "/p2p/" + host.replica().peerId()));
       garden.stopHostingAt(url.text(), "token", UnsentChanges.DISCARD);
+    }
+  }
+
+  @Test
+  void callsThatDial_invalidUrl_giveRemedy() {
+    try (Pleach ann = open("ann")) {
+      assertThatThrownBy(() -> join(ann.replica().connect(new PeerAddress("127.0.0.1:1"))))
+          .hasMessageContaining("write wss://127.0.0.1:1");
+      PeerAddress withQuery = new PeerAddress("ws://127.0.0.1:1/api?a=1");
+      assertThatThrownBy(() -> join(ann.replica().addReplicator(withQuery)))
+          .hasMessageContaining("remove the query");
     }
   }
 

@@ -20,6 +20,9 @@ public final class AnnouncedAddressParser {
    *     expected format
    */
   public static Multiaddr parse(String text) {
+    if (new PeerUrl(text).hasQuery()) {
+      throw invalidAddress(text, PeerUrl.REMOVE_QUERY);
+    }
     Multiaddr address;
     try {
       address = Multiaddr.parse(text.startsWith("/") ? text : new PeerUrl(text).toMultiaddr());

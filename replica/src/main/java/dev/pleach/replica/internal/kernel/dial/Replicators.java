@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.PeerUrl;
 import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
@@ -161,7 +162,8 @@ public final class Replicators {
    */
   public void addPersistent(PeerAddress address, Selection scopes, Optional<Direction> direction) {
     if (transportFor(address).isEmpty()) {
-      throw new IllegalArgumentException("no transport dials '" + address + "'");
+      throw new IllegalArgumentException(
+          "no transport dials '" + address + "'" + new PeerUrl(address.text()).remedySuffix());
     }
     requested.add(address);
     ReplicatorTask known = tasks.get(address);
