@@ -16,6 +16,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Update;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +46,8 @@ class WebPageTutorialTest {
 
   private static final String STATUS = "document.querySelector('output')?.textContent";
   private static final String NOTES = "document.querySelector('textarea').value";
+
+  private static final String NOTES_ARE_INERT = "document.querySelector('textarea')?.inert";
 
   private static final String TYPE_A_NOTE =
       "document.querySelector('textarea').focus(); document.execCommand('insertText', false, 'typed')";
@@ -91,6 +94,7 @@ class WebPageTutorialTest {
       addEditor();
       for (BrowserTab tab : List.of(ann, bob)) {
         tab.awaitValue(STATUS, "All saved");
+        tab.awaitValue(NOTES_ARE_INERT, "false");
       }
       ann.run(TYPE_A_NOTE);
       bob.await(NOTES, "typed");
@@ -104,7 +108,8 @@ class WebPageTutorialTest {
                 folder.resolve("application"),
                 options -> options.listen("/ip4/127.0.0.1/tcp/0/ws"));
         Shell shell = new Shell(folder);
-        Chromium browser = Chromium.start(Files.createDirectory(folder.resolve("first")))) {
+        Chromium browser = Chromium.start(Files.createDirectory(folder.resolve("first")));
+        Chromium second = Chromium.start(Files.createDirectory(folder.resolve("second")))) {
       Database database = application.privateDatabase("garden");
       Collection todos = database.createCollection("todos");
       todos.insertOne(Document.of("_id", "hedge", "title", "from Java"));
@@ -123,13 +128,21 @@ class WebPageTutorialTest {
       BrowserTab laterVisit = open(browser, url);
       laterVisit.await(TITLES, "from Java,from the page");
       laterVisit.await(NOTES, "cut");
+      laterVisit.awaitValue(NOTES_ARE_INERT, "false");
+
+      BrowserTab withUsedLink = second.open(url);
+      withUsedLink.awaitValue(
+          "document.querySelector('p')?.textContent", SyncReason.INVITE_USED.remedy());
+      withUsedLink.awaitValue(STATUS, "Not synced yet");
+      withUsedLink.awaitValue(NOTES_ARE_INERT, "true");
     }
   }
 
   /** Vite reloads the pages after each change. */
   private void addEditor() throws IOException {
-    Files.writeString(
-        folder.resolve("list/index.html"), "<textarea></textarea> <output></output>", APPEND);
+    String elements = "<textarea inert></textarea> <output></output>";
+    assertThat(Files.readString(Repository.root().resolve("docs/" + PAGE))).contains(elements);
+    Files.writeString(folder.resolve("list/index.html"), elements, APPEND);
     Files.writeString(
         folder.resolve("list/src/main.js"),
         "\n" + CodeBlocks.read(PAGE, "Edit a text, and show the status").get(0),
