@@ -20,6 +20,7 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.WellFormedText;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -209,19 +210,27 @@ public final class Filter implements FilterLike {
     return compare(path, Comparison.LTE, value);
   }
 
-  /**
-   * Returns a filter that matches if {@link #eq} matches for at least one of the given values.
-   *
-   * @param values the values. One collection, array or other {@link Iterable} stands for its
-   *     elements, so use {@link #eq} to compare a field with one whole list
-   */
+  /** Returns a filter that matches if {@link #eq} matches for at least one of the given values. */
   @CheckReturnValue
   public static Filter in(String path, Object... values) {
     if (values == null) { // Java passes a null array for in("x", null).
       return eq(path, values);
     }
-    List<Object> given = OperandLists.ofArguments(values);
-    return of(Template.operand(path, given.toArray()).map(list -> inValues(path, given, list)));
+    Object[] given = values.clone();
+    return of(
+        Template.operand(path, given).map(list -> inValues(path, Arrays.asList(given), list)));
+  }
+
+  /**
+   * Returns a filter that matches if {@link #eq} matches for at least one element of the argument.
+   *
+   * @param values a collection, an array, another {@link Iterable} or a list {@link Value}, also
+   *     inside an {@link Optional}. Any other argument is one value. Use {@link #eq} to compare a
+   *     field with one whole list
+   */
+  @CheckReturnValue
+  public static Filter in(String path, Object values) {
+    return in(path, OperandLists.elementsOf(values).toArray());
   }
 
   private static Filter inValues(String path, List<Object> given, Value list) {
@@ -237,9 +246,21 @@ public final class Filter implements FilterLike {
             .withSource(() -> clause(path, "$in", list));
   }
 
-  /** Returns a filter that matches exactly the documents that {@link #in} does not match. */
+  /**
+   * Returns a filter that matches exactly the documents that {@link #in(String, Object...)} does
+   * not match.
+   */
   @CheckReturnValue
   public static Filter nin(String path, Object... values) {
+    return not(in(path, values));
+  }
+
+  /**
+   * Returns a filter that matches exactly the documents that {@link #in(String, Object)} does not
+   * match.
+   */
+  @CheckReturnValue
+  public static Filter nin(String path, Object values) {
     return not(in(path, values));
   }
 

@@ -48,6 +48,7 @@ class DriverBuildersTest {
     assertSelects(Filter.in("a", List.of(1, 2), 3), "{'a':[1,2]}", "{'a':1}");
     assertSelects(Filter.in("a", List.of(List.of(1, 2))), "{'a':[1,2]}", "{'a':1}");
     assertSelects(Filter.in("a", (Object) new byte[] {1}), "{'a':{'$bytes':'AQ=='}}", "{'a':1}");
+    assertSelects(Filter.in("a", List.of(List.of(1, 2)).toArray()), "{'a':[1,2]}", "{'a':1}");
     assertSelects(Filter.in("a", Optional.of(1)), "{'a':1}", "{'a':2}");
   }
 

@@ -172,17 +172,17 @@ class KeyedRecordsTest {
       quoteCharacter = '"',
       textBlock =
           """
-          {'-NxA1': {'n': 1}, '-NxB2': {'m': 2}}                                | ""    | *
-          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                     | ""    | users.*
-          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                     | users | users.*
-          {'v': 3, 'users': {'ann': {'n': 1}, 'bob': {'n': 2, 'a': [{}]}}}      | ""    | users.*
-          {'users': {'1': {'n': 1}, '2': {'n': 2}}, 'on': {'1': true}}          | ""    | users.*
-          {'users': {'1': {'n': 1}}, 'on': {'1': true, '2': true}}              | on    | on.*
-          {'chats': {'-NxA1': {'-NxB2': {'n': 1}, '-NxC3': {'n': 2}}}}          | chats | chats.*.*
-          {'__collections__': {'a': {'x': {'n': 1}, 'y': {'n': 2}}}}            | ""    | __collections__.a.*
-          {'users': [null, {'n': 1}, {'n': 2}]}                                 | ""    | users.*
-          {'users': [null, {'n': 1}, {'n': 2}]}                                 | users | users.*
-          [null, {'n': 1}, {'n': 2}]                                            | ""    | *
+          {'-NxA1': {'n': 1}, '-NxB2': {'m': 2}}                            | ""    | *
+          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                 | ""    | users.*
+          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                 | users | users.*
+          {'v': 3, 'users': {'ann': {'n': 1}, 'bob': {'n': 2, 'a': [{}]}}}  | ""    | users.*
+          {'users': {'1': {'n': 1}, '2': {'n': 2}}, 'on': {'1': true}}      | ""    | users.*
+          {'users': {'1': {'n': 1}}, 'on': {'1': true, '2': true}}          | on    | on.*
+          {'chats': {'-NxA1': {'-NxB2': {'n': 1}, '-NxC3': {'n': 2}}}}      | chats | chats.*.*
+          {'__collections__': {'a': {'x': {'n': 1}, 'y': {'n': 2}}}} | "" | __collections__.a.*
+          {'users': [null, {'n': 1}, {'n': 2}]}                             | ""    | users.*
+          {'users': [null, {'n': 1}, {'n': 2}]}                             | users | users.*
+          [null, {'n': 1}, {'n': 2}]                                        | ""    | *
           """)
   void noWildcard_keyedRecords_noteNamesTheOptionThatImportsThem(
       String json, String given, String suggested) {

@@ -4,7 +4,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.replica.ApplicationWarnings;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,15 +22,8 @@ public final class OperandLists {
     return copy;
   }
 
-  /**
-   * Returns the values of a variable number of arguments. If the only argument has elements, the
-   * result contains these elements, as in MongoDB's driver.
-   */
-  public static List<Object> ofArguments(Object[] arguments) {
-    return arguments.length == 1 ? elementsOf(arguments[0]) : copyOf(Arrays.asList(arguments));
-  }
-
-  private static List<Object> elementsOf(Object argument) {
+  /** Returns the elements of an argument, or a list of the argument for any other type. */
+  public static List<Object> elementsOf(Object argument) {
     if (argument instanceof Optional<?> optional && optional.isPresent()) {
       return elementsOf(optional.get());
     }
