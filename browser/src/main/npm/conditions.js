@@ -34,7 +34,11 @@ function check (source, isFilter) {
     throw invalid(`a filter must be an object, such as { _id: 'hedge' } for one document or {} for all; got ${describe(source)}`)
   }
   for (const { path, isElement, isExplicit } of undefinedParts(source)) {
-    if (isElement && !isExplicit) continue
+    if (isElement && !isExplicit) { // Earlier releases accepted a Set with undefined, and an array with a hole.
+      warnOnce('undefined element', `'${path.join('.')}' is undefined and becomes null, which matches the documents without the field: ` +
+        'remove the element, or use null')
+      continue
+    }
     if (isElement || path.includes('$expr') || !isFilter(path)) reject(path)
     throw invalid(`'${path.join('.')}' is undefined in a filter: omit the field to match any value, or use null to find documents without it`)
   }

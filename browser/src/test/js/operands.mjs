@@ -64,7 +64,9 @@ test('an undefined element is null, and ignoreUndefined omits fields, as in the 
     assert.deepEqual(await lists.findOne(), { ...list, ...expected }, write(update))
   }
   const withHole = Object.assign([], { 0: 'a', 2: 'b' })
+  assert.equal(warnings(), '')
   for (const $in of [withHole, new Set(['a', undefined])]) assert.equal(await lists.countDocuments({ _id: { $in } }), 1)
+  assert.match(warnings(), /'_id.\$in.1' is undefined and becomes null/)
   const projection = { items: { $elemMatch: { id: 2, label: undefined } } }
   for (const query of [lists.find({}, { ...ignoring, projection }), lists.find({}, ignoring).project(projection)]) {
     assert.deepEqual(await query, [{ _id: 'a', items: [{ id: 2 }] }])

@@ -129,7 +129,7 @@ public final class Aggregation {
 
   /**
    * Returns this aggregation with results that a mapping converts. The mapping also converts the
-   * operands of the stages that have the application's own types, unless the collection {@linkplain
+   * operands of the stages that are records or classes, unless the collection {@linkplain
    * TypedCollection#documents has a mapping} of its own.
    */
   public <T> TypedAggregation<T> as(Mapping<T> mapping) {

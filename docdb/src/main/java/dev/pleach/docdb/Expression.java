@@ -95,11 +95,8 @@ public abstract sealed class Expression
 
   /** Returns a constant. */
   public static Expression literal(Object value) {
-    return literalAt(OperandConverter.NO_PATH, value);
-  }
-
-  private static Expression literalAt(String path, Object value) {
-    return new Untyped(Template.operand(path, value).map(one -> Fields.of("$literal", one)));
+    return new Untyped(
+        Template.operand(OperandConverter.NO_PATH, value).map(one -> Fields.of("$literal", one)));
   }
 
   /** Returns an expression unchanged, or else a constant that a mapping can convert. */
@@ -112,7 +109,21 @@ public abstract sealed class Expression
    * field, the declared type of the field decides whether a mapping converts the constant.
    */
   Expression operandLikeThis(Object value) {
-    return value instanceof Expression expression ? expression : literalAt(fieldPath(), value);
+    String path = fieldPath();
+    return path.isEmpty() ? operand(value) : new Untyped(operand(value).valueOf(path));
+  }
+
+  /**
+   * Returns the source for a field's value. The path applies to a constant that is the result of
+   * this expression, also in a branch of a condition, but not to the arguments of other operators.
+   */
+  Template<Value> valueOf(String path) {
+    return source.adapt(operands -> operands.withDefaultPath(path));
+  }
+
+  /** Returns the template for a result whose constants are not values of the enclosing field. */
+  private static Template<Value> computed(Template<Value> source) {
+    return source.adapt(operands -> operands.withDefaultPath(OperandConverter.NO_PATH));
   }
 
   /** Returns the path if this expression only reads a field, or else an empty string. */
@@ -152,7 +163,7 @@ public abstract sealed class Expression
     for (int i = 1; i < more.length; i += 2) {
       values.add(operand(more[i]).source);
     }
-    return new Untyped(Template.all(values).map(all -> toMap(name, names, all)));
+    return new Untyped(computed(Template.all(values).map(all -> toMap(name, names, all))));
   }
 
   private static Value toMap(String name, Object[] moreNames, List<Value> values) {
@@ -283,7 +294,9 @@ public abstract sealed class Expression
 
   /** Applies an operator. No mapping converts an argument that is not an expression. */
   static Expression call(String operator, Object... arguments) {
-    return new Untyped(sourcesOf(arguments).map(all -> Fields.of(operator, Value.of(all))));
+    Template<Value> result = sourcesOf(arguments).map(all -> Fields.of(operator, Value.of(all)));
+    boolean selectsAnArgument = operator.equals("$cond") || operator.equals("$ifNull");
+    return new Untyped(selectsAnArgument ? result : computed(result));
   }
 
   static Expression callNamed(String operator, List<String> names, Object... arguments) {

@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * One stage of an {@link Aggregation} pipeline, which transforms the documents that the previous
@@ -43,14 +45,31 @@ public final class Stage implements StageLike {
 
   /** The stages after which each field still has the type that a mapped class declares. */
   private static final Set<String> KEEPING_TYPES =
-      Set.of("$match", "$sort", "$skip", "$limit", "$sample", "$unwind");
+      Set.of("$match", "$sort", "$skip", "$limit", "$sample", "$unwind", "$unset");
 
-  private final String name;
   private final Template<StageDefinition> definition;
 
+  /**
+   * Returns the input path whose value an output path has, or an empty string if that is unknown.
+   */
+  private final UnaryOperator<String> origin;
+
   private Stage(String name, Template<StageDefinition> definition) {
-    this.name = name;
-    this.definition = definition.map(Stage::validate);
+    this(
+        definition.map(Stage::validate),
+        path -> KEEPING_TYPES.contains(name) ? path : OperandConverter.NO_PATH);
+  }
+
+  private Stage(Template<StageDefinition> definition, UnaryOperator<String> origin) {
+    this.definition = definition;
+    this.origin = origin;
+  }
+
+  /** Returns this stage with the knowledge that the stage changes only one field. */
+  private Stage changingOnly(String changed) {
+    String field = FieldPath.parse(changed).first();
+    return new Stage(
+        definition, path -> (path + ".").startsWith(field + ".") ? OperandConverter.NO_PATH : path);
   }
 
   private static StageDefinition validate(StageDefinition definition) {
@@ -128,10 +147,14 @@ public final class Stage implements StageLike {
    */
   @CheckReturnValue
   public static Stage group(Expression key, Accumulator... fields) {
-    return of(
-        "$group",
-        Accumulator.template(fields)
-            .combine(key.template(), (all, id) -> Fields.with(all, List.of(Document.ID), id)));
+    Stage stage =
+        of(
+            "$group",
+            Accumulator.template(fields)
+                .combine(key.template(), (all, id) -> Fields.with(all, List.of(Document.ID), id)));
+    return new Stage(
+        stage.definition,
+        path -> path.equals(Document.ID) ? key.fieldPath() : OperandConverter.NO_PATH);
   }
 
   /**
@@ -174,12 +197,13 @@ public final class Stage implements StageLike {
   @CheckReturnValue
   public static Stage lookup(String collection, String localPath, String foreignPath, String as) {
     return of(
-        "$lookup",
-        List.of("from", "localField", "foreignField", "as"),
-        Value.of(collection),
-        Value.of(localPath),
-        Value.of(foreignPath),
-        Value.of(as));
+            "$lookup",
+            List.of("from", "localField", "foreignField", "as"),
+            Value.of(collection),
+            Value.of(localPath),
+            Value.of(foreignPath),
+            Value.of(as))
+        .changingOnly(as);
   }
 
   /**
@@ -327,7 +351,8 @@ public final class Stage implements StageLike {
    */
   @CheckReturnValue
   public static Stage set(String path, Expression value) {
-    return of("$set", value.template().map(source -> Fields.of(path, source)));
+    return of("$set", value.valueOf(path).map(source -> Fields.of(path, source)))
+        .changingOnly(path);
   }
 
   /** Returns a stage that removes paths. */
@@ -427,14 +452,16 @@ public final class Stage implements StageLike {
   /** Returns the template of a pipeline. */
   static Template<List<StageDefinition>> templates(List<? extends StageLike> stages) {
     List<Template<StageDefinition>> definitions = new ArrayList<>();
-    boolean areTypesKnown = true;
+    UnaryOperator<String> origin = path -> path;
     for (StageLike one : stages) {
       Stage stage = one instanceof Stage parsed ? parsed : parse((Document) one);
-      definitions.add(
-          areTypesKnown
-              ? stage.definition
-              : stage.definition.adapt(OperandConverter::ignoringPaths));
-      areTypesKnown &= KEEPING_TYPES.contains(stage.name);
+      UnaryOperator<String> earlier = origin;
+      definitions.add(stage.definition.adapt(operands -> operands.translatingPaths(earlier)));
+      origin =
+          path -> {
+            String input = stage.origin.apply(path);
+            return input.isEmpty() ? input : earlier.apply(input);
+          };
     }
     return Template.all(definitions);
   }

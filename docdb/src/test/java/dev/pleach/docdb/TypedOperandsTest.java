@@ -139,8 +139,9 @@ class TypedOperandsTest {
     Expression sum = Expression.field("sum");
     List<Stage> stages =
         List.of(
-            Stage.set("large", sum.gt(new Money(500)).cond(Status.OPEN, Status.PAID)),
-            Stage.group("large", Accumulator.max("total", sum.ifNull(new Money(0)))),
+            Stage.set("limit", Expression.literal(new Money(500))),
+            Stage.match(Filter.and(IS_OPEN, Filter.expr(sum.gt(Expression.field("limit"))))),
+            Stage.group("status", Accumulator.max("total", sum.ifNull(new Money(0)))),
             Stage.match(
                 Filter.and(Filter.eq("_id", Status.OPEN), Filter.gt("total", new Money(5)))));
     assertThat(bills.documents().aggregate(stages).toList())
@@ -151,7 +152,7 @@ class TypedOperandsTest {
                 .aggregate(Stage.bucket(sum, List.of(new Money(0), new Money(500)), "more"))
                 .toList())
         .containsExactly(json("{'_id':0,'count':1}"), json("{'_id':'more','count':1}"));
-    assertThat(documents.aggregate(Stage.match(IS_OPEN)).as(MAPPING).toList())
+    assertThat(documents.aggregate(Stage.match(Filter.eq("sum", OPEN.sum()))).as(MAPPING).toList())
         .containsExactly(OPEN);
 
     bills.updateOne(IS_OPEN, Update.pipeline(Stage.set("sum", Expression.literal(new Money(5)))));
@@ -216,6 +217,46 @@ class TypedOperandsTest {
                 .as(mapping)
                 .toList())
         .containsExactly(new Event(2, at));
+  }
+
+  @Test
+  void constantOfAnExpression_getsTheTypeOfTheComparedOrAssignedField() {
+    record Task(int id, Status status, String label, Instant at) {}
+    TypedCollection<Task> tasks =
+        database
+            .createCollection("tasks")
+            .as(
+                Mapping.of(Task.class)
+                    .withConverter(
+                        Status.class, Integer.class, Status::ordinal, i -> Status.values()[i])
+                    .withConverter(
+                        Instant.class, Long.class, Instant::toEpochMilli, Instant::ofEpochMilli));
+    Instant at = Instant.ofEpochMilli(7);
+    tasks.insertOne(new Task(1, Status.OPEN, "OPEN", Instant.EPOCH));
+    Expression paid = Expression.now().gt(Instant.EPOCH).cond(Status.PAID, Status.OPEN);
+
+    tasks.updateMany(
+        Filter.all(),
+        Update.pipeline(
+            Stage.set("status", paid),
+            Stage.set("label", paid),
+            Stage.set("at", Expression.literal(at))));
+    tasks.deleteMany(
+        Filter.or(
+            Filter.expr(Expression.field("label").ne(Expression.literal(Status.PAID))),
+            Filter.expr(Expression.field("at").lt(Expression.literal(at)))));
+
+    assertThat(tasks.find().toList()).containsExactly(new Task(1, Status.PAID, "PAID", at));
+  }
+
+  @Test
+  void enumOperand_forAnotherCollection_keepsItsName() {
+    Collection named = database.createCollection("named");
+    named.insertOne(Document.of("_id", "n", "status", Status.OPEN));
+    Stage isOpen = Stage.match(IS_OPEN);
+    assertThat(bills.documents().aggregate(isOpen, Stage.unionWith("named", isOpen)).toList())
+        .hasSize(2);
+    assertThat(named.aggregate(isOpen, Stage.unset("status")).as(MAPPING).toList()).hasSize(1);
   }
 
   @Test

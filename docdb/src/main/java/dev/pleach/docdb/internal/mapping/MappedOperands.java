@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The declared type of the path decides whether the mapping applies. For example, a converter
  * for {@code Long} must not change the operand 500 if the path has the type {@code Money}, because
  * that operand is already a stored value. If the type is unknown, as for the output of a stage, the
- * mapping applies to the application's own types. An operand that may be meant either way stays
+ * mapping applies to records and classes. An operand that may be meant either way stays
  * unconverted, and causes a warning.
  *
  * @param typesAt returns the declared types of the stored value at a path
@@ -72,9 +72,11 @@ public record MappedOperands(
         }
         boolean isAmbiguous =
             isUnknown
-                ? ObjectReader.isScalar(operand.getClass())
+                ? !(operand instanceof Record)
                 : isDeclared && converter.orElseThrow().stored().isInstance(operand);
-        return isAmbiguous ? mapping.keepAndWarn(operand) : leaf(isUnknown || isDeclared, operand);
+        return isAmbiguous
+            ? mapping.keepAndWarn(operand)
+            : leaf(isDeclared || (types.isEmpty() && operand instanceof Record), operand);
       }
       if (operand instanceof Optional<?> optional) {
         return convert(types, optional.orElse(null));

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.mapping;
 
 import dev.pleach.dag.Value;
+import java.util.function.UnaryOperator;
 
 /** Converts the Java operands of filters, updates and stages to stored values. Thread-safe. */
 public interface OperandConverter {
@@ -20,17 +21,41 @@ public interface OperandConverter {
    */
   Value convert(String path, Object operand);
 
-  /** Returns a converter for paths that are relative to the elements of a list. */
-  default OperandConverter within(String list) {
+  /** Returns a converter that translates each path, or makes the path unknown with NO_PATH. */
+  default OperandConverter translatingPaths(UnaryOperator<String> translation) {
     return this == PLAIN
         ? this
-        : (path, operand) -> convert(path.isEmpty() ? path : list + "." + path, operand);
+        : (path, operand) -> convert(path.isEmpty() ? path : translation.apply(path), operand);
+  }
+
+  /** Returns a converter for paths that are relative to the elements of a list. */
+  default OperandConverter within(String list) {
+    return translatingPaths(path -> list + "." + path);
+  }
+
+  /** Returns a converter for another collection, whose fields are unknown. */
+  default OperandConverter ignoringPaths() {
+    return translatingPaths(path -> NO_PATH);
   }
 
   /**
-   * Returns a converter for another collection or the output of a stage, whose fields are unknown.
+   * Returns a converter that gives a path to the operands without one, such as the constant that a
+   * stage assigns to a field. A later call replaces the path.
    */
-  default OperandConverter ignoringPaths() {
-    return this == PLAIN ? this : (path, operand) -> convert(NO_PATH, operand);
+  default OperandConverter withDefaultPath(String defaultPath) {
+    OperandConverter base = this;
+    return base == PLAIN
+        ? base
+        : new OperandConverter() {
+          @Override
+          public Value convert(String path, Object operand) {
+            return base.convert(path.isEmpty() ? defaultPath : path, operand);
+          }
+
+          @Override
+          public OperandConverter withDefaultPath(String other) {
+            return base.withDefaultPath(other);
+          }
+        };
   }
 }
