@@ -6,12 +6,10 @@ import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Collects the operands of the builders that take several values. */
 public final class OperandLists {
   private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(OperandLists.class);
-  private static final AtomicBoolean IS_EMPTY_OPTIONAL_REPORTED = new AtomicBoolean();
 
   private OperandLists() {}
 
@@ -27,8 +25,8 @@ public final class OperandLists {
     if (argument instanceof Optional<?> optional && optional.isPresent()) {
       return elementsOf(optional.get());
     }
-    if (argument instanceof Optional && !IS_EMPTY_OPTIONAL_REPORTED.getAndSet(true)) {
-      WARNINGS.warn(
+    if (argument instanceof Optional) {
+      WARNINGS.warnOnce(
           "Filter.in or Filter.nin has received an empty Optional, which stands for null and not"
               + " for a list; pass optional.orElseThrow(), or Value.NULL if null is intended");
     }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +37,6 @@ public record MappedOperands(
     boolean hasOtherFields)
     implements OperandConverter {
   private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(MappedOperands.class);
-
-  /** The names of the operand classes that have caused a warning. */
-  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
   @Override
   public Value convert(String path, Object operand) {
@@ -126,8 +122,8 @@ public record MappedOperands(
   private Value keepAndWarn(Object operand) {
     Value plain = ValueConverter.of(operand);
     String type = operand.getClass().getName();
-    if (!REPORTED.contains(type) && wouldChange(operand, plain) && REPORTED.add(type)) {
-      WARNINGS.warn(
+    if (wouldChange(operand, plain)) {
+      WARNINGS.warnOnce(
           "an operand of the type "
               + type
               + " is used without the mapping's converter, because the operand may be meant as a"

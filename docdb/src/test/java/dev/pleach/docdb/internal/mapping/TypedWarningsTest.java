@@ -169,11 +169,9 @@ class TypedWarningsTest {
                 LocalTime.class, Long.class, LocalTime::toNanoOfDay, LocalTime::ofNanoOfDay);
     long unused = documents.as(mapping).find(Filter.eq("at", LocalTime.NOON)).count();
     assertThat(warnings()).isEmpty();
-    unused =
-        documents
-            .as(mapping)
-            .find(Filter.expr(Expression.field("at").ifNull(0).eq(LocalTime.NOON)))
-            .count();
+    Filter computed = Filter.expr(Expression.field("at").ifNull(0).eq(LocalTime.NOON));
+    unused = documents.as(mapping).find(computed).count();
+    unused = documents.as(mapping).find(computed).count();
     assertOneWarning("java.time.LocalTime is used without the mapping's converter");
   }
 
