@@ -40,8 +40,8 @@ public record MappedOperands(
 
   @Override
   public Value convert(String path, Object operand) {
-    if (operand instanceof String && converterOf(operand).isEmpty()) {
-      return ValueConverter.of(operand); // The most common operand needs no reflection.
+    if (operand instanceof Value || (operand instanceof String && converterOf(operand).isEmpty())) {
+      return ValueConverter.of(operand); // The most common operands need no reflection.
     }
     Set<JavaType> types = path.isEmpty() ? Set.of() : typesAt.apply(split(path));
     return new Conversion(this, hasOtherFields || path.isEmpty(), hasOperators(operand))
