@@ -597,7 +597,7 @@ public final class Collection {
 
   /** Returns the document with the given {@code _id}, or empty if there is no such document. */
   public Optional<Document> findById(Object id) {
-    return access.read(storedId(id));
+    return access.read(DocumentIds.warnIfContainer(id, operands.convert(Document.ID, id)));
   }
 
   /** Returns the number of documents that match a filter. */

@@ -191,7 +191,9 @@ public final class TypedCollection<T> {
    * @throws InvalidDocumentException if the document cannot be converted to the class
    */
   public Optional<T> findById(Object id) {
-    return documents.findById(toStoredId(id)).map(mapping::toObject);
+    return documents
+        .findById(DocumentIds.warnIfContainer(id, mapping.toValue(id)))
+        .map(mapping::toObject);
   }
 
   /** Returns the first matching object in id order, or empty if no object matches. */
@@ -235,9 +237,9 @@ public final class TypedCollection<T> {
         .forEach(key -> checkPath("sort", key.path().toString()));
   }
 
-  private void checkPath(String user, String path) {
+  private void checkPath(String clause, String path) {
     if (!mapping.mayStore(path)) {
-      FilterFieldWarnings.warnOnce(mapping.type(), user, path);
+      FilterFieldWarnings.warnOnce(mapping.type(), clause, path);
     }
   }
 

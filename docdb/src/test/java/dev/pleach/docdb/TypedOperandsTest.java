@@ -102,7 +102,7 @@ class TypedOperandsTest {
   }
 
   @Test
-  void documents_everyCallWithAFilterOrAnId_usesTheMapping() {
+  void documents_readsWritesAndErasures_useTheMapping() {
     Collection view = bills.documents();
     assertThat(view.countDocuments(IS_OPEN)).isOne();
     assertThat(view.findById(OPEN.id())).isPresent();
@@ -350,14 +350,14 @@ class TypedOperandsTest {
   }
 
   @Test
-  void id_objectOrList_isRejected() {
+  void id_objectOrList_isRejectedByWrites() {
     List<Runnable> calls =
         List.of(
             () -> bills.deleteById(OPEN),
             () -> bills.deleteById(List.of("a", "b")),
-            () -> bills.findById(Document.of("_id", "a")),
+            () -> bills.deleteById(Document.of("_id", "a")),
             () -> documents.findByIdAndDelete(List.of("a")),
-            () -> documents.findById(OPEN.id()));
+            () -> documents.findByIdAndUpdate(OPEN.id(), Update.inc("sum", 1), Returned.AFTER));
     for (Runnable call : calls) {
       assertThatThrownBy(call::run).hasMessageContaining("an _id cannot be an object or a list");
     }

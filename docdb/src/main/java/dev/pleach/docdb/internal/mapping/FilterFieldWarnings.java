@@ -26,9 +26,9 @@ public final class FilterFieldWarnings {
   /**
    * Warns about a path, unless the class already had a warning about that path.
    *
-   * @param user the part of the query that has the path, such as "filter" or "sort"
+   * @param clause the part of the query that has the path, such as "filter" or "sort"
    */
-  public static void warnOnce(Class<?> type, String user, String path) {
+  public static void warnOnce(Class<?> type, String clause, String path) {
     String quoted = JsonText.abbreviated(Value.of(path));
     Set<String> logged = LOGGED.computeIfAbsent(type, unused -> new HashSet<>());
     synchronized (logged) {
@@ -38,7 +38,7 @@ public final class FilterFieldWarnings {
     }
     WARNINGS.warn(
         "a "
-            + user
+            + clause
             + " uses the field "
             + quoted
             + ", which "

@@ -130,7 +130,7 @@ public final class TypedWriter<T> {
   /** Passing an unchanged object twice is harmless, so the warning needs a difference. */
   private void warnIfChangedInPlace(T object, Document stored, Document after) {
     if (!ApiBridge.roundTrip(mapping, stored).equals(ApiBridge.roundTrip(mapping, after))) {
-      WARNINGS.warn(
+      WARNINGS.warnOnce(
           "updateOne received one "
               + object.getClass().getName()
               + " as both the original and the changed object, and therefore writes nothing; change"

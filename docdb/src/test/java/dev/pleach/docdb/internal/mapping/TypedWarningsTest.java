@@ -191,6 +191,16 @@ class TypedWarningsTest {
   }
 
   @Test
+  void findById_objectOrList_findsNothingAndWarns() {
+    record Task(String id) {}
+    assertThat(documents.findById(Value.of(List.of()))).isEmpty();
+    assertThat(warnings()).isEmpty();
+    assertThat(typed(Task.class).findById(new Task("old"))).isEmpty();
+    assertThat(documents.findById(List.of("old"))).isEmpty();
+    assertOneWarning("an _id cannot be an object or a list");
+  }
+
+  @Test
   void sort_byAFieldThatIsNotStored_warns() {
     record Task(String id, String owner) {}
     var unused =
