@@ -427,6 +427,33 @@ class LateJoinTest extends HostFixture {
     assertThat(self(phone).role()).contains(Role.READ);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sync_guestWithAnExpiredInviteStaysConnected_isCompleteForTheMembers(boolean isInterrupted) {
+    addHost();
+    TestDevice cat = join("cat", invite("cat", Role.WRITE), owner, Path.DIRECT);
+    TestDevice guest = network.device("guest");
+    Invite invite = invite("guest", Role.WRITE);
+    if (isInterrupted) {
+      guest.pleach().join(invite, "guest").setName("db");
+      network.heal();
+      passUntil(() -> members(guest).self().isPresent());
+      network.disconnectAll();
+    }
+    pause(8);
+    if (!isInterrupted) {
+      guest.pleach().join(invite, "guest").setName("db");
+    }
+    insert(cat, "new");
+    network.heal();
+    network.pass(Duration.ofMinutes(3));
+
+    assertThat(owner.pleach().sync(TIMEOUT).outcome()).isEqualTo(SyncResult.Outcome.COMPLETE);
+    assertThat(host.pleach().sync(TIMEOUT).outcome()).isNotEqualTo(SyncResult.Outcome.TIMED_OUT);
+    assertThat(members(guest).joinFailure().orElseThrow()).contains("expired");
+    assertNotes(owner, "first", "new");
+  }
+
   @Test
   void signOut_beforeTheJoinOfTheNewPhoneHasArrived_newPhoneNamesTheRemedy() {
     addHost();
