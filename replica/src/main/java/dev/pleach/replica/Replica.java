@@ -38,6 +38,7 @@ import dev.pleach.replica.internal.kernel.commit.LocalEdit;
 import dev.pleach.replica.internal.kernel.commit.SteppedEdits;
 import dev.pleach.replica.internal.kernel.event.ListenerOrder;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.kernel.pool.DatabaseRooms;
 import dev.pleach.replica.internal.kernel.pool.PeerPool;
@@ -47,6 +48,7 @@ import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.scope.Selection;
 import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import dev.pleach.replica.internal.kernel.store.LogicalStore;
+import dev.pleach.replica.internal.state.SyncStateService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -881,7 +883,35 @@ public final class Replica implements AutoCloseable {
   public CompletionStage<SyncResult> syncOnce(Duration timeout) {
     return executor.startWait(
         result ->
-            engine.syncState().syncOnce(storages, engine.missingData()::list, timeout, result));
+            engine
+                .syncState()
+                .syncOnce(
+                    SyncTarget.ALL,
+                    storages,
+                    engine.missingData()::list,
+                    timeout,
+                    timeout,
+                    result));
+  }
+
+  /**
+   * Like {@link #syncOnce(Duration)}, but waits for only one database, and describes only that
+   * database. Of the replicators, the result needs only the hosts and relays of the database.
+   *
+   * @param commonScope the member log of a private database, or the catalogue of a public database
+   * @param answerTimeout the time after which absent and silent peers are no longer awaited
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<SyncResult> syncOnce(
+      ScopeId commonScope, Duration answerTimeout, Duration timeout) {
+    return executor.startWait(
+        result -> {
+          SyncStateService syncState = engine.syncState();
+          SyncTarget target = syncState.targetOf(commonScope);
+          syncState.syncOnce(
+              target, storages, engine.missingData()::list, answerTimeout, timeout, result);
+        });
   }
 
   /**
@@ -1174,7 +1204,8 @@ public final class Replica implements AutoCloseable {
    *       members.
    *   <li>All connected peers that share a scope are in sync.
    *   <li>No replicator is dialling for the first time.
-   *   <li>The prefetched and hosted attachments are transferred, as for {@link #syncOnce}.
+   *   <li>The prefetched and hosted attachments are transferred, as for {@link
+   *       #syncOnce(Duration)}.
    *   <li>No document {@linkplain #documentsAwaitingTransactions waits for a transaction}.
    * </ul>
    *

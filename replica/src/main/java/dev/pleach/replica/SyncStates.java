@@ -21,6 +21,7 @@ import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.ReplicaListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
@@ -207,6 +208,19 @@ public final class SyncStates {
             completeness().set(scope, state);
           }
         });
+  }
+
+  /**
+   * Completes with false if a sync of a database has nothing to try: this device has no remote
+   * storage, and is offline or has no way to a peer of the database.
+   *
+   * @param hasRelay true if the peers may find this device through a relay
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Boolean> maySync(ScopeId commonScope, boolean hasRelay) {
+    return executor.call(
+        () -> !storages.isEmpty() || syncState.mayReachPeers(commonScope, hasRelay));
   }
 
   /** Sets the completeness of a scope durably. */
@@ -526,7 +540,7 @@ public final class SyncStates {
 
   private boolean hasReadStorage() {
     return storages.stream()
-        .filter(storage -> storage.unreadLog().isEmpty())
+        .filter(storage -> storage.unreadLog(SyncTarget.ALL).isEmpty())
         .map(StorageWorker::status)
         .anyMatch(status -> status.trouble().isEmpty() && status.lastSync().isPresent());
   }

@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.kernel.event.AttachmentListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scheduling.RetryDelays;
@@ -32,7 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -83,7 +84,7 @@ public final class DeferredLeaves
   private final JobRunner.Handle uploadCheck;
 
   /** The running attempts to leave a scope, for which a one-time sync waits. */
-  private final Set<CompletableFuture<Boolean>> attempts = new LinkedHashSet<>();
+  private final Map<CompletableFuture<Boolean>, ScopeId> attempts = new LinkedHashMap<>();
 
   /** The way in which a scope is left. The ordinals are stored. */
   public enum Mode {
@@ -481,14 +482,18 @@ public final class DeferredLeaves
     logFailure(scope, attempt);
     CompletableFuture<Boolean> ended =
         attempt.exceptionally(failure -> false).toCompletableFuture();
-    attempts.add(ended);
+    attempts.put(ended, scope);
     var unused = ended.thenRun(() -> attempts.remove(ended));
     return attempt;
   }
 
   @Override
-  public void syncFinishing(Consumer<CompletionStage<?>> work) {
-    List.copyOf(attempts).forEach(work);
+  public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
+    attempts.entrySet().stream()
+        .filter(attempt -> target.contains(attempt.getValue()))
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(work);
   }
 
   @Override

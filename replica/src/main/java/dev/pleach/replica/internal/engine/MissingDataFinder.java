@@ -4,7 +4,9 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.replica.MissingData;
 import dev.pleach.replica.internal.kernel.commit.TransactionGate;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.ingest.OrphanBuffer;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +16,10 @@ import java.util.stream.Stream;
 public final class MissingDataFinder {
   private final OrphanBuffer orphans;
   private final TransactionGate gate;
+  private final LocalStore local;
 
-  MissingDataFinder(OrphanBuffer orphans, TransactionGate gate) {
+  MissingDataFinder(OrphanBuffer orphans, TransactionGate gate, LocalStore local) {
+    this.local = local;
     this.orphans = orphans;
     this.gate = gate;
   }
@@ -26,11 +30,21 @@ public final class MissingDataFinder {
         .filter(missing -> missing.awaitsTransaction() || !missing.ancestors().isEmpty());
   }
 
-  /** Returns the first waiting documents in the order of their ids. */
-  public List<MissingData> list(int max) {
+  /**
+   * Returns the first waiting documents of a target in the order of their ids. A document without a
+   * stored block has no known scope, and is listed only for {@link SyncTarget#ALL}.
+   */
+  public List<MissingData> list(SyncTarget target, int max) {
     Map<DocumentId, List<Cid>> parents = orphans.missingParents();
     return Stream.concat(parents.keySet().stream(), gate.documents().stream())
         .distinct()
+        .filter(
+            document ->
+                target.isAll()
+                    || local
+                        .name(document)
+                        .filter(name -> target.contains(name.scope()))
+                        .isPresent())
         .sorted()
         .limit(max)
         .map(document -> describe(document, parents))

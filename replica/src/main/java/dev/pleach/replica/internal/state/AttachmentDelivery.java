@@ -25,6 +25,7 @@ import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.SharedScopeState;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
@@ -253,7 +254,7 @@ public final class AttachmentDelivery
           () -> {
             int offers = Objects.requireNonNull(rounds.put(peer, 0));
             var unused =
-                askAboutUnsent(peer, offers, false)
+                askAboutUnsent(peer, SyncTarget.ALL, offers, false)
                     .thenRun(
                         () -> {
                           int next = Objects.requireNonNull(rounds.remove(peer));
@@ -270,16 +271,20 @@ public final class AttachmentDelivery
    * peer must confirm again each attachment of an evicted document that the peer has confirmed.
    * Never fails.
    */
-  CompletableFuture<Void> askAboutUnsent(PeerId peer) {
-    return askAboutUnsent(peer, FIRST_OFFERS, true);
+  CompletableFuture<Void> askAboutUnsent(PeerId peer, SyncTarget target) {
+    return askAboutUnsent(peer, target, FIRST_OFFERS, true);
   }
 
-  private CompletableFuture<Void> askAboutUnsent(PeerId peer, int offersMax, boolean isThorough) {
+  private CompletableFuture<Void> askAboutUnsent(
+      PeerId peer, SyncTarget target, int offersMax, boolean isThorough) {
     return guarded(
         () -> {
           CompletableFuture<Void> all = done();
           for (ScopeId scope :
               links.isLinked(peer) && hasAny() ? local().scopes() : List.<ScopeId>of()) {
+            if (!target.contains(scope)) {
+              continue;
+            }
             if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()
                 && !uploader.isRelay(peer, scope)) {
               all =

@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.kernel.event.AcknowledgementListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
 import java.time.Duration;
@@ -75,18 +76,23 @@ final class ConfirmationChecker
               .toList();
       if (!missing.isEmpty()) {
         unchecked.put(peer, missing);
-        scheduler.runAfter(DELAY, () -> check(peer, any -> {}));
+        scheduler.runAfter(DELAY, () -> check(peer, SyncTarget.ALL, any -> {}));
       }
     }
   }
 
   @Override
-  public void syncFinishing(Consumer<CompletionStage<?>> work) {
-    List.copyOf(unchecked.keySet()).forEach(peer -> check(peer, work));
+  public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
+    List.copyOf(unchecked.keySet()).forEach(peer -> check(peer, target, work));
   }
 
-  private void check(PeerId peer, Consumer<CompletionStage<?>> work) {
-    for (ScopeId scope : Objects.requireNonNullElse(unchecked.remove(peer), List.<ScopeId>of())) {
+  private void check(PeerId peer, SyncTarget target, Consumer<CompletionStage<?>> work) {
+    List<ScopeId> all = Objects.requireNonNullElse(unchecked.remove(peer), List.of());
+    List<ScopeId> others = all.stream().filter(scope -> !target.contains(scope)).toList();
+    if (!others.isEmpty()) {
+      unchecked.put(peer, others);
+    }
+    for (ScopeId scope : all.stream().filter(target::contains).toList()) {
       if (links.offers(peer, scope)
           && !links.shares(peer, scope)
           && stored.areBothMembers(scope, peer.key())) {

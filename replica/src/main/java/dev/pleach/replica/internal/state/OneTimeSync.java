@@ -8,7 +8,7 @@ import dev.pleach.replica.Replicator;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
-import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.time.Duration;
@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs a {@link SyncRun} with all peers and remote storages until a time limit expires, and
- * describes the result. Must be used only on the engine thread.
+ * Runs a {@link SyncRun} with the peers and remote storages of a target until a time limit expires,
+ * and describes the result. Must be used only on the engine thread.
  */
 final class OneTimeSync implements SyncRun.Goal {
   /**
@@ -36,11 +36,19 @@ final class OneTimeSync implements SyncRun.Goal {
 
   private final EngineExecutor executor;
   private final PeerLinks links;
-  private final Replicators replicators;
+  private final SyncTarget target;
+  private final SyncRoutes routes;
   private final SyncDiagnosis diagnosis;
   private final IntFunction<List<MissingData>> missing;
   private final CompletableFuture<SyncResult> result;
   private final SyncRun run;
+
+  /** The bytes that each connected peer had sent when the sync started. */
+  private final Map<PeerId, Long> bytesAtStart = new HashMap<>();
+
+  /** True once the sync no longer waits for peers that have sent nothing. */
+  private boolean isAnswerOverdue;
+
   private boolean isAwaitingTransactions;
   private boolean hasAwaitedTransactions;
   private boolean hasEnded;
@@ -48,25 +56,54 @@ final class OneTimeSync implements SyncRun.Goal {
   OneTimeSync(
       EngineExecutor executor,
       PeerLinks links,
-      Replicators replicators,
+      SyncTarget target,
+      SyncRoutes routes,
       SyncDiagnosis diagnosis,
       IntFunction<List<MissingData>> missing,
       Function<SyncRun.Goal, SyncRun> newRun,
       CompletableFuture<SyncResult> result) {
     this.executor = executor;
     this.links = links;
-    this.replicators = replicators;
+    this.target = target;
+    this.routes = routes;
     this.diagnosis = diagnosis;
     this.missing = missing;
     this.result = result;
     this.run = newRun.apply(this);
   }
 
-  void start(Duration timeout) {
-    Scheduler.Cancellation timer =
-        executor.runAfter(timeout, () -> end(run.isFinished() && missing.apply(1).isEmpty()));
-    var unused = result.whenComplete((done, failure) -> executor.run(timer::cancel));
+  /**
+   * Starts the sync.
+   *
+   * @param answerTimeout the time after which absent and silent peers are no longer awaited
+   */
+  void start(Duration answerTimeout, Duration timeout) {
+    startTimer(timeout, () -> end(run.isFinished() && missing.apply(1).isEmpty()));
+    if (answerTimeout.compareTo(timeout) < 0) {
+      links.status().forEach(status -> bytesAtStart.put(status.peer(), status.bytesIn()));
+      startTimer(answerTimeout, this::onAnswerOverdue);
+    }
     run.start();
+  }
+
+  private void startTimer(Duration delay, Runnable task) {
+    Scheduler.Cancellation timer = executor.runAfter(delay, task);
+    var unused = result.whenComplete((done, failure) -> executor.run(timer::cancel));
+  }
+
+  private void onAnswerOverdue() {
+    isAnswerOverdue = true;
+    if (hasReachedAny() || run.peers().keySet().stream().anyMatch(this::mayAnswer)) {
+      run.syncStateChanged();
+    } else {
+      end(false);
+    }
+  }
+
+  /** The connection to a lost phone can stay open for a while, although nothing arrives. */
+  private boolean mayAnswer(PeerId peer) {
+    return links.isLinked(peer)
+        && (!isAnswerOverdue || links.bytesFrom(peer) != bytesAtStart.getOrDefault(peer, 0L));
   }
 
   @Override
@@ -76,19 +113,21 @@ final class OneTimeSync implements SyncRun.Goal {
 
   @Override
   public boolean awaits(PeerId peer, PeerSync sync) {
-    return sync.hasAnswered() || links.isLinked(peer);
+    return sync.hasAnswered() || mayAnswer(peer);
   }
 
   @Override
   public boolean isReached() {
-    return hasReachedAny()
+    return (hasReachedAny() || isAnswerOverdue)
         && missing.apply(SyncResult.WAITING_MAX).stream()
             .allMatch(one -> one.ancestors().isEmpty());
   }
 
   @Override
   public void onFinished() {
-    if (links.hasHandshakes() || unsyncedReplicators().anyMatch(one -> one.lastError().isEmpty())) {
+    if (!isAnswerOverdue
+        && (links.hasHandshakeWith(routes::mayHaveTarget)
+            || unsyncedReplicators().anyMatch(one -> one.lastError().isEmpty()))) {
       return;
     }
     // The rest of a transaction may be in a file that a cloud drive has not downloaded yet.
@@ -128,11 +167,9 @@ final class OneTimeSync implements SyncRun.Goal {
   /** An invite adds one replicator for each address of a peer, and one working address suffices. */
   private Stream<Replicator> unsyncedReplicators() {
     List<PeerId> reached = reachedPeers();
-    return replicators.list((peer, selection) -> 0).stream()
-        .filter(one -> !one.isPaused() && one.peer().filter(reached::contains).isEmpty())
-        .filter(
-            one ->
-                reached.stream().noneMatch(peer -> one.address().text().endsWith("/p2p/" + peer)));
+    return routes
+        .replicators()
+        .filter(one -> reached.stream().noneMatch(peer -> SyncRoutes.leadsTo(one, peer)));
   }
 
   private boolean anyPeer(Predicate<PeerSync> condition) {
@@ -151,6 +188,7 @@ final class OneTimeSync implements SyncRun.Goal {
                       run.notifyFinished();
                     }
                     return diagnosis.findGaps(
+                        target,
                         reachedPeers(),
                         hasReachedStorage(),
                         this::hasSynced,
@@ -169,7 +207,7 @@ final class OneTimeSync implements SyncRun.Goal {
       unreachable.put("this device", SyncReason.STORE_FAILED.remedy());
     }
     unsyncedReplicators()
-        .filter(one -> diagnosis.isNeeded(one, this::hasSynced))
+        .filter(one -> diagnosis.isNeeded(one, target, this::hasSynced))
         .forEach(
             one -> unreachable.put(one.address().text(), one.lastError().orElse("no answer yet")));
     run.storageRuns()
@@ -181,14 +219,14 @@ final class OneTimeSync implements SyncRun.Goal {
                     status.address(), status.trouble().orElse("the sync has not finished"));
               } else {
                 storage
-                    .unreadLog()
+                    .unreadLog(target)
                     .ifPresent(log -> unreachable.put(storage.status().address(), log));
               }
             });
     run.peers()
         .forEach(
             (id, peer) -> {
-              if (!peer.hasAnswered() && links.isLinked(id) && !peer.isFinished()) {
+              if (!peer.hasAnswered() && mayAnswer(id) && !peer.isFinished()) {
                 unreachable.put("/p2p/" + id, "connected, but no answer yet");
               }
             });
@@ -203,7 +241,7 @@ final class OneTimeSync implements SyncRun.Goal {
       PeerSync peer = Objects.requireNonNull(run.peers().get(id));
       if (!peer.isFinished()) {
         unfinished.add(peer.toUnfinished());
-      } else if (!links.isExcluded(id) || diagnosis.hasSignedOutAt(id)) {
+      } else if (!links.isExcluded(id, target::contains) || diagnosis.hasSignedOutAt(id, target)) {
         synced.add(id);
         peer.uploadProblem().ifPresent(problem -> refusals.put("/p2p/" + id, problem));
       }
@@ -233,6 +271,6 @@ final class OneTimeSync implements SyncRun.Goal {
         hasSyncedWithAll && refusals.isEmpty() && gaps.isDelivered(),
         hasSyncedWithAll
             && diagnosis.areSharedScopesCurrent(
-                scope -> hasReachedStorage() || anyPeer(peer -> peer.hasSentAll(scope))));
+                target, scope -> hasReachedStorage() || anyPeer(peer -> peer.hasSentAll(scope))));
   }
 }

@@ -64,8 +64,15 @@ public final class PendingWork {
     return !joins.isEmpty();
   }
 
-  boolean isIdle() {
-    return joins.isEmpty() && downloads.isEmpty();
+  /** Returns true if neither a join nor a download of the scopes is running. */
+  boolean isIdle(Optional<List<ScopeId>> scopes) {
+    return joins.isEmpty() && downloadsOf(scopes).findAny().isEmpty();
+  }
+
+  private Stream<CompletableFuture<?>> downloadsOf(Optional<List<ScopeId>> scopes) {
+    return downloads.entrySet().stream()
+        .filter(one -> scopes.isEmpty() || scopes.get().stream().anyMatch(one.getValue()))
+        .map(Map.Entry::getKey);
   }
 
   /** Completes on the engine thread. */
@@ -86,15 +93,10 @@ public final class PendingWork {
    * Completes on the engine thread. Waits twice, because the first work may be a search for missing
    * attachments.
    *
-   * @param scope the scope of the downloads, or empty for all scopes
+   * @param scopes the scopes of the downloads, or empty for all scopes
    */
-  CompletableFuture<Void> afterDownloads(Optional<ScopeId> scope) {
-    Function<Void, CompletableFuture<Void>> wait =
-        done ->
-            after(
-                downloads.entrySet().stream()
-                    .filter(one -> scope.stream().allMatch(one.getValue()))
-                    .map(Map.Entry::getKey));
+  CompletableFuture<Void> afterDownloads(Optional<List<ScopeId>> scopes) {
+    Function<Void, CompletableFuture<Void>> wait = done -> after(downloadsOf(scopes));
     return afterJoins().thenCompose(wait).thenCompose(wait);
   }
 

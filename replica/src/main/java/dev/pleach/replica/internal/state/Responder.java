@@ -20,6 +20,7 @@ import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -92,7 +93,7 @@ final class Responder implements NoticeListener, PeerListener {
     if (numbers.size() < Questions.SENT_MAX && numbers.add(question.number())) {
       CompletableFuture<Void> idle =
           isAboutAttachment(question) && links.shares(peer, question.scope())
-              ? work.afterDownloads(Optional.of(question.scope()))
+              ? work.afterDownloads(Optional.of(List.of(question.scope())))
               : work.afterJoins();
       if (question.has(Flag.FETCH)
           && (links.shares(peer, question.scope()) || isFromPeerWithoutAccess(peer, question))) {

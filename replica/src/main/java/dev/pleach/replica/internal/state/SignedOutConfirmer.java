@@ -7,6 +7,7 @@ import dev.pleach.replica.internal.feature.question.DocumentEntries;
 import dev.pleach.replica.internal.feature.question.Questions;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
@@ -50,10 +51,10 @@ final class SignedOutConfirmer implements SyncRequestListener {
   }
 
   @Override
-  public void syncFinishing(Consumer<CompletionStage<?>> work) {
+  public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
     for (ScopeMembership log : List.copyOf(scopes.all().values())) {
       List<PeerId> peers = log.isMemberLog() ? links.peersSharing(log.scopeId()) : List.of();
-      if (!peers.isEmpty() && logs.hasSignedOut(log.scopeId())) {
+      if (!peers.isEmpty() && target.contains(log.scopeId()) && logs.hasSignedOut(log.scopeId())) {
         for (ScopeId scope : scopes.scopesOf(log.closedDatabase().orElseThrow())) {
           if (!stored.isMemberLog(scope)) {
             work.accept(confirmWithAny(peers, scope));

@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import dev.pleach.replica.internal.feature.partial.PartialSyncService;
 import dev.pleach.replica.internal.feature.question.ScopeReporter;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.pool.PoolManager;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
@@ -216,12 +217,16 @@ public final class SyncDiagnosis {
                     && membershipReason(scope).isEmpty());
   }
 
-  boolean areSharedScopesCurrent(Predicate<ScopeId> hasSource) {
-    return areCurrent(sharedScopes(), hasSource);
+  boolean areSharedScopesCurrent(SyncTarget target, Predicate<ScopeId> hasSource) {
+    return areCurrent(sharedScopes(target), hasSource);
   }
 
-  private List<ScopeId> sharedScopes() {
-    return scopes.all().keySet().stream().filter(this::wasEverShared).toList();
+  private List<ScopeId> joinedScopes(SyncTarget target) {
+    return scopes.all().keySet().stream().filter(target::contains).toList();
+  }
+
+  private List<ScopeId> sharedScopes(SyncTarget target) {
+    return joinedScopes(target).stream().filter(this::wasEverShared).toList();
   }
 
   /** An inactive scope has to deliver its data, but need not be complete or current. */
@@ -433,9 +438,9 @@ public final class SyncDiagnosis {
             : coverage == Coverage.SYNCING && waitingScopes.get().contains(scope));
   }
 
-  /** Returns true if this device has signed out of all databases that it shares with a peer. */
-  boolean hasSignedOutAt(PeerId peer) {
-    return scopes.all().keySet().stream()
+  /** Returns true if this device has signed out of all target databases that a peer shares. */
+  boolean hasSignedOutAt(PeerId peer, SyncTarget target) {
+    return joinedScopes(target).stream()
         .filter(scope -> links.shares(peer, scope))
         .allMatch(logs::hasSignedOut);
   }
@@ -444,18 +449,23 @@ public final class SyncDiagnosis {
    * Returns false if a one-time sync is complete without the peer of a replicator. A database no
    * longer needs a removed peer, and needs no peer after this device has signed out. An admin needs
    * a relay even if only an invite has named the relay, because a decision revokes the writes that
-   * only the relay has.
+   * only the relay has. The sync of one database needs no other replicator of the application,
+   * because such a replicator may serve only other databases.
    */
-  boolean isNeeded(Replicator replicator, Predicate<ScopeId> hasSynced) {
-    Predicate<ScopeId> hasSyncedOrLeft = hasSynced.or(logs::hasSignedOut);
-    Set<ScopeId> owners = replicators.ownersOf(replicator.address());
+  boolean isNeeded(Replicator replicator, SyncTarget target, Predicate<ScopeId> hasSynced) {
+    Predicate<ScopeId> hasSyncedOrLeft =
+        hasSynced.or(logs::hasSignedOut).or(scope -> !target.contains(scope));
+    List<ScopeId> owners =
+        replicators.ownersOf(replicator.address()).stream().filter(target::contains).toList();
     // The replicators of earlier releases have no owners.
     boolean isRelayOfAdmin =
-        (owners.isEmpty() ? currentRelaysOfAdmin() : owners.stream().flatMap(logs::relaysOfAdmin))
-            .anyMatch(
-                relay ->
-                    replicator.peer().equals(Optional.of(relay))
-                        || replicator.address().text().endsWith("/p2p/" + relay));
+        (owners.isEmpty()
+                ? currentRelaysOfAdmin(target)
+                : owners.stream().flatMap(logs::relaysOfAdmin))
+            .anyMatch(relay -> SyncRoutes.leadsTo(replicator, relay));
+    if (owners.isEmpty() && !target.isAll()) {
+      return isRelayOfAdmin;
+    }
     return (isRelayOfAdmin || !replicators.isHintFor(replicator.address(), hasSyncedOrLeft))
         && (owners.isEmpty()
             || !owners.stream()
@@ -470,8 +480,11 @@ public final class SyncDiagnosis {
   }
 
   /** Omits the former hosts, which keep their role. */
-  private Stream<PeerId> currentRelaysOfAdmin() {
-    return List.copyOf(scopes.logs().all()).stream()
+  private Stream<PeerId> currentRelaysOfAdmin(SyncTarget target) {
+    return target
+        .database()
+        .map(common -> scopes.logOf(common).stream())
+        .orElseGet(() -> List.copyOf(scopes.logs().all()).stream())
         .flatMap(
             log ->
                 logs.relaysOfAdmin(log.name().scope())
@@ -494,6 +507,7 @@ public final class SyncDiagnosis {
    * @param hasSent tests whether a peer has confirmed all local data of a scope
    */
   CompletableFuture<Gaps> findGaps(
+      SyncTarget target,
       List<PeerId> reached,
       boolean hasStorage,
       Predicate<ScopeId> hasSynced,
@@ -503,14 +517,14 @@ public final class SyncDiagnosis {
     if (hasStorage) {
       selections.add(Selection.ALL);
     }
-    List<ScopeId> unconfirmed = sharedScopes().stream().filter(hasSent.negate()).toList();
-    return logs.load(List.copyOf(scopes.all().keySet()))
+    List<ScopeId> unconfirmed = sharedScopes(target).stream().filter(hasSent.negate()).toList();
+    return logs.load(joinedScopes(target))
         .thenCompose(loaded -> unsent.load(unconfirmed))
         .thenApply(
             loaded -> {
-              Map<ScopeId, String> gaps = findMissingData(selections);
+              Map<ScopeId, String> gaps = findMissingData(target, selections);
               boolean isDelivered = true;
-              for (ScopeId scope : scopes.all().keySet()) {
+              for (ScopeId scope : joinedScopes(target)) {
                 boolean isSent = isSelected(selections, scope, Direction.PULL);
                 Optional<SyncReason> exclusion =
                     membershipReason(scope).filter(any -> !logs.hasSignedOut(scope));
@@ -544,9 +558,9 @@ public final class SyncDiagnosis {
   }
 
   /** Returns the scopes that lack data after a one-time sync, each with the reason. */
-  private Map<ScopeId, String> findMissingData(List<Selection> selections) {
+  private Map<ScopeId, String> findMissingData(SyncTarget target, List<Selection> selections) {
     Map<ScopeId, String> gaps = new TreeMap<>();
-    for (ScopeId scope : scopes.all().keySet()) {
+    for (ScopeId scope : joinedScopes(target)) {
       if (logs.isUnreadable(scope)) {
         gaps.put(scope, SyncReason.MISSING_KEY.remedy());
       } else if (!stored.completeness().isComplete(scope)
@@ -571,7 +585,7 @@ public final class SyncDiagnosis {
         .filter(scope -> isActive(scope) && logs.isAdmin(scope))
         .forEach(scope -> gaps.putIfAbsent(scope, ABSENT_PART));
     // After a sign-out, this device receives nothing, but must still send its changes.
-    gaps.keySet().removeIf(logs::hasSignedOut);
+    gaps.keySet().removeIf(scope -> !target.contains(scope) || logs.hasSignedOut(scope));
     return gaps;
   }
 

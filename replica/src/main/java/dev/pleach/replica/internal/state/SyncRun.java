@@ -11,10 +11,12 @@ import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.LinkUpdater;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,13 +29,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets each peer and each remote storage confirm the scopes once. The run then finishes the
- * background work of this device, and sends what that work has written. Must be used only on the
- * engine thread.
+ * Lets each peer and each remote storage confirm the scopes of a target once. The run then finishes
+ * the background work of this device, and sends what that work has written. Must be used only on
+ * the engine thread.
  */
 final class SyncRun implements CommitListener, ScopeListener, SyncStateListener {
   /** Decides for which peers a run waits, and when the run ends. */
@@ -66,12 +69,14 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
 
   private final EngineExecutor executor;
   private final JobRunner jobs;
+  private final Scopes scopes;
   private final StoredReplica stored;
   private final PeerLinks links;
   private final LinkUpdater updater;
   private final PendingWork work;
   private final BiFunction<PeerId, Runnable, PeerSync> newPeerSync;
   private final List<StorageWorker> storages;
+  private final SyncTarget target;
   private final Goal goal;
   private final CompletableFuture<?> result;
   private final Map<PeerId, PeerSync> peers = new TreeMap<>();
@@ -93,22 +98,26 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
   SyncRun(
       EngineExecutor executor,
       JobRunner jobs,
+      Scopes scopes,
       StoredReplica stored,
       PeerLinks links,
       LinkUpdater updater,
       PendingWork work,
       BiFunction<PeerId, Runnable, PeerSync> newPeerSync,
       List<StorageWorker> storages,
+      SyncTarget target,
       Goal goal,
       CompletableFuture<?> result) {
     this.executor = executor;
     this.jobs = jobs;
+    this.scopes = scopes;
     this.stored = stored;
     this.links = links;
     this.updater = updater;
     this.work = work;
     this.newPeerSync = newPeerSync;
     this.storages = List.copyOf(storages);
+    this.target = target;
     this.goal = goal;
     this.result = result;
   }
@@ -141,6 +150,9 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
 
   @Override
   public void scopeJoined(ScopeId scope) {
+    if (!target.contains(scope)) {
+      return;
+    }
     areStoragesDue = true;
     isWorkDue = true;
     peers.values().forEach(PeerSync::repeatLastQuestion);
@@ -155,6 +167,9 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
   /** An entry in a member log may let two devices share further scopes. */
   @Override
   public void changed(CommitEvent change) {
+    if (!target.contains(change.scope())) {
+      return;
+    }
     if (stored.isMemberLog(change.scope())) {
       repeat(change.scope());
     } else if (workRounds < WORK_ROUNDS_MAX) {
@@ -179,7 +194,7 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
     stored
         .events()
         .notifySyncRequestListeners(
-            listener -> listener.syncFinishing(one -> all.add(one.toCompletableFuture())));
+            listener -> listener.syncFinishing(target, one -> all.add(one.toCompletableFuture())));
     workRound =
         CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
             .whenComplete(
@@ -199,10 +214,10 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
     try {
       updatePeers();
       updateStorages();
-      if (!work.isIdle() && !isAwaitingWork) {
+      if (!work.isIdle(targetScopes()) && !isAwaitingWork) {
         isAwaitingWork = true;
         var unused =
-            work.afterDownloads(Optional.empty())
+            work.afterDownloads(targetScopes())
                 .thenRun(
                     () -> {
                       isAwaitingWork = false;
@@ -221,17 +236,31 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
     }
   }
 
+  /** Returns the joined scopes of the target, or empty for all scopes. */
+  private Optional<List<ScopeId>> targetScopes() {
+    return target
+        .database()
+        .map(any -> scopes.all().keySet().stream().filter(target::contains).toList());
+  }
+
+  private Set<ScopeId> sharedScopes(PeerStatus status) {
+    return target.isAll()
+        ? status.shared()
+        : status.shared().stream().filter(target::contains).collect(Collectors.toSet());
+  }
+
   private void updatePeers() {
     List<PeerStatus> all = links.status();
     boolean admits =
-        all.stream().anyMatch(one -> !one.shared().isEmpty() && !peers.containsKey(one.peer()))
+        all.stream().anyMatch(one -> !peers.containsKey(one.peer()) && !sharedScopes(one).isEmpty())
             && goal.admitNewPeers();
     for (PeerStatus status : all) {
       boolean isKnown = peers.containsKey(status.peer());
-      if (status.shared().isEmpty() ? isKnown && !links.hasHandshakes() : isKnown || admits) {
+      Set<ScopeId> shared = sharedScopes(status);
+      if (shared.isEmpty() ? isKnown && !links.hasHandshakes() : isKnown || admits) {
         peers
             .computeIfAbsent(status.peer(), id -> newPeerSync.apply(id, this::syncStateChanged))
-            .update(status);
+            .update(shared, status.behind());
       }
     }
   }
@@ -240,7 +269,7 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
     if (areStoragesDue && storageRuns.values().stream().allMatch(CompletableFuture::isDone)) {
       areStoragesDue = false;
       for (StorageWorker storage : storages) {
-        CompletableFuture<StorageStatus> run = storage.sync();
+        CompletableFuture<StorageStatus> run = storage.sync(target);
         storageRuns.put(storage, run);
         var unused = run.whenComplete((status, failure) -> executor.run(this::syncStateChanged));
       }
@@ -257,7 +286,7 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
                 one -> one.getValue().isFinished() || !goal.awaits(one.getKey(), one.getValue()))
         && !areStoragesDue
         && storageRuns.values().stream().allMatch(CompletableFuture::isDone)
-        && work.isIdle();
+        && work.isIdle(targetScopes());
   }
 
   /**
@@ -273,7 +302,9 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
   }
 
   void notifyFinished() {
-    stored.events().notifySyncRequestListeners(SyncRequestListener::syncFinished);
+    if (target.isAll()) {
+      stored.events().notifySyncRequestListeners(SyncRequestListener::syncFinished);
+    }
   }
 
   boolean hasWorkFailed() {

@@ -22,6 +22,7 @@ import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
 import dev.pleach.replica.internal.kernel.event.ListenerOrder;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.kernel.peers.LinkUpdater;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
@@ -42,8 +43,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +54,7 @@ import java.util.function.Supplier;
 public final class SyncStateService {
   private final EngineExecutor executor;
   private final JobRunner jobs;
+  private final Scopes scopes;
   private final StoredReplica stored;
   private final PeerLinks links;
   private final LinkUpdater updater;
@@ -101,6 +103,7 @@ public final class SyncStateService {
     this.executor = executor;
     this.local = local;
     this.jobs = jobs;
+    this.scopes = scopes;
     this.stored = stored;
     links = network.links();
     updater = network.updater();
@@ -127,16 +130,20 @@ public final class SyncStateService {
     storages = new StorageDelivery(stored.events(), attachments, collector);
     waits =
         new InSyncWaits(
-            ports, stored, links, (goal, result) -> newRun(List.of(), goal, result), waitingScopes);
+            ports,
+            stored,
+            links,
+            (goal, result) -> newRun(SyncTarget.ALL, List.of(), goal, result),
+            waitingScopes);
     logs = new MemberLogStatus(jobs, local, scopes, author);
     unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
     completeness = new CompletenessChecker(executor, stored, scopes, links, questions, inquiries);
     receipts =
         new AttachmentReceipts(
             stored, links, questions, policy, logs, attachmentHosts, uploader, collector);
-    inactive = newInactiveScopes(scopes, directory);
-    diagnosis = newDiagnosis(scopes, reporter, waitingScopes, directory::commonScopeOf);
-    departures = newDepartureDetector(scopes);
+    inactive = newInactiveScopes(directory);
+    diagnosis = newDiagnosis(reporter, waitingScopes, directory::commonScopeOf);
+    departures = newDepartureDetector();
     var responder = newResponder(notices, reporter, collector, directory);
     ReplicaEvents events = stored.events();
     events.addObserver(
@@ -162,7 +169,7 @@ public final class SyncStateService {
         collector);
   }
 
-  private InactiveScopes newInactiveScopes(Scopes scopes, ScopeDirectory directory) {
+  private InactiveScopes newInactiveScopes(ScopeDirectory directory) {
     return new InactiveScopes(
         executor,
         scopes,
@@ -175,7 +182,7 @@ public final class SyncStateService {
         directory::joinIfDropped);
   }
 
-  private DepartureDetector newDepartureDetector(Scopes scopes) {
+  private DepartureDetector newDepartureDetector() {
     return new DepartureDetector(
         local.store(),
         scopes,
@@ -205,7 +212,6 @@ public final class SyncStateService {
   }
 
   private SyncDiagnosis newDiagnosis(
-      Scopes scopes,
       ScopeReporter reporter,
       Supplier<Set<ScopeId>> waitingScopes,
       Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
@@ -352,36 +358,62 @@ public final class SyncStateService {
             listener);
   }
 
+  /** Returns the target for a one-time sync of the database with a common scope. */
+  public SyncTarget targetOf(ScopeId commonScope) {
+    return SyncTarget.ofDatabase(commonScope, diagnosis::commonScopeOf);
+  }
+
+  /**
+   * Returns true if this device is online, and has a way to the peers of a database.
+   *
+   * @param hasRelay true if the peers may find this device through a relay
+   */
+  public boolean mayReachPeers(ScopeId commonScope, boolean hasRelay) {
+    return pools.isOnline() && (hasRelay || routesOf(targetOf(commonScope)).hasAny());
+  }
+
+  private SyncRoutes routesOf(SyncTarget target) {
+    return new SyncRoutes(target, scopes, links, pools, replicators);
+  }
+
   /** Dials the absent peers, and completes the result when the sync ends. */
   public void syncOnce(
+      SyncTarget target,
       List<StorageWorker> storages,
-      IntFunction<List<MissingData>> missing,
+      BiFunction<SyncTarget, Integer, List<MissingData>> missing,
+      Duration answerTimeout,
       Duration timeout,
       CompletableFuture<SyncResult> result) {
     pools.redialAll();
     new OneTimeSync(
             executor,
             links,
-            replicators,
+            target,
+            routesOf(target),
             diagnosis,
-            missing,
-            goal -> newRun(storages, goal, result),
+            max -> missing.apply(target, max),
+            goal -> newRun(target, storages, goal, result),
             result)
-        .start(timeout);
+        .start(answerTimeout, timeout);
   }
 
   private SyncRun newRun(
-      List<StorageWorker> storages, SyncRun.Goal goal, CompletableFuture<?> result) {
+      SyncTarget target,
+      List<StorageWorker> storages,
+      SyncRun.Goal goal,
+      CompletableFuture<?> result) {
     return new SyncRun(
         executor,
         jobs,
+        scopes,
         stored,
         links,
         updater,
         work,
         (peer, onProgress) ->
-            new PeerSync(peer, links, questions, inquiries, attachments, logs, onProgress),
+            new PeerSync(peer, target, links, questions, inquiries, attachments, logs, onProgress),
         storages,
+        target,
         goal,
         result);
   }

@@ -4,6 +4,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.scheduling.RetryDelays;
 import java.time.Duration;
 import java.util.Deque;
@@ -135,8 +136,8 @@ final class EvictionScheduler implements PeerListener, SyncRequestListener {
   }
 
   @Override
-  public void syncFinishing(Consumer<CompletionStage<?>> work) {
-    if (limit.isExceeded()) {
+  public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
+    if (target.isAll() && limit.isExceeded()) {
       work.accept(evictNow().thenCompose(done -> receipts).exceptionally(failure -> null));
     }
   }

@@ -29,6 +29,7 @@ import dev.pleach.replica.internal.kernel.event.MemberLogListener;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -394,8 +395,11 @@ public final class MembershipChangeHandler
   }
 
   @Override
-  public void syncFinishing(Consumer<CompletionStage<?>> work) {
-    scopes.logs().loaded().forEach(database -> writeDueEntries(database, work));
+  public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
+    if (target.isAll()) {
+      scopes.logs().loaded().forEach(database -> writeDueEntries(database, work));
+    }
+    target.database().ifPresent(log -> keyRequested(log, work));
   }
 
   @Override

@@ -23,6 +23,7 @@ import dev.pleach.replica.internal.kernel.event.CorruptionListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
@@ -381,8 +382,14 @@ public final class PartialSyncService
   }
 
   @Override
-  public void syncFinishing(Consumer<CompletionStage<?>> work) {
-    List.copyOf(evictors.values()).forEach(evictor -> work.accept(evictor.evictAll()));
+  public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
+    new TreeMap<>(evictors)
+        .forEach(
+            (scope, evictor) -> {
+              if (target.contains(scope)) {
+                work.accept(evictor.evictAll());
+              }
+            });
   }
 
   public void close() {

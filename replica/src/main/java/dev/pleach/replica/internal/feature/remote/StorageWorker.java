@@ -29,6 +29,7 @@ import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.ingest.BlockReceiver;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scheduling.RetryDelays;
@@ -182,7 +183,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   private volatile boolean isFinishing;
   private volatile boolean isClosed;
   private volatile StorageStatus status;
-  private volatile Optional<String> unreadLog = Optional.empty();
+  private volatile Map<ScopeId, String> unreadLogs = Map.of();
 
   /**
    * Creates a worker, which does nothing until {@link #start} is called.
@@ -260,9 +261,12 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     return count;
   }
 
-  /** Describes a log of which the last sync could not read all files, if there is such a log. */
-  public Optional<String> unreadLog() {
-    return unreadLog;
+  /** Describes a log of a target of which the last sync could not read all files, if any. */
+  public Optional<String> unreadLog(SyncTarget target) {
+    return unreadLogs.entrySet().stream()
+        .filter(one -> target.contains(one.getKey()))
+        .map(Map.Entry::getValue)
+        .min(Comparator.naturalOrder());
   }
 
   public StorageStatus status() {
@@ -305,11 +309,18 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
 
   /** Reads and writes everything now. The result fails if the storage cannot be used. */
   public CompletableFuture<StorageStatus> sync() {
+    return sync(SyncTarget.ALL);
+  }
+
+  /** Like {@link #sync()}, but may skip the scopes outside a target. */
+  public CompletableFuture<StorageStatus> sync(SyncTarget target) {
     CompletableFuture<StorageStatus> result = new CompletableFuture<>();
     thread.run(
         () -> {
           try {
-            syncAll();
+            if (target.isAll() || !trySyncOnly(target)) {
+              syncAll();
+            }
             StorageStatus now = status();
             now.trouble()
                 .ifPresentOrElse(
@@ -429,6 +440,33 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     run(true);
   }
 
+  /**
+   * Syncs the scopes of a target. Returns false if the storage has a failure, because only a full
+   * sync reports and ends a failure.
+   */
+  private boolean trySyncOnly(SyncTarget target) {
+    if (isClosed || status.trouble().isPresent()) {
+      return false;
+    }
+    try {
+      List<ScopeMembership> selected =
+          engineThread.call(
+              () -> memberships().stream().filter(one -> target.contains(one.scopeId())).toList());
+      selected.forEach(membership -> sync(membership, true, Set.of()));
+      repairLogs(selected);
+      if (engineThread.call(
+          () -> attachments.list().keySet().stream().anyMatch(target::contains))) {
+        uploadChunks();
+      }
+      updateStatus(false, status.lastSync(), Optional.empty());
+      return true;
+    } catch (RuntimeException e) {
+      LOG.debug(
+          "{}: the sync of one database has failed; syncing everything", storage.address(), e);
+      return false;
+    }
+  }
+
   private void uploadLocalWrites() {
     run(false);
   }
@@ -481,7 +519,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       sync(membership, isFull, localWrites.getOrDefault(membership.scopeId(), Set.of()));
     }
     if (isFull) {
-      repairLogs(); // A repair resets the progress of the chunk upload, which must follow.
+      // A repair resets the progress of the chunk upload, which must follow.
+      repairLogs(engineThread.call(this::memberships));
     }
     uploadChunks();
     if (isFull) {
@@ -744,8 +783,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   }
 
   /** Writes lost data again, once all logs have been read. */
-  private void repairLogs() {
-    for (ScopeMembership membership : engineThread.call(this::memberships)) {
+  private void repairLogs(List<ScopeMembership> memberships) {
+    for (ScopeMembership membership : memberships) {
       ScopeSync scopeSync = scopeSyncs.get(membership.scopeId());
       if (scopeSync != null && !isFinishing && !scopeSync.log().checkIntact()) {
         scopeSync.reader().discardProgress();
@@ -841,11 +880,14 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
 
   private void updateStatus(
       boolean isBusy, Optional<Instant> lastSync, Optional<String> failureMessage) {
-    unreadLog =
-        scopeSyncs.values().stream()
-            .flatMap(scopeSync -> scopeSync.reader().lateLogs().stream())
-            .map(log -> "the log " + log.name() + " is " + log.text())
-            .min(Comparator.naturalOrder());
+    Map<ScopeId, String> unread = new HashMap<>();
+    scopeSyncs.forEach(
+        (scope, scopeSync) ->
+            scopeSync.reader().lateLogs().stream()
+                .map(log -> "the log " + log.name() + " is " + log.text())
+                .min(Comparator.naturalOrder())
+                .ifPresent(text -> unread.put(scope, text)));
+    unreadLogs = unread;
     List<StorageFinding> findings =
         scopeSyncs.values().stream()
             .flatMap(scopeSync -> scopeSync.reader().findings().stream())

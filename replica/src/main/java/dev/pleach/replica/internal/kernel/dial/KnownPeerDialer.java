@@ -83,6 +83,11 @@ public final class KnownPeerDialer {
     }
   }
 
+  /** Returns true if this dialer would dial one of the matching peers. */
+  public boolean knowsAny(Predicate<PeerId> peers) {
+    return !isPaused && book.latest().stream().map(AddressBook.Entry::peer).anyMatch(peers);
+  }
+
   public void remove(PeerId peer) {
     book.remove(peer);
     round.removeIf(entry -> entry.peer().equals(peer));

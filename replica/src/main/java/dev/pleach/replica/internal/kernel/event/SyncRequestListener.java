@@ -11,11 +11,11 @@ public interface SyncRequestListener extends ReplicaListener {
 
   /**
    * Called when a one-time sync has nothing left to transfer. A component starts its delayed work
-   * at once, and passes that work to the consumer, so that the sync waits.
+   * for the target at once, and passes that work to the consumer, so that the sync waits.
    */
-  default void syncFinishing(Consumer<CompletionStage<?>> work) {}
+  default void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {}
 
-  /** Called when a one-time sync has finished in time. The program may exit next. */
+  /** Called when a one-time sync of all scopes has finished in time. The program may exit next. */
   default void syncFinished() {}
 
   /** Like {@link #syncFinishing}, when a peer waits for a key or another entry in a member log. */

@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.kernel.dial.DialAttempt;
 import dev.pleach.replica.internal.kernel.dial.PeerFilter;
 import dev.pleach.replica.internal.kernel.dial.RedialTimer;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.discovery.BroadcastDiscovery;
 import dev.pleach.replica.internal.kernel.scheduling.SyncWaits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -336,6 +338,15 @@ public final class PeerPool {
         && !paused
         && member != null
         && (member.wanted || !member.isDialledByThisPool());
+  }
+
+  /** Returns true if this pool has found a matching peer, or has a way to find one by itself. */
+  boolean mayFind(Predicate<PeerId> peers) {
+    return !paused
+        && (!fixed.isEmpty()
+            || members.keySet().stream().anyMatch(peers)
+            || links.discoveries(this).stream()
+                .anyMatch(one -> !(one instanceof BroadcastDiscovery)));
   }
 
   PoolOptions options() {

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Manages the pools of a replica and the connections that they share. Must be used only on the
@@ -179,6 +180,16 @@ public final class PoolManager implements PoolLinks {
   @Override
   public boolean isOnline() {
     return isOnline;
+  }
+
+  /**
+   * Returns true if a matching peer is connected, has a known address, or may be discovered. The
+   * replicators are not considered.
+   */
+  public boolean mayReach(Predicate<PeerId> peers) {
+    return connected.stream().anyMatch(peers)
+        || knownPeerDialer.filter(known -> known.knowsAny(peers)).isPresent()
+        || all().stream().anyMatch(pool -> pool.mayFind(peers));
   }
 
   /** Dials all absent peers now, regardless of earlier failures. */
