@@ -15,7 +15,6 @@ import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.history.MemberNames;
 import dev.pleach.docdb.internal.network.InviteFactory;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
@@ -29,12 +28,10 @@ import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,10 +39,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Manages the members of a private database: their invites, roles and devices. Each change is
@@ -61,10 +56,8 @@ import java.util.stream.Stream;
  * // Bob's device joins with the link.
  * bob.join(link).awaitCollection("todos", Duration.ofMinutes(1));
  *
- * // Alice syncs first, because a demotion hides the writes that her device lacks.
- * if (alice.sync(Duration.ofMinutes(1)).isComplete()) {
- *   members.grant("Bob", Role.READ, List.of());
- * }
+ * // Bob may only read from now on.
+ * members.grant("Bob", Role.READ, List.of());
  * }</pre>
  *
  * <p><b>Main methods by task.</b>
@@ -81,16 +74,21 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>A removed member retains the data that the member has already read. A removal or demotion by
- * an admin keeps the writes that the admin's device has received, and revokes the others.
+ * an admin keeps the writes that the admin's device has received, and revokes the others. A call
+ * that ends a right therefore first syncs this database with the reachable peers, for at most
+ * {@link #SYNC_TIMEOUT}. The call then makes the change in any case, and logs a warning if the sync
+ * was not complete. Each such method has a variant that takes the timeout and returns a {@link
+ * RevocationResult}.
  *
  * <p>Thread-safe. Methods block until the change is durable. They throw {@link NotAllowedException}
  * if this device is not allowed to make the change, and {@link IllegalStateException} if they are
  * called on the engine thread.
  */
 public final class Members {
+  /** The longest time for which a call that ends a right waits for its sync, by default. */
+  public static final Duration SYNC_TIMEOUT = Duration.ofSeconds(12);
+
   private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(Members.class);
-  private static final int ID_CHARS_MIN = 4;
-  private static final int ID_CHARS = 16;
 
   private final Replica replica;
   private final EngineInvoker executor;
@@ -100,6 +98,8 @@ public final class Members {
   private final InviteFactory invites;
   private final JoinedDatabase database;
   private final MembersHandle members;
+  private final MemberLookup lookup;
+  private final Revoker revoker;
 
   Members(
       Replica replica,
@@ -117,6 +117,8 @@ public final class Members {
     this.invites = invites;
     this.database = database;
     this.members = database.members().orElseThrow();
+    this.lookup = new MemberLookup(executor, members);
+    this.revoker = new Revoker(replica, executor, database);
   }
 
   private <T> T await(Supplier<CompletionStage<T>> work) {
@@ -167,7 +169,7 @@ public final class Members {
     }
     return new Member(
         id(account),
-        name(member),
+        lookup.nameOf(member),
         member.role(),
         member.only().stream().map(scope -> collections.getOrDefault(scope, "?")).sorted().toList(),
         devices,
@@ -181,12 +183,8 @@ public final class Members {
             .toList());
   }
 
-  private String name(dev.pleach.dag.member.Member member) {
-    return await(() -> MemberNames.of(members, member));
-  }
-
   static String id(Cid member) {
-    return member.digest().hex().substring(0, ID_CHARS);
+    return member.digest().hex().substring(0, MemberLookup.ID_CHARS);
   }
 
   /** Returns the names of the collections that are known on this device, keyed by scope. */
@@ -261,7 +259,7 @@ public final class Members {
    * @param member the member, identified as for {@link #grant}
    */
   public Map<String, List<Value>> revokedWrites(String member) {
-    Cid id = findMemberId(member);
+    Cid id = lookup.findMember(member);
     Map<ScopeId, List<DocumentId>> found = await(() -> members.revokedWrites(id));
     Map<String, List<Value>> ids = idsByCollection(found);
     catalogueEntries(found).forEach(name -> ids.putIfAbsent(name, List.of()));
@@ -291,7 +289,7 @@ public final class Members {
    * @throws NotAllowedException if this device is no admin
    */
   public void acceptWrites(String member) {
-    Cid id = findMemberId(member);
+    Cid id = lookup.findMember(member);
     executor.awaitWrite(() -> members.acceptWrites(id));
   }
 
@@ -402,8 +400,7 @@ public final class Members {
    *     member with that role
    */
   public Invite inviteDevice(String member, Optional<Duration> expires) {
-    // The device may be for the person whose invite has lapsed, who must get no other rights.
-    Cid id = findMemberId(member, Members::hasRightsOf);
+    Cid id = lookup.findMemberForDevice(member);
     InviteSecret secret = newSecret();
     Invite created = createInvite(secret, false);
     executor.awaitWrite(
@@ -415,15 +412,25 @@ public final class Members {
   }
 
   /**
-   * Removes this device from its member, so that the device can join with the invite of any member.
-   * The documents stay on the device, and all its writes stay in effect. Sync first, so that other
-   * devices have received the writes, and so that this device has received the join of each device
-   * that it has invited. The sign-out removes an invited device whose join has not arrived.
+   * Syncs, and then removes this device from its member, so that the device can join with the
+   * invite of any member. The documents stay on the device, and all its writes stay in effect. If
+   * the sync is not complete, unsent writes may wait until the device joins again, and the sign-out
+   * removes an invited device whose join has not arrived.
    *
    * @throws NotAllowedException if this device is the only owner device
    */
   public void signOut() {
-    executor.awaitWrite(members::signOut);
+    logWarnings(signOut(SYNC_TIMEOUT));
+  }
+
+  /**
+   * Works like {@link #signOut()}, but returns the warnings.
+   *
+   * @param syncTimeout the longest wait for the sync; zero skips the sync
+   */
+  public RevocationResult signOut(Duration syncTimeout) {
+    requireNotNegative(syncTimeout);
+    return revoker.signOut(syncTimeout);
   }
 
   /**
@@ -503,82 +510,100 @@ public final class Members {
    * Changes the role of a member. Granting a role to a removed member reinstates the member, and
    * all writes that the member has ever made take effect if the role may write, except that the
    * writes of a removed device need {@code acceptWrites}. Revoked erasures and purges stay void. An
-   * admin who loses that role also loses its open invites.
+   * admin who loses that role also loses its open invites. A call that takes a right away syncs
+   * first.
    *
-   * @param member the id of the member, a prefix of the id, or a name that no other member has
+   * @param member the id of the member, a prefix of the id, or a name that no other member has; a
+   *     removed member does not count if a member with a role has the name
    * @param collections the collections to which the role is restricted; see {@link
    *     InviteTerms#collections}
    */
   public void grant(String member, Role role, List<String> collections) {
-    Cid id = findMemberId(member);
+    logWarnings(grant(member, role, collections, SYNC_TIMEOUT));
+  }
 
+  /**
+   * Works like {@link #grant(String, Role, List)}, but returns the warnings.
+   *
+   * @param syncTimeout the longest wait for the sync; zero skips the sync
+   */
+  public RevocationResult grant(
+      String member, Role role, List<String> collections, Duration syncTimeout) {
+    requireNotNegative(syncTimeout);
+    Cid id = lookup.findMember(member);
     Set<ScopeId> allowedScopes = scopes(collections);
-
     if (role == Role.READ && !allowedScopes.isEmpty()) {
       await(
           () -> members.write((entries, state) -> labelEntries(entries, state, role, collections)));
     }
-    Set<ScopeId> arriving = arrivingScopes();
-    executor.awaitWrite(() -> members.decide(id, Optional.of(role), allowedScopes, arriving));
-    if (!role.mayWrite() || !allowedScopes.isEmpty()) {
-      warnIfUnprotected();
-    }
+    return revoker.assign(id, role, allowedScopes, syncTimeout);
   }
 
   /**
-   * Removes a member with all of its devices, or revokes an invite. The member's writes that this
-   * device has already received remain in effect. The member's concurrent and later writes have no
-   * effect, except in the {@link #unprotectedCollections}. A member who removes itself leaves the
-   * database, and all its writes stay in effect.
+   * Syncs, and then removes a member with all of its devices. The member's writes that this device
+   * has received remain in effect. The member's concurrent and later writes have no effect, except
+   * in the {@link #unprotectedCollections}. A member who removes itself leaves the database, and
+   * all its writes stay in effect. An unused invite is revoked at once, without a sync.
    *
    * @param member the member, identified as for {@link #grant}, or the id of an invite for more
    *     devices of a member
    * @throws NotAllowedException if this device may not remove the member
    */
   public void revoke(String member) {
-    Optional<Cid> invite = findDeviceInvite(member.strip());
-    if (invite.isPresent()) {
-      revokeInvite(invite.get());
-      return;
-    }
-    Cid id = findMemberId(member);
-
-    Set<ScopeId> arriving = arrivingScopes();
-    executor.runWrite(
-        () -> {
-          await(() -> members.decide(id, Optional.empty(), Set.of(), arriving));
-          // Otherwise the old links would work again after a later grant.
-          MemberState state = await(members::state);
-          if (state.role(replica.peerId().key()).isPresent()) {
-            new Accounts(state)
-                .membersOf(id).stream()
-                    .filter(one -> one.invites().contains(one.id()))
-                    .forEach(one -> revokeInvite(one.id()));
-          }
-          return id;
-        });
-    warnIfUnprotected();
+    logWarnings(revoke(member, SYNC_TIMEOUT));
   }
 
   /**
-   * Removes a single device, for example one that was lost. The member that owns the device is not
-   * removed. On an admin device, the call revokes the writes that this device has not received, so
-   * sync first. On other devices, the call revokes no write; an admin can repeat the call to do so.
+   * Works like {@link #revoke(String)}, but returns the warnings.
+   *
+   * @param syncTimeout the longest wait for the sync; zero skips the sync
+   */
+  public RevocationResult revoke(String member, Duration syncTimeout) {
+    requireNotNegative(syncTimeout);
+    return lookup
+        .findDeviceInvite(member)
+        .map(revoker::revokeInvite)
+        .orElseGet(() -> revoker.removeMember(lookup.findMember(member), syncTimeout));
+  }
+
+  /**
+   * Removes a single device, for example one that was lost, and cancels its unused invites. The
+   * member that owns the device is not removed.
+   *
+   * <p>An admin device syncs first, and revokes the writes that it has not received. The removal
+   * also voids the invites and removals that the device has made, unless this device had received
+   * them before the call. Such a removal is {@linkplain RevocationResult#isFinal final}, even if
+   * the device has signed out or its member has removed the device before. A warning names the
+   * remedy if the removal cannot be final.
+   *
+   * <p>Any other device can only remove the devices of its own member. That call does not sync,
+   * revokes no write, and is not final until an admin repeats the call.
+   *
+   * @throws IllegalArgumentException if no member has ever had the device
    */
   public void removeDevice(PeerId device) {
-    PublicKey key = device.key();
-    dev.pleach.dag.member.Member member =
-        await(members::state)
-            .member(key)
-            .orElseThrow(() -> new IllegalArgumentException("no member has a device " + device));
-    if (!hasActiveDevice(member, key)) {
-      executor.awaitWrite(() -> members.decideCollections(key));
-      return;
-    }
+    logWarnings(removeDevice(device, SYNC_TIMEOUT));
+  }
 
-    Set<ScopeId> arriving = arrivingScopes();
-    executor.awaitWrite(() -> members.removeDevice(key, arriving));
-    warnIfUnprotected();
+  /**
+   * Works like {@link #removeDevice(PeerId)}, but returns the warnings.
+   *
+   * @param syncTimeout the longest wait for the sync; zero skips the sync
+   */
+  public RevocationResult removeDevice(PeerId device, Duration syncTimeout) {
+    requireNotNegative(syncTimeout);
+    return revoker.removeDevice(device, syncTimeout);
+  }
+
+  private static void requireNotNegative(Duration syncTimeout) {
+    if (syncTimeout.isNegative()) {
+      throw new IllegalArgumentException(
+          "the sync timeout " + syncTimeout + " is negative; pass zero to skip the sync");
+    }
+  }
+
+  private static void logWarnings(RevocationResult result) {
+    result.warnings().forEach(WARNINGS::warn);
   }
 
   /**
@@ -588,129 +613,7 @@ public final class Members {
    * collections.
    */
   public List<String> unprotectedCollections() {
-    return database
-        .collectionsIfReadable()
-        .map(all -> all.states().incompleteNames())
-        .orElse(List.of());
-  }
-
-  private Set<ScopeId> arrivingScopes() {
-    return database
-        .collectionsIfReadable()
-        .map(all -> all.states().arrivingScopes())
-        .orElse(Set.of());
-  }
-
-  private void warnIfUnprotected() {
-    int count = unprotectedCollections().size();
-    if (count > 0) {
-      WARNINGS.warn(
-          "the decision does not limit writes to "
-              + count
-              + " collections that this device lacks;"
-              + " an admin device that has them will set the limit. If only the removed devices have a collection, grant the role again and sync that collection first");
-    }
-  }
-
-  private void revokeInvite(Cid invite) {
-    Set<ScopeId> scopes = Set.copyOf(scopes());
-    executor.awaitWrite(
-        () -> members.write((entries, state) -> List.of(entries.takeBack(state, invite, scopes))));
-  }
-
-  private Optional<Cid> findDeviceInvite(String id) {
-    Accounts accounts = new Accounts(await(members::state));
-    return accounts.list().stream()
-        .flatMap(
-            member ->
-                member.invites().stream()
-                    .filter(invite -> !invite.equals(accounts.idOf(member.id()))))
-        .filter(invite -> id(invite).equals(id))
-        .findFirst();
-  }
-
-  /** Returns true for an invite that has expired or was revoked without being used. */
-  private static boolean isLapsedInvite(dev.pleach.dag.member.Member member) {
-    return member.invites().isEmpty() && member.devices().isEmpty();
-  }
-
-  /** Returns true if a member has the rights that a lapsed invite still has. */
-  private static boolean hasRightsOf(
-      dev.pleach.dag.member.Member invite, dev.pleach.dag.member.Member member) {
-    return invite.role().isEmpty()
-        || (invite.role().equals(member.role()) && invite.only().equals(member.only()));
-  }
-
-  /**
-   * Returns the members with an id, a name or a prefix of an id. A device chooses its own name, so
-   * such a name must not take precedence over the id of another member.
-   */
-  private List<dev.pleach.dag.member.Member> findMatches(Accounts accounts, String nameOrId) {
-    List<dev.pleach.dag.member.Member> all = accounts.list();
-    String idPrefix = nameOrId.toLowerCase(Locale.ROOT);
-    List<dev.pleach.dag.member.Member> byId =
-        all.stream()
-            .filter(
-                one ->
-                    idPrefix.length() >= ID_CHARS_MIN
-                        && one.id().digest().hex().startsWith(idPrefix))
-            .toList();
-    if (!byId.isEmpty() && idPrefix.length() >= ID_CHARS) {
-      return byId;
-    }
-    List<dev.pleach.dag.member.Member> byName =
-        all.stream().filter(one -> nameOrId.equalsIgnoreCase(name(one))).toList();
-    return byName.stream().anyMatch(this::isNamedByInviter)
-        ? byName
-        : Stream.concat(byName.stream(), byId.stream()).distinct().toList();
-  }
-
-  private boolean isNamedByInviter(dev.pleach.dag.member.Member member) {
-    return !await(() -> members.nameOf(member)).orElse("").isEmpty();
-  }
-
-  /**
-   * Finds a member. A name that two members have denotes neither. An invite that has lapsed is
-   * often repeated under the same name, and is no member.
-   */
-  private Cid findMemberId(String text) {
-    return findMemberId(text, (invite, member) -> true);
-  }
-
-  /**
-   * Finds a member.
-   *
-   * @param replaces tests whether a member makes a lapsed invite with the same name irrelevant
-   */
-  private Cid findMemberId(
-      String text,
-      BiPredicate<dev.pleach.dag.member.Member, dev.pleach.dag.member.Member> replaces) {
-    String nameOrId = text.strip();
-    Accounts accounts = new Accounts(await(members::state));
-    List<dev.pleach.dag.member.Member> matches = findMatches(accounts, nameOrId);
-    List<dev.pleach.dag.member.Member> found = new ArrayList<>(matches);
-    found.removeIf(
-        one ->
-            isLapsedInvite(one)
-                && nameOrId.equalsIgnoreCase(name(one))
-                && matches.stream()
-                    .anyMatch(other -> !isLapsedInvite(other) && replaces.test(one, other)));
-    if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
-      return accounts.idOf(found.get(0).id());
-    }
-    if (found.isEmpty()) {
-      throw new IllegalArgumentException(
-          "no member has the name '"
-              + text
-              + "' or an id with that prefix (at least 4 characters); list the members to see"
-              + " their names and ids");
-    }
-    throw new IllegalArgumentException(
-        found.size()
-            + " members match '"
-            + text
-            + "': specify the member by id, one of "
-            + found.stream().map(one -> id(one.id())).collect(Collectors.joining(", ")));
+    return revoker.unprotectedCollections();
   }
 
   /**
@@ -724,8 +627,6 @@ public final class Members {
 
   /** Returns the scopes of all collections, in the form in which relays receive them. */
   List<ScopeId> scopes() {
-    return await(members::state).scopes().stream()
-        .map(secret -> ScopeMembership.closed(secret, database.id()).scopeId())
-        .toList();
+    return revoker.scopes();
   }
 }

@@ -514,6 +514,7 @@ public final class Replica implements AutoCloseable {
         engine.memberWriter(),
         engine.members(),
         engine.revocations(),
+        engine.decisionWriter(database),
         engine.commits(),
         engine.localStore().tombstones(),
         engine::newRevokedWriteScan,

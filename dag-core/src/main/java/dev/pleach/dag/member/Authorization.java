@@ -2,8 +2,10 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -53,6 +55,46 @@ record Authorization(
           .thenComparing(Authorization::stageOf)
           .thenComparing(node -> node.authorization().orElseThrow(), BY_DEVICE_SENIORITY)
           .thenComparing(Comparator.naturalOrder());
+
+  /**
+   * Returns the authorization of a device that has a role.
+   *
+   * @param required the lowest role that may write the entry, or empty if any role is sufficient
+   */
+  static Authorization of(MemberState before, DeviceRecord device, Optional<Role> required) {
+    MemberRecord member = Objects.requireNonNull(before.memberRecords().get(device.member()));
+    Role role = member.role().orElseThrow();
+    List<EntryNode> prerequisites = new ArrayList<>();
+    required.flatMap(member::since).ifPresent(prerequisites::add);
+    Optional<EntryNode> invite = device.effectiveChange().invite();
+    invite.filter(node -> node.entry() instanceof Entry.InviteDevice).ifPresent(prerequisites::add);
+    long rank = Recovery.rankOf(before, device.key());
+    if (rank > 0) {
+      prerequisites.clear(); // The recovery key gives the role, so no earlier grant is needed.
+    }
+    prerequisites.add(device.effectiveChange().node());
+    EntryNode roleSince =
+        role.mayInvite() ? member.since(role).orElse(member.origin()) : member.origin();
+    return new Authorization(
+        device.key(),
+        device.member(),
+        role,
+        required.orElse(Role.RELAY),
+        roleSince,
+        device.effectiveChange().node(),
+        invite,
+        List.copyOf(prerequisites),
+        rank);
+  }
+
+  /** Returns the authorization of a device for an entry that needs a role, if it has the role. */
+  static Optional<Authorization> find(MemberState state, PublicKey device, Role required) {
+    return state
+        .role(device)
+        .filter(role -> role.compareTo(required) >= 0)
+        .map(any -> Objects.requireNonNull(state.devices().get(device)))
+        .map(row -> of(state, row, Optional.of(required)));
+  }
 
   boolean isSeniorTo(Authorization other) {
     return BY_DEVICE_SENIORITY.compare(this, other) < 0;

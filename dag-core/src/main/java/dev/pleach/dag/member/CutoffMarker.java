@@ -36,7 +36,10 @@ enum CutoffMarker {
   WITHDRAWN,
 
   /** The removal of a device refuses the open request of the device to join again. */
-  REFUSES_JOIN;
+  REFUSES_JOIN,
+
+  /** The revocation of an invite also revokes the writes of its users that are out already. */
+  REVOKES_USERS;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The state of a device or an invite in the member log. An invite is treated like a device, because
@@ -182,6 +184,14 @@ record DeviceRecord(
    */
   boolean isActive() {
     return changes.stream().allMatch(Change::isActive);
+  }
+
+  /** Returns the entries because of which the device or invite is not active. */
+  Set<EntryNode> removals() {
+    return changes.stream()
+        .filter(change -> !change.isActive())
+        .map(Change::node)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the change that assigns the device to its member. */

@@ -111,6 +111,9 @@ final class EntryApplier {
     } else if (entry instanceof Entry.RemoveDevice removal) {
       removeDevice(requirePresent(devices.get(removal.device())), removal.cutoff());
     } else if (entry instanceof Entry.RevokeInvite revocation) {
+      if (revocation.cutoff().has(CutoffMarker.REVOKES_USERS)) {
+        revokeEndedSignInsWith(revocation.invite());
+      }
       revokeInvite(revocation.invite(), revocation.cutoff());
       Extension.decode(node.cid(), revocation.cutoff()).ifPresent(this::extend);
     } else if (entry instanceof Entry.Key key) {
@@ -340,6 +343,20 @@ final class EntryApplier {
           && decisions.stream().anyMatch(Decision::isVoluntary)) {
         rejoins = rejoins.withRevokedSignIn(device, join.author());
         revokeEndedSignIns(device);
+      }
+    }
+  }
+
+  /**
+   * Revokes the writes of the devices that have used an invite and are out already. If a voluntary
+   * removal of the inviter comes first in the log, the writes of such a device would otherwise
+   * stay.
+   */
+  private void revokeEndedSignInsWith(Cid invite) {
+    for (EntryNode join : requirePresent(invites.get(invite)).joins()) {
+      DeviceRecord device = requirePresent(devices.get(DeviceRecord.deviceOf(join)));
+      if (!device.isActive() || rejoins.retiredAuthors().containsKey(join.author())) {
+        rejoins = rejoins.withRevokedSignIn(device, join.author());
       }
     }
   }

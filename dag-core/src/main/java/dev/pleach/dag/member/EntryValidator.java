@@ -6,8 +6,6 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -104,33 +102,11 @@ final class EntryValidator {
     PublicKey key = before.authors().get(author);
     Optional<Role> role = before.role(author);
     DeviceRecord device = key == null ? null : before.devices().get(key);
-    MemberRecord member = device == null ? null : before.memberRecords().get(device.member());
-    if (role.isEmpty() || device == null || member == null) {
+    if (role.isEmpty() || device == null) {
       return Optional.empty();
     }
-    Optional<Role> required = requiredRole(entry, device.member(), role.get());
-    List<EntryNode> prerequisites = new ArrayList<>();
-    required.flatMap(member::since).ifPresent(prerequisites::add);
-    Optional<EntryNode> invite = device.effectiveChange().invite();
-    invite.filter(node -> node.entry() instanceof Entry.InviteDevice).ifPresent(prerequisites::add);
-    long rank = Recovery.rankOf(before, device.key());
-    if (rank > 0) {
-      prerequisites.clear(); // The recovery key gives the role, so no earlier grant is needed.
-    }
-    prerequisites.add(device.effectiveChange().node());
-    EntryNode roleSince =
-        role.get().mayInvite() ? member.since(role.get()).orElse(member.origin()) : member.origin();
     return Optional.of(
-        new Authorization(
-            device.key(),
-            device.member(),
-            role.get(),
-            required.orElse(Role.RELAY),
-            roleSince,
-            device.effectiveChange().node(),
-            invite,
-            List.copyOf(prerequisites),
-            rank));
+        Authorization.of(before, device, requiredRole(entry, device.member(), role.get())));
   }
 
   /**

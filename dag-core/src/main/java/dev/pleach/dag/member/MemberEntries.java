@@ -264,7 +264,16 @@ public final class MemberEntries {
    *     device belongs to a member who is no owner
    */
   public byte[] recover(MemberLog log, byte[] recoverySeed, String name) {
-    MemberState state = log.now();
+    return recover(log, log.now(), recoverySeed, name);
+  }
+
+  /**
+   * Creates the entry of {@link #recover(MemberLog, byte[], String)} for a state of the log.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public byte[] recover(MemberLog log, MemberState state, byte[] recoverySeed, String name) {
     Recovery recovery =
         state
             .recovery()

@@ -15,9 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -324,6 +326,29 @@ public final class MemberLog {
   /** Returns the entries from this index on, in the order in which they were added. */
   List<EntryNode> entriesFrom(int index) {
     return insertionOrder.subList(index, insertionOrder.size());
+  }
+
+  /** Returns a new set of some entries and their descendants. */
+  Set<EntryNode> withDescendants(Set<EntryNode> entries) {
+    Set<EntryNode> found = new HashSet<>(entries);
+    for (EntryNode node : insertionOrder) {
+      if (node.links().stream().anyMatch(found::contains)) {
+        found.add(node);
+      }
+    }
+    return found;
+  }
+
+  /** Returns a new set of some entries and their ancestors. */
+  Set<EntryNode> withAncestors(List<Cid> entries) {
+    Set<EntryNode> found = new HashSet<>();
+    entries.forEach(cid -> found.add(requireNode(cid)));
+    for (int i = insertionOrder.size() - 1; i >= 0; i--) {
+      if (found.contains(insertionOrder.get(i))) {
+        found.addAll(insertionOrder.get(i).links());
+      }
+    }
+    return found;
   }
 
   private EntryNode requireNode(Cid cid) {

@@ -44,6 +44,11 @@ public record ReceivedBlocks(
     this(tips, undecided, awaited, searched, Set.of());
   }
 
+  /** Returns true if the cutoff of one removal can hold this listing. */
+  public boolean fitsOneEntry() {
+    return CutoffEncoder.encode(this, scope -> false).size() == 1;
+  }
+
   /** Returns a listing with the same blocks that leaves some collections undecided. */
   public ReceivedBlocks withProvisional(Set<ScopeId> scopes) {
     return new ReceivedBlocks(

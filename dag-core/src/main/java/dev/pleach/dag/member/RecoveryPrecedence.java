@@ -60,7 +60,7 @@ final class RecoveryPrecedence {
   }
 
   /** Returns true if an entry removes a device, or leaves a member without the role of an owner. */
-  private static boolean removes(Entry entry, PublicKey device, Cid member) {
+  static boolean removes(Entry entry, PublicKey device, Cid member) {
     return entry instanceof Entry.AssignRole assignment
         ? assignment.member().equals(member) && !assignment.role().equals(Optional.of(Role.OWNER))
         : entry instanceof Entry.RemoveDevice removal && removal.device().equals(device);

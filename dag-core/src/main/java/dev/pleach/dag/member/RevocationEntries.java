@@ -7,7 +7,10 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -127,15 +130,53 @@ public final class RevocationEntries {
         .toList();
   }
 
-  /** Creates the entries that remove a device. */
+  /**
+   * Creates the entries that remove a device, and that revoke its unused invites. The removal alone
+   * would deactivate a device that uses such an invite concurrently, but would not void the entries
+   * of that device.
+   */
   public List<byte[]> removeDevice(PublicKey device, ReceivedBlocks received) {
     // Earlier releases answer a request with the same entry, so a refusal needs a marker.
     boolean refusesJoin = new Accounts(state).removalRequests().contains(device);
-    return removeDevice(
-        device,
-        CutoffEncoder.encode(received, scope -> false).stream()
-            .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
-            .toList());
+    List<byte[]> removal =
+        removeDevice(
+            device,
+            CutoffEncoder.encode(received, scope -> false).stream()
+                .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
+                .toList());
+    RevocationCutoff noBlock =
+        CutoffEncoder.encode(new ReceivedBlocks(Map.of(), Optional.of(Set.of())), scope -> false)
+            .get(0)
+            .with(CutoffMarker.REVOKES_USERS);
+    Role own = state.role(author).orElseThrow();
+    List<byte[]> all = new ArrayList<>();
+    for (Cid invite : findUnusedInvites(state, device, own)) {
+      all.add(entries.validateAndEncode(state, new Entry.RevokeInvite(invite, noBlock)));
+    }
+    all.addAll(removal);
+    return all;
+  }
+
+  /** Returns the unused invites of a device that an admin with a role may revoke, in log order. */
+  static List<Cid> findUnusedInvites(MemberState state, PublicKey device, Role admin) {
+    DeviceRecord row = Objects.requireNonNull(state.devices().get(device));
+    List<EntryNode> found = new ArrayList<>();
+    state
+        .index()
+        .activeInvites()
+        .forEach(
+            candidate -> {
+              EntryNode entry = candidate.effectiveChange().invite().orElseThrow();
+              DeviceRecord invite = Objects.requireNonNull(state.invites().get(entry.cid()));
+              Optional<Role> role = state.member(invite.member()).flatMap(Member::role);
+              if (invite.joins().isEmpty()
+                  && row.knowsSecretOf(invite)
+                  && role.map(one -> one.compareTo(admin) <= 0).orElse(true)) {
+                found.add(entry);
+              }
+            });
+    Collections.sort(found);
+    return found.stream().map(EntryNode::cid).toList();
   }
 
   /** Creates the entry with which a member gives up a device. All its writes stay in effect. */

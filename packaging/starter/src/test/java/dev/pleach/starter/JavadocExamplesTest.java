@@ -100,10 +100,8 @@ class JavadocExamplesTest {
       // Bob's device joins with the link.
       bob.join(link).awaitCollection("todos", Duration.ofMinutes(1));
 
-      // Alice syncs first, because a demotion hides the writes that her device lacks.
-      if (alice.sync(Duration.ofMinutes(1)).isComplete()) {
-        members.grant("Bob", Role.READ, List.of());
-      }
+      // Bob may only read from now on.
+      members.grant("Bob", Role.READ, List.of());
       // Example ends
       assertThat(members.list())
           .extracting(Member::role)

@@ -93,7 +93,7 @@ final class MemberLogEdits {
    * Creates the entries. The entry factory throws for entries that the log would reject, which is
    * reported as {@link NotAllowedException}.
    */
-  private static <T> T createEntries(LocalMemberLog log, Function<LocalMemberLog, T> payloads) {
+  static <T> T createEntries(LocalMemberLog log, Function<LocalMemberLog, T> payloads) {
     try {
       return payloads.apply(log);
     } catch (IllegalStateException e) {

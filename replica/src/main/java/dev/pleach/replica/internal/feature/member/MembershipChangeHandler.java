@@ -78,6 +78,7 @@ public final class MembershipChangeHandler
   private final Consumer<ScopeMembership> join;
   private final Consumer<List<ScopeId>> offer;
   private final LocalCommitQueue commits;
+  private final BranchWriter branches;
   private final Entropy entropy;
   private final LocalAuthor author;
   private final Set<DatabaseId> changedLogs = new LinkedHashSet<>();
@@ -112,10 +113,12 @@ public final class MembershipChangeHandler
       Scopes scopes,
       AuthorizationReevaluator authorization,
       LocalCommitQueue commits,
+      BranchWriter branches,
       LocalAuthor author,
       Consumer<ScopeMembership> join,
       Consumer<List<ScopeId>> offer) {
     this.commits = commits;
+    this.branches = branches;
     this.author = author;
     this.scheduler = scheduler;
     this.entropy = entropy;
@@ -322,8 +325,7 @@ public final class MembershipChangeHandler
     }
     try {
       renewAuthorIfNeeded(log);
-      commits.commitNow(
-          List.of(MemberLogEdits.appendEntries(log, recovery::createEntries)), List.of());
+      branches.recover(log, recovery);
       recovery.finish(Optional.empty());
     } catch (RuntimeException e) {
       recovery.finish(Optional.of("the recovery has failed: " + e.getMessage()));

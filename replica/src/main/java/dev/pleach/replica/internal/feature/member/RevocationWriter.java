@@ -71,22 +71,32 @@ public final class RevocationWriter {
       Optional<Role> role,
       Set<ScopeId> allowed,
       Set<ScopeId> incomplete) {
-    Accounts accounts = new Accounts(log.state());
     RevocationEntries entries = log.entries().revocations(log.state());
     return isOwnAccount(log, member)
         ? entries.assignVoluntarily(member, role, allowed)
-        : entries.assign(
-            member,
-            role,
-            allowed,
-            () ->
-                received(
-                    log,
-                    accounts.devicesOf(member),
-                    scope -> !incomplete.contains(scope),
-                    scope ->
-                        role.filter(Role::mayWrite).isPresent()
-                            && (allowed.isEmpty() || allowed.contains(scope))));
+        : assignAsAdmin(log, entries, member, role, allowed, incomplete);
+  }
+
+  /** Returns the entries that change the role of another account's member. */
+  List<byte[]> assignAsAdmin(
+      LocalMemberLog log,
+      RevocationEntries entries,
+      Cid member,
+      Optional<Role> role,
+      Set<ScopeId> allowed,
+      Set<ScopeId> incomplete) {
+    return entries.assign(
+        member,
+        role,
+        allowed,
+        () ->
+            received(
+                log,
+                new Accounts(log.state()).devicesOf(member),
+                scope -> !incomplete.contains(scope),
+                scope ->
+                    role.filter(Role::mayWrite).isPresent()
+                        && (allowed.isEmpty() || allowed.contains(scope))));
   }
 
   private static boolean isOwnAccount(LocalMemberLog log, Cid member) {
@@ -138,6 +148,13 @@ public final class RevocationWriter {
       return MemberLogChange.of(
           any -> log.entries().revocations(log.state()).removeDeviceVoluntarily(key));
     }
+    ReceivedBlocks received = receivedFrom(log, key, incomplete);
+    return MemberLogChange.of(
+        any -> log.entries().revocations(log.state()).removeDevice(key, received));
+  }
+
+  /** Lists the blocks that stay in effect when this admin device removes a device. */
+  ReceivedBlocks receivedFrom(LocalMemberLog log, PublicKey key, Set<ScopeId> incomplete) {
     List<Device> devices =
         log.state().member(key).stream()
             .flatMap(one -> one.devices().stream())
@@ -147,11 +164,7 @@ public final class RevocationWriter {
         received(log, devices, scope -> !incomplete.contains(scope), scope -> false);
     Set<ScopeId> provisional = new HashSet<>(received.tips().keySet());
     provisional.removeIf(scope -> knowsAcceptedWork(log, devices, scope));
-    return MemberLogChange.of(
-        any ->
-            log.entries()
-                .revocations(log.state())
-                .removeDevice(key, received.withProvisional(provisional)));
+    return received.withProvisional(provisional);
   }
 
   /** Returns false if a member might withdraw its own work that other devices have received. */

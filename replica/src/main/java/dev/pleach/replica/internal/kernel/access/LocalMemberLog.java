@@ -329,9 +329,13 @@ public final class LocalMemberLog {
 
   /** Returns a factory for entries that are signed by this device's current author key. */
   public MemberEntries entries() {
+    return entries(author.get());
+  }
+
+  /** Returns a factory for entries that are signed by an author key of this device. */
+  public MemberEntries entries(AuthorId signer) {
     refresh();
-    return new MemberEntries(
-        database, ports.keys().peerKey(), author.get(), keys, ports.entropy()::fill);
+    return new MemberEntries(database, ports.keys().peerKey(), signer, keys, ports.entropy()::fill);
   }
 
   /**

@@ -1,7 +1,9 @@
 package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.member.InviteSecret;
-import java.util.List;
+import dev.pleach.dag.member.MemberEntries;
+import dev.pleach.dag.member.MemberLog;
+import dev.pleach.dag.member.MemberState;
 import java.util.Optional;
 
 /**
@@ -39,9 +41,9 @@ public final class PendingRecovery {
     return secret.isPresent() && isLogReceived;
   }
 
-  /** Returns the entry of a recovery that is ready. */
-  public List<byte[]> createEntries(LocalMemberLog log) {
-    return List.of(log.entries().recover(log.log(), secret.orElseThrow().bytes(), deviceName));
+  /** Returns the entry of a recovery that is ready, for a state of the log. */
+  public byte[] createEntry(MemberEntries entries, MemberLog log, MemberState state) {
+    return entries.recover(log, state, secret.orElseThrow().bytes(), deviceName);
   }
 
   /** Discards the secret, and records the reason if the recovery has failed. */

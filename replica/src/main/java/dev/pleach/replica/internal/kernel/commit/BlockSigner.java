@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.kernel.commit;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
@@ -29,6 +30,7 @@ final class BlockSigner {
 
   private final Scheduler scheduler;
   private final SigningKey key;
+  private final Map<AuthorId, SigningKey> singleUseKeys = new HashMap<>();
   private final List<DocumentName> names = new ArrayList<>();
   private final List<Block> readable = new ArrayList<>();
   private final Map<DocumentName, List<Block>> byDocument = new HashMap<>();
@@ -41,6 +43,11 @@ final class BlockSigner {
   BlockSigner(Scheduler scheduler, SigningKey key) {
     this.scheduler = scheduler;
     this.key = key;
+  }
+
+  /** Signs the blocks of another author with its key. Must be called before the first block. */
+  void addKey(SigningKey singleUse) {
+    singleUseKeys.put(AuthorId.of(singleUse.publicKey()), singleUse);
   }
 
   /** Adds a block or its decrypted view. */
@@ -59,7 +66,8 @@ final class BlockSigner {
 
   private List<SignedBlock> sign(List<Block> blocks) {
     List<SignedBlock> all = new ArrayList<>(blocks.size());
-    blocks.forEach(block -> all.add(SignedBlock.sign(block, key)));
+    blocks.forEach(
+        block -> all.add(SignedBlock.sign(block, singleUseKeys.getOrDefault(block.author(), key))));
     return all;
   }
 

@@ -671,18 +671,21 @@ public final class CachedDocument {
    * @param logHeads the parents of the block: the heads according to the member log
    */
   public Block appendMemberLogEntry(byte[] payload, List<Cid> logHeads) {
+    return appendMemberLogEntry(
+        author.get(),
+        parents.backOf(author.get()),
+        parents.heads().stream().filter(head -> logHeads.contains(head.cid())).toList(),
+        payload);
+  }
 
-    List<Block> linked =
-        parents.heads().stream().filter(head -> logHeads.contains(head.cid())).toList();
-    return mergeCreated(
-        Block.append(
-            author.get(),
-            id,
-            parents.backOf(author.get()),
-            linked,
-            Block.TYPE_MEMBERS,
-            1,
-            payload));
+  /**
+   * Creates the block of a member log entry whose parents need not be heads.
+   *
+   * @param back the previous block of the signing author
+   */
+  public Block appendMemberLogEntry(
+      AuthorId signer, Optional<Block> back, List<Block> linked, byte[] payload) {
+    return mergeCreated(Block.append(signer, id, back, linked, Block.TYPE_MEMBERS, 1, payload));
   }
 
   /** Creates the blocks that record an erasure in this document, which must be an erasure list. */

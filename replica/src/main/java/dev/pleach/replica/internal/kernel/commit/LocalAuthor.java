@@ -127,11 +127,18 @@ public final class LocalAuthor {
    * the current key.
    */
   public void retireKey() {
-    store.commit(
-        Batch.ofStates(
-            List.of(
-                StateRecord.put(StoreSchema.Records.RETIRED_AUTHORS + id.hex(), new byte[] {1}))));
+    store.commit(Batch.ofStates(List.of(retirement(id))));
     boolean unused = switchKey();
+  }
+
+  private static StateRecord retirement(AuthorId author) {
+    return StateRecord.put(StoreSchema.Records.RETIRED_AUTHORS + author.hex(), new byte[] {1});
+  }
+
+  /** Returns the records that make a single-use key a former author of this device. */
+  static List<StateRecord> recordsOfSingleUse(SigningKey key) {
+    AuthorId author = AuthorId.of(key.publicKey());
+    return List.of(StateRecord.put(RECORD + author.hex(), author.bytes()), retirement(author));
   }
 
   /** Returns the former authors that were replaced because of a restore or a copy. */

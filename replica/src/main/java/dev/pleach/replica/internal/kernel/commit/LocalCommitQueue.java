@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.commit;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaClosedException;
@@ -193,6 +194,16 @@ public final class LocalCommitQueue {
    * @throws RuntimeException if an edit or the store throws it
    */
   public void commitNow(List<LocalEdit<?>> edits, List<StateRecord> records) {
+    commitNow(edits, records, Optional.empty());
+  }
+
+  /** Commits edits synchronously, of whose blocks a single-use author key signs some. */
+  public void commitNow(List<LocalEdit<?>> edits, SigningKey singleUse) {
+    commitNow(edits, LocalAuthor.recordsOfSingleUse(singleUse), Optional.of(singleUse));
+  }
+
+  private void commitNow(
+      List<LocalEdit<?>> edits, List<StateRecord> records, Optional<SigningKey> singleUse) {
     List<LocalEdit<Boolean>> withoutResults = new ArrayList<>();
     edits.forEach(
         edit ->
@@ -204,7 +215,7 @@ public final class LocalCommitQueue {
     GroupedRequest<Boolean> request = new GroupedRequest<>(withoutResults);
     WriteBatch writeBatch = committer.newWriteBatch();
     try {
-      if (request.createBlocks(writeBatch)) {
+      if (request.createBlocks(writeBatch, singleUse)) {
         request.addBlocksTo(writeBatch);
         records.forEach(writeBatch::put);
       }
@@ -240,7 +251,7 @@ public final class LocalCommitQueue {
           executor.run(stepped::step);
         } else if (request instanceof GroupedRequest<?> grouped) {
           queued.decrementAndGet();
-          if (grouped.createBlocks(writeBatch)) {
+          if (grouped.createBlocks(writeBatch, Optional.empty())) {
             created.add(grouped);
             grouped.addBlocksTo(writeBatch);
           }
@@ -296,10 +307,11 @@ public final class LocalCommitQueue {
      * Creates the blocks, and returns false if the request has failed. Any exception or error from
      * an edit fails only this request, because none of its blocks is in the write batch yet.
      */
-    boolean createBlocks(WriteBatch writeBatch) {
+    boolean createBlocks(WriteBatch writeBatch, Optional<SigningKey> singleUse) {
       try {
         committer.recoverInDoubtCommits();
         BlockCreator.Run<R> started = creator.newRun(edits);
+        singleUse.ifPresent(started.blocks()::addKey);
         run = Optional.of(started);
         while (started.hasNext()) {
           started.applyNext(writeBatch);

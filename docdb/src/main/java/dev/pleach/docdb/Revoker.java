@@ -1,0 +1,251 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.FinalityLimit;
+import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Runs the calls of {@link Members} that end a right. Each call syncs if the change could hide or
+ * strand a write, writes the change, and collects the warnings. Thread-safe; methods block.
+ */
+final class Revoker {
+  private static final String UNSENT_WRITES =
+      "the sync before the change was not complete, so writes of this device may be unsent; keep"
+          + " the data until syncState().isSaved() is true, and join again if that state stays"
+          + " false";
+  private static final String UNRECEIVED_WRITES =
+      "the sync before the change was not complete, so the change voids the writes and decisions"
+          + " of the affected devices that this device has not received; problems will name them,"
+          + " and acceptWrites restores the writes";
+
+  private final EngineInvoker executor;
+  private final JoinedDatabase database;
+  private final MembersHandle members;
+  private final PrecedingSync sync;
+  private final PublicKey self;
+
+  Revoker(Replica replica, EngineInvoker executor, JoinedDatabase database) {
+    this.executor = executor;
+    this.database = database;
+    this.members = database.members().orElseThrow();
+    this.sync = new PrecedingSync(replica, executor, database);
+    this.self = replica.peerId().key();
+  }
+
+  RevocationResult signOut(Duration timeout) {
+    return executor.runWrite(
+        () ->
+            giveUp(
+                state().role(self).isPresent(), timeout, () -> executor.await(members::signOut)));
+  }
+
+  RevocationResult assign(Cid account, Role role, Set<ScopeId> scopes, Duration timeout) {
+    return executor.runWrite(() -> decide(account, Optional.of(role), scopes, timeout));
+  }
+
+  RevocationResult removeMember(Cid account, Duration timeout) {
+    return executor.runWrite(
+        () -> {
+          RevocationResult result = decide(account, Optional.empty(), Set.of(), timeout);
+          // Otherwise the old links would work again after a later grant.
+          MemberState state = state();
+          if (isAdmin(state)) {
+            new Accounts(state)
+                .membersOf(account).stream()
+                    .filter(one -> one.role().isEmpty() && one.invites().contains(one.id()))
+                    .forEach(one -> revokeInvite(one.id()));
+          }
+          return result;
+        });
+  }
+
+  /** Does not sync, because the sync could admit a device that waits with the invite. */
+  RevocationResult revokeInvite(Cid invite) {
+    Set<ScopeId> scopes = Set.copyOf(scopes());
+    executor.awaitWrite(
+        () -> members.write((entries, state) -> List.of(entries.takeBack(state, invite, scopes))));
+    return new RevocationResult(true, true, List.of());
+  }
+
+  RevocationResult removeDevice(PeerId device, Duration timeout) {
+    PublicKey key = device.key();
+    return executor.runWrite(
+        () -> {
+          List<Cid> knownHeads = executor.await(members::heads);
+          MemberState state = state();
+          if (state.member(key).isEmpty()) {
+            throw new IllegalArgumentException("no member has a device " + device);
+          }
+          Supplier<Optional<FinalityLimit>> removal =
+              () -> executor.await(() -> members.removeDevice(key, arrivingScopes(), knownHeads));
+          if (key.equals(self)) {
+            return giveUp(state.role(self).isPresent(), timeout, removal);
+          }
+          // Only an admin's removal revokes writes.
+          return take(isAdmin(state), timeout, "the removal of the device " + device, removal);
+        });
+  }
+
+  private RevocationResult decide(
+      Cid account, Optional<Role> role, Set<ScopeId> scopes, Duration timeout) {
+    List<Cid> knownHeads = executor.await(members::heads);
+    MemberState state = state();
+    Accounts accounts = new Accounts(state);
+    Supplier<Optional<FinalityLimit>> decision =
+        () ->
+            executor.await(
+                () -> members.decide(account, role, scopes, arrivingScopes(), knownHeads));
+    boolean endsRight =
+        accounts.membersOf(account).stream().anyMatch(one -> losesRight(one, role, scopes));
+    if (!endsRight && role.isPresent()) {
+      Optional<FinalityLimit> unused = decision.get();
+      return new RevocationResult(true, true, List.of());
+    }
+    if (state.role(self).isPresent() && accounts.idOf(self).equals(Optional.of(account))) {
+      return giveUp(true, timeout, () -> stepDown(decision, account, role, state));
+    }
+    // A member without a device has no write, and a sync could admit the holder of its invite.
+    boolean needsSync = endsRight && isAdmin(state) && !accounts.devicesOf(account).isEmpty();
+    String subject = role.isEmpty() ? "the removal" : "the demotion";
+    return take(needsSync, timeout, subject + " of the member " + Members.id(account), decision);
+  }
+
+  private static boolean losesRight(Member member, Optional<Role> role, Set<ScopeId> scopes) {
+    return member.role().isPresent()
+        && (role.filter(next -> next.compareTo(member.role().orElseThrow()) >= 0).isEmpty()
+            || (!scopes.isEmpty()
+                && (member.only().isEmpty() || !scopes.containsAll(member.only()))));
+  }
+
+  /** Accepts a refusal if the sync has brought a decision that has already taken the right. */
+  private Optional<FinalityLimit> stepDown(
+      Supplier<Optional<FinalityLimit>> decision,
+      Cid account,
+      Optional<Role> role,
+      MemberState before) {
+    try {
+      return decision.get();
+    } catch (NotAllowedException e) {
+      MemberState now = state();
+      if (now.role(self).equals(before.role(self))
+          || now.member(account).filter(one -> losesRight(one, role, Set.of())).isPresent()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Runs a change with which this device gives up a right. */
+  private RevocationResult giveUp(boolean needsSync, Duration timeout, Supplier<?> change) {
+    List<String> warnings = new ArrayList<>();
+    boolean wasSynced = !needsSync || syncOrWarn(timeout, warnings, UNSENT_WRITES);
+    Object unused = change.get();
+    return new RevocationResult(wasSynced, false, warnings);
+  }
+
+  /** Runs a change that takes a right from other devices. */
+  private RevocationResult take(
+      boolean needsSync,
+      Duration timeout,
+      String subject,
+      Supplier<Optional<FinalityLimit>> change) {
+    List<String> warnings = new ArrayList<>();
+    boolean wasSynced = !needsSync || syncOrWarn(timeout, warnings, UNRECEIVED_WRITES);
+    Optional<FinalityLimit> limit = change.get();
+    limit.ifPresent(one -> warnings.add(subject + " is not final, because " + explain(one)));
+    int unprotected = needsSync ? unprotectedCollections().size() : 0;
+    if (unprotected > 0) {
+      warnings.add(
+          "the decision does not limit writes to "
+              + unprotected
+              + " collections that this device lacks; an admin device that has them will set the"
+              + " limit. If only the removed devices have a collection, grant the role again and"
+              + " sync that collection first");
+    }
+    return new RevocationResult(wasSynced, limit.isEmpty(), warnings);
+  }
+
+  private boolean syncOrWarn(Duration timeout, List<String> warnings, String warning) {
+    if (timeout.isZero()) {
+      return false;
+    }
+    boolean isComplete = sync.run(timeout);
+    if (!isComplete) {
+      warnings.add(warning);
+    }
+    return isComplete;
+  }
+
+  private String explain(FinalityLimit limit) {
+    boolean isRecoverable = state().hasRecoveryKey();
+    String recovery = "join with the recovery link on an owner's device, and repeat the call there";
+    return switch (limit) {
+      case NOT_AN_ADMIN ->
+          "this device is no admin; if the device was stolen, ask an admin to remove the device too";
+      case SENIOR_TARGET ->
+          "the affected device is or was senior to this device, and can undo the change; if you"
+              + " distrust its holder, repeat the call on a more senior device, or "
+              + (isRecoverable ? recovery : "move the documents to a new database");
+      case LATER_CALLER ->
+          "this device became an admin device only after the first removal; repeat the call on a"
+              + " device that was an admin device before"
+              + (isRecoverable ? ", or " + recovery : "")
+              + "; otherwise revoke the member, and grant its role again";
+      case RESTORED_BACKUP ->
+          "the device has made or used a backup that was restored, and that backup can still add"
+              + " devices; if the device was stolen, let an admin of another member revoke the"
+              + " member and grant its role again";
+      case VOIDED ->
+          "a decision that arrived during the sync has taken the right of this device; let another"
+              + " admin repeat the call";
+    };
+  }
+
+  /** Returns the names of the collections that are not completely on this device. */
+  List<String> unprotectedCollections() {
+    return database
+        .collectionsIfReadable()
+        .map(all -> all.states().incompleteNames())
+        .orElse(List.of());
+  }
+
+  private Set<ScopeId> arrivingScopes() {
+    return database
+        .collectionsIfReadable()
+        .map(all -> all.states().arrivingScopes())
+        .orElse(Set.of());
+  }
+
+  /** Returns the scopes of all collections, in the form in which relays receive them. */
+  List<ScopeId> scopes() {
+    return state().scopes().stream()
+        .map(secret -> ScopeMembership.closed(secret, database.id()).scopeId())
+        .toList();
+  }
+
+  private boolean isAdmin(MemberState state) {
+    return state.role(self).filter(Role::mayInvite).isPresent();
+  }
+
+  private MemberState state() {
+    return executor.await(members::state);
+  }
+}

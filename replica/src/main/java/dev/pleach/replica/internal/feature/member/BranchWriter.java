@@ -1,0 +1,117 @@
+package dev.pleach.replica.internal.feature.member;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.LogBranches;
+import dev.pleach.dag.member.MemberEntries;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.port.Entropy;
+import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
+import dev.pleach.replica.internal.kernel.access.PendingRecovery;
+import dev.pleach.replica.internal.kernel.commit.CachedDocument;
+import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.kernel.commit.LocalEdit;
+import dev.pleach.replica.internal.kernel.store.LocalStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Writes entries to an earlier state of a member log, at the links that {@link LogBranches}
+ * chooses. The chain of the device's author key may have passed these links, so a single-use author
+ * key signs each branch. The device's other databases are therefore unaffected. Must be used only
+ * on the engine thread.
+ */
+public final class BranchWriter {
+  private static final int SEED_BYTES = 32;
+
+  private final LocalStore local;
+  private final LocalCommitQueue commits;
+  private final Entropy entropy;
+
+  public BranchWriter(LocalStore local, LocalCommitQueue commits, Entropy entropy) {
+    this.local = local;
+    this.commits = commits;
+    this.entropy = entropy;
+  }
+
+  /**
+   * Binds a single-use author key after some links, and appends entries there. The same commit
+   * introduces a new content key at the heads, if the log needs one.
+   *
+   * @param entries creates the entries for the state after the binding
+   */
+  void write(
+      LocalMemberLog log,
+      List<Cid> links,
+      BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
+    write(log, links, MemberEntries::author, entries, any -> List.of());
+  }
+
+  /**
+   * Commits a recovery at the heads. The same commit has a recovery at an earlier state, if this
+   * device could otherwise not repeat the removals that the log contains.
+   */
+  void recover(LocalMemberLog log, PendingRecovery recovery) {
+    Function<LocalMemberLog, List<byte[]>> atHeads =
+        any -> List.of(recovery.createEntry(log.entries(), log.log(), log.state()));
+    Optional<List<Cid>> links = new LogBranches(log.log(), log.self()).forRecovery();
+    if (links.isEmpty()) {
+      commits.commitNow(List.of(MemberLogEdits.appendEntries(log, atHeads)), List.of());
+    } else {
+      write(
+          log,
+          links.get(),
+          entries -> recovery.createEntry(entries, log.log(), log.log().at(links.get())),
+          (entries, state) -> List.of(),
+          atHeads);
+    }
+  }
+
+  /**
+   * Commits a branch, and further entries at the heads, atomically.
+   *
+   * @param binding creates the first entry, which binds the author key to this device
+   */
+  private void write(
+      LocalMemberLog log,
+      List<Cid> links,
+      Function<MemberEntries, byte[]> binding,
+      BiFunction<MemberEntries, MemberState, List<byte[]>> entries,
+      Function<LocalMemberLog, List<byte[]>> atHeads) {
+    byte[] seed = new byte[SEED_BYTES];
+    entropy.fill(seed);
+    SigningKey key = SigningKey.ofSeed(seed);
+    AuthorId author = AuthorId.of(key.publicKey());
+    List<Block> parents =
+        links.stream()
+            .map(cid -> local.blocks().require(log.name().documentId(), cid).block())
+            .toList();
+    Function<CachedDocument, List<Block>> branch =
+        document -> {
+          byte[] payload =
+              MemberLogEdits.createEntries(log, any -> binding.apply(log.entries(author)));
+          Block first = document.appendMemberLogEntry(author, Optional.empty(), parents, payload);
+          log.addLocalEntry(first);
+          List<Block> created = new ArrayList<>(List.of(first));
+          MemberState state = log.log().at(List.of(first.cid()));
+          for (byte[] next :
+              MemberLogEdits.createEntries(log, any -> entries.apply(log.entries(author), state))) {
+            Optional<Block> back = Optional.of(created.get(created.size() - 1));
+            Block block = document.appendMemberLogEntry(author, back, List.of(), next);
+            log.addLocalEntry(block);
+            created.add(block);
+          }
+          return created;
+        };
+    commits.commitNow(
+        List.of(
+            new LocalEdit<>(log.name(), branch, (document, created) -> true),
+            MemberLogEdits.appendEntries(log, atHeads)),
+        key);
+  }
+}

@@ -1,0 +1,173 @@
+package dev.pleach.replica.internal.feature.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.Extension;
+import dev.pleach.dag.member.Finality;
+import dev.pleach.dag.member.FinalityLimit;
+import dev.pleach.dag.member.LogBranches;
+import dev.pleach.dag.member.MemberEntries;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.ReceivedBlocks;
+import dev.pleach.dag.member.RevocationEntries;
+import dev.pleach.dag.member.Role;
+import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
+import dev.pleach.replica.internal.kernel.access.MemberLogs;
+import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Writes the removals and role changes of one database that a user has asked for, at the heads of
+ * the log or on a branch. Each method takes the heads at the start of the user's call, because a
+ * sync may have added entries since. Thread-safe.
+ */
+public final class DecisionWriter {
+  private final EngineExecutor executor;
+  private final MemberLogs logs;
+  private final LocalCommitQueue commits;
+  private final MemberLogWriter writer;
+  private final BranchWriter branches;
+  private final RevocationWriter revocations;
+  private final DatabaseId database;
+
+  public DecisionWriter(
+      EngineExecutor executor,
+      MemberLogs logs,
+      LocalCommitQueue commits,
+      MemberLogWriter writer,
+      BranchWriter branches,
+      RevocationWriter revocations,
+      DatabaseId database) {
+    this.executor = executor;
+    this.logs = logs;
+    this.commits = commits;
+    this.writer = writer;
+    this.branches = branches;
+    this.revocations = revocations;
+    this.database = database;
+  }
+
+  /** Removes a device, even a removed one, and returns why the removal is not final. */
+  public CompletionStage<Optional<FinalityLimit>> removeDevice(
+      PublicKey device, Set<ScopeId> incomplete, List<Cid> known) {
+    return decide(
+        log -> startRemoval(log, device, incomplete, known), finality -> finality.ofDevice(device));
+  }
+
+  private CompletionStage<?> startRemoval(
+      LocalMemberLog log, PublicKey device, Set<ScopeId> incomplete, List<Cid> known) {
+    Optional<LogBranches.Removal> place =
+        device.equals(log.self())
+            ? Optional.empty()
+            : new LogBranches(log.log(), log.self()).forRemoval(device, known);
+    boolean isOnBranch = place.filter(one -> !one.links().equals(log.heads())).isPresent();
+    if (isOnBranch) {
+      List<PublicKey> devices = place.orElseThrow().devices();
+      writeBranch(
+          log,
+          place.orElseThrow().links(),
+          (entries, state) -> removals(log, entries.revocations(state), devices, incomplete));
+    } else if (new Accounts(log.state()).joinOf(device).isPresent()) {
+      return writer.writeChange(database, any -> revocations.removeDevice(log, device, incomplete));
+    }
+    // The first removal may have left collections undecided.
+    return new Accounts(log.log().at(known)).joinOf(device).isPresent() && isOnBranch
+        ? CompletableFuture.completedFuture(true)
+        : writer.writeExtensions(
+            database, Extension.Type.AMENDMENT, any -> revocations.amendments(log, device));
+  }
+
+  private List<byte[]> removals(
+      LocalMemberLog log,
+      RevocationEntries entries,
+      List<PublicKey> devices,
+      Set<ScopeId> incomplete) {
+    List<byte[]> all = new ArrayList<>();
+    for (PublicKey device : devices) {
+      ReceivedBlocks received = revocations.receivedFrom(log, device, incomplete);
+      // A long listing needs role assignments, which would win against a later promotion. An
+      // amendment then lists the blocks.
+      all.addAll(
+          entries.removeDevice(
+              device, received.fitsOneEntry() ? received : ReceivedBlocks.UNDECIDED));
+    }
+    return all;
+  }
+
+  /** Changes the role of an account, and returns why a removal or a demotion is not final. */
+  public CompletionStage<Optional<FinalityLimit>> assign(
+      Cid account,
+      Optional<Role> role,
+      Set<ScopeId> allowed,
+      Set<ScopeId> incomplete,
+      List<Cid> known) {
+    return decide(
+        log -> {
+          if (known.equals(log.heads())
+              || !new LogBranches(log.log(), log.self()).isOvertaken(account, role, known)) {
+            return writer.writeChange(
+                database,
+                any -> revocations.assignAccount(log, account, role, allowed, incomplete));
+          }
+          writeBranch(
+              log,
+              known,
+              (entries, state) ->
+                  new Accounts(state)
+                      .membersOf(account).stream()
+                          .flatMap(
+                              one ->
+                                  revocations
+                                      .assignAsAdmin(
+                                          log,
+                                          entries.revocations(state),
+                                          one.id(),
+                                          role,
+                                          allowed,
+                                          incomplete)
+                                      .stream())
+                          .toList());
+          return CompletableFuture.completedFuture(true);
+        },
+        finality -> finality.ofAccount(account, role));
+  }
+
+  private CompletionStage<Optional<FinalityLimit>> decide(
+      Function<LocalMemberLog, CompletionStage<?>> write,
+      Function<Finality, Optional<FinalityLimit>> check) {
+    return executor
+        .call(() -> write.apply(logs.log(database)))
+        .thenCompose(written -> written)
+        .thenCompose(
+            done ->
+                executor.call(
+                    () -> {
+                      LocalMemberLog log = logs.log(database);
+                      return check.apply(new Finality(log.log(), log.self()));
+                    }));
+  }
+
+  private void writeBranch(
+      LocalMemberLog log,
+      List<Cid> links,
+      BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
+    try {
+      branches.write(log, links, entries);
+    } catch (RuntimeException e) {
+      // The log is read from the store again, so the documents must follow an in-doubt entry.
+      executor.run(commits::tryRecoverInDoubtCommits);
+      throw e;
+    }
+  }
+}
