@@ -51,7 +51,7 @@ final class AccountActions {
     if (membersOf(peer).self().isPresent()) {
       SignIn ended = run.signIns.current(peer);
       run.log(peer + " signs out");
-      run.rights.removeDevice(peer, peer, () -> membersOf(peer).signOut());
+      run.rights.removeDevice(peer, peer, () -> membersOf(peer).signOut(Duration.ZERO));
       run.model.signedOut.add(ended);
     }
   }
@@ -79,7 +79,9 @@ final class AccountActions {
         .anyMatch(device -> device.peer().equals(lost.device.peerId()))) {
       run.log(decider + " removes the device " + lost);
       run.rights.removeDevice(
-          decider, lost, () -> membersOf(decider).removeDevice(lost.device.peerId()));
+          decider,
+          lost,
+          () -> membersOf(decider).removeDevice(lost.device.peerId(), Duration.ZERO));
     }
   }
 
@@ -111,7 +113,8 @@ final class AccountActions {
         role,
         () ->
             role.ifPresentOrElse(
-                one -> members.grant(id, one, List.of()), () -> members.revoke(id)));
+                one -> members.grant(id, one, List.of(), Duration.ZERO),
+                () -> members.revoke(id, Duration.ZERO)));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Members;
 import dev.pleach.simulator.SeededRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,8 +52,8 @@ final class MemberActions {
         role,
         () ->
             role.ifPresentOrElse(
-                one -> members.grant(member.name(), one, List.of()),
-                () -> members.revoke(member.name())));
+                one -> members.grant(member.name(), one, List.of(), Duration.ZERO),
+                () -> members.revoke(member.name(), Duration.ZERO)));
   }
 
   /** Adds a second device of a member. The first sync of the device may be interrupted. */
