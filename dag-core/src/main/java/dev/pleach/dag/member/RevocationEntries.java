@@ -130,20 +130,24 @@ public final class RevocationEntries {
         .toList();
   }
 
-  /**
-   * Creates the entries that remove a device, and that revoke its unused invites. The removal alone
-   * would deactivate a device that uses such an invite concurrently, but would not void the entries
-   * of that device.
-   */
+  /** Creates the entries that remove a device. */
   public List<byte[]> removeDevice(PublicKey device, ReceivedBlocks received) {
     // Earlier releases answer a request with the same entry, so a refusal needs a marker.
     boolean refusesJoin = new Accounts(state).removalRequests().contains(device);
-    List<byte[]> removal =
-        removeDevice(
-            device,
-            CutoffEncoder.encode(received, scope -> false).stream()
-                .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
-                .toList());
+    return removeDevice(
+        device,
+        CutoffEncoder.encode(received, scope -> false).stream()
+            .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
+            .toList());
+  }
+
+  /**
+   * Creates the entries that revoke the unused invites of a device, and then remove the device. The
+   * removal alone would deactivate a device that uses such an invite concurrently, but would not
+   * void the entries of that device.
+   */
+  public List<byte[]> removeDeviceAndInvites(PublicKey device, ReceivedBlocks received) {
+    List<byte[]> removal = removeDevice(device, received);
     RevocationCutoff noBlock =
         CutoffEncoder.encode(new ReceivedBlocks(Map.of(), Optional.of(Set.of())), scope -> false)
             .get(0)

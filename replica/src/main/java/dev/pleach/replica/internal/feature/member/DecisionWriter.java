@@ -99,7 +99,7 @@ public final class DecisionWriter {
       // A long listing needs role assignments, which would win against a later promotion. An
       // amendment then lists the blocks.
       all.addAll(
-          entries.removeDevice(
+          entries.removeDeviceAndInvites(
               device, received.fitsOneEntry() ? received : ReceivedBlocks.UNDECIDED));
     }
     return all;

@@ -150,7 +150,7 @@ public final class RevocationWriter {
     }
     ReceivedBlocks received = receivedFrom(log, key, incomplete);
     return MemberLogChange.of(
-        any -> log.entries().revocations(log.state()).removeDevice(key, received));
+        any -> log.entries().revocations(log.state()).removeDeviceAndInvites(key, received));
   }
 
   /** Lists the blocks that stay in effect when this admin device removes a device. */

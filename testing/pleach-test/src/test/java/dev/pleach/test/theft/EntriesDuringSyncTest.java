@@ -1,0 +1,165 @@
+package dev.pleach.test.theft;
+
+import static dev.pleach.test.theft.Theft.has;
+import static dev.pleach.test.theft.Theft.members;
+import static dev.pleach.test.theft.Theft.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Members;
+import dev.pleach.docdb.RevocationResult;
+import dev.pleach.test.TestDevice;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests the member entries that arrive during the sync before a decision. Such an entry must
+ * neither let somebody in nor make the call fail. Bob is an admin.
+ */
+@Tag("long")
+class EntriesDuringSyncTest {
+  private final Theft theft = new Theft(Role.ADMIN);
+  private final TestDevice ann = theft.ann;
+  private final TestDevice bob = theft.bob;
+  private final TestDevice lost = theft.lost;
+
+  @AfterEach
+  void close() {
+    theft.close();
+  }
+
+  /** Starts a device that can reach the host, and returns its members before the first sync. */
+  private Members open(TestDevice device) {
+    device.stop();
+    theft.network.heal();
+    theft.network.partition(device, theft.host);
+    theft.network.devices().stream()
+        .filter(one -> !one.equals(device) && !one.equals(theft.host))
+        .forEach(theft.network::partition);
+    device.start();
+    return members(device);
+  }
+
+  private void connectAll() {
+    theft.network.heal();
+    theft.network.settle();
+  }
+
+  @Test
+  void removeDevice_thiefHasReachedTheHostFirst_keepsTheWritesButVoidsTheEntries() {
+    write(lost, "saved");
+    TestDevice added = theft.addOwnDevice("added", lost);
+    members(lost).removeDevice(bob.peerId(), Duration.ZERO);
+    theft.sync(lost);
+
+    RevocationResult result = open(ann).removeDevice(lost.peerId(), Members.SYNC_TIMEOUT);
+    write(ann, "later");
+    connectAll();
+
+    assertThat(result).isEqualTo(new RevocationResult(true, true, List.of()));
+    assertThat(List.of(lost, added)).noneMatch(one -> theft.isMember(one) || has(one, "later"));
+    assertThat(List.of("saved", "later")).allMatch(id -> has(bob, id));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void decision_guestOfTheAdminWaitsAtTheHost_admitsNoGuest(boolean demotes) {
+    Invite invite = members(bob).invite(InviteTerms.of(Role.WRITE).withName("guest"));
+    theft.sync(bob, ann);
+    TestDevice guest = theft.join("guest", theft.host, invite);
+    write(bob, "saved");
+    theft.sync(bob);
+
+    if (demotes) {
+      open(ann).grant("bob", Role.READ, List.of());
+    } else {
+      open(ann).revoke("bob");
+    }
+    write(ann, "later");
+    connectAll();
+
+    assertThat(theft.isMember(guest) || has(guest, "later")).isFalse();
+    assertThat(has(theft.carl, "saved")).isTrue();
+  }
+
+  @Test
+  void revoke_unusedInviteWhoseGuestWaitsAtTheHost_admitsNoGuest() {
+    Invite invite = members(ann).invite(InviteTerms.of(Role.WRITE).withName("guest"));
+    theft.sync(ann);
+    TestDevice guest = theft.join("guest", theft.host, invite);
+    write(guest, "of the guest");
+    theft.sync(guest);
+
+    open(ann).revoke("guest");
+    connectAll();
+
+    assertThat(theft.isMember(guest) || has(ann, "of the guest")).isFalse();
+  }
+
+  @Test
+  void revoke_juniorAdminHasRemovedTheCaller_removesThatAdmin() {
+    TestDevice eve = theft.addAdmin();
+    theft.sync(bob);
+    members(eve).revoke("bob", Duration.ZERO);
+    theft.sync(eve);
+
+    RevocationResult result = open(bob).revoke("eve", Members.SYNC_TIMEOUT);
+    connectAll();
+
+    assertThat(result.isFinal()).isTrue();
+    assertThat(theft.isMember(bob)).isTrue();
+    assertThat(theft.isMember(eve)).isFalse();
+  }
+
+  @Test
+  void revoke_founderHasDemotedTheCaller_reportsThatTheRemovalIsVoid() {
+    members(ann).grant("bob", Role.WRITE, List.of(), Duration.ZERO);
+    theft.sync(ann);
+
+    RevocationResult result = open(bob).revoke("carl", Members.SYNC_TIMEOUT);
+    connectAll();
+
+    assertThat(result.isFinal()).isFalse();
+    assertThat(result.warnings()).singleElement().asString().contains("another admin");
+    assertThat(theft.isMember(theft.carl)).isTrue();
+  }
+
+  @Test
+  void grant_anotherAdminHasRemovedTheMember_doesNotReinstateTheMember() {
+    members(bob).revoke("carl", Duration.ZERO);
+    theft.sync(bob);
+
+    open(ann).grant("carl", Role.READ, List.of());
+
+    assertThat(members(ann).list())
+        .filteredOn(member -> member.name().equals("carl"))
+        .extracting(Member::role)
+        .containsExactly(Optional.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"signOut", "leave", "stepDown", "removeItself"})
+  void giveUp_founderHasRemovedTheCaller_returnsNormally(String call) {
+    members(ann).revoke("bob", Duration.ZERO);
+    theft.sync(ann);
+
+    Members members = open(bob);
+    switch (call) {
+      case "signOut" -> members.signOut();
+      case "leave" -> members.revoke("bob");
+      case "stepDown" -> members.grant("bob", Role.WRITE, List.of());
+      default -> members.removeDevice(bob.peerId());
+    }
+
+    assertThat(members.self().flatMap(Member::role)).isEmpty();
+  }
+}
