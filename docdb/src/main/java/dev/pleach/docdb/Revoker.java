@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -52,9 +53,7 @@ final class Revoker {
 
   RevocationResult signOut(Duration timeout) {
     return executor.runWrite(
-        () ->
-            giveUp(
-                state().role(self).isPresent(), timeout, () -> executor.await(members::signOut)));
+        () -> giveUp(state(), timeout, () -> executor.await(members::signOut), now -> false));
   }
 
   RevocationResult assign(Cid account, Role role, Set<ScopeId> scopes, Duration timeout) {
@@ -97,11 +96,23 @@ final class Revoker {
           Supplier<Optional<FinalityLimit>> removal =
               () -> executor.await(() -> members.removeDevice(key, arrivingScopes(), knownHeads));
           if (key.equals(self)) {
-            return giveUp(state.role(self).isPresent(), timeout, removal);
+            return giveUp(state, timeout, removal, now -> now.role(self).isEmpty());
           }
           // Only an admin's removal revokes writes.
-          return take(isAdmin(state), timeout, "the removal of the device " + device, removal);
+          boolean needsSync = isAdmin(state) && !mayWaitToJoin(state, key);
+          return take(needsSync, timeout, "the removal of the device " + device, removal);
         });
+  }
+
+  /**
+   * Returns true if a sync could answer the request of a device to join again. The admin who has
+   * removed its member has already decided which of its writes stay.
+   */
+  private static boolean mayWaitToJoin(MemberState state, PublicKey device) {
+    Accounts accounts = new Accounts(state);
+    return accounts.removalRequests().contains(device)
+        || (accounts.belongsToRemovedMember(device)
+            && !accounts.hasVoluntaryRole(state.member(device).orElseThrow().id()));
   }
 
   private RevocationResult decide(
@@ -113,14 +124,28 @@ final class Revoker {
         () ->
             executor.await(
                 () -> members.decide(account, role, scopes, arrivingScopes(), knownHeads));
+    boolean isOwn =
+        state.role(self).isPresent() && accounts.idOf(self).equals(Optional.of(account));
+    // A member who has given up a right can still use the right until an admin confirms the change.
+    boolean confirms =
+        !isOwn
+            && (role.filter(Role::mayWrite).isEmpty() || !scopes.isEmpty())
+            && accounts.hasVoluntaryRole(account);
     boolean endsRight =
-        accounts.membersOf(account).stream().anyMatch(one -> losesRight(one, role, scopes));
+        confirms
+            || accounts.membersOf(account).stream().anyMatch(one -> losesRight(one, role, scopes));
     if (!endsRight && role.isPresent()) {
       Optional<FinalityLimit> unused = decision.get();
       return new RevocationResult(true, true, List.of());
     }
-    if (state.role(self).isPresent() && accounts.idOf(self).equals(Optional.of(account))) {
-      return giveUp(true, timeout, () -> stepDown(decision, account, role, state));
+    if (isOwn) {
+      return giveUp(
+          state,
+          timeout,
+          decision,
+          now ->
+              now.role(self).isEmpty()
+                  || !losesRight(now.member(account).orElseThrow(), role, Set.of()));
     }
     // A member without a device has no write, and a sync could admit the holder of its invite.
     boolean needsSync = endsRight && isAdmin(state) && !accounts.devicesOf(account).isEmpty();
@@ -135,29 +160,23 @@ final class Revoker {
                 && (member.only().isEmpty() || !scopes.containsAll(member.only()))));
   }
 
-  /** Accepts a refusal if the sync has brought a decision that has already taken the right. */
-  private Optional<FinalityLimit> stepDown(
-      Supplier<Optional<FinalityLimit>> decision,
-      Cid account,
-      Optional<Role> role,
-      MemberState before) {
+  /**
+   * Runs a change with which this device gives up a right.
+   *
+   * @param isGone tests whether a decision that has arrived during the sync has taken the right
+   */
+  private RevocationResult giveUp(
+      MemberState before, Duration timeout, Supplier<?> change, Predicate<MemberState> isGone) {
+    List<String> warnings = new ArrayList<>();
+    boolean wasSynced = before.role(self).isEmpty() || syncOrWarn(timeout, warnings, UNSENT_WRITES);
     try {
-      return decision.get();
+      Object unused = change.get();
     } catch (NotAllowedException e) {
       MemberState now = state();
-      if (now.role(self).equals(before.role(self))
-          || now.member(account).filter(one -> losesRight(one, role, Set.of())).isPresent()) {
+      if (now.role(self).equals(before.role(self)) || !isGone.test(now)) {
         throw e;
       }
-      return Optional.empty();
     }
-  }
-
-  /** Runs a change with which this device gives up a right. */
-  private RevocationResult giveUp(boolean needsSync, Duration timeout, Supplier<?> change) {
-    List<String> warnings = new ArrayList<>();
-    boolean wasSynced = !needsSync || syncOrWarn(timeout, warnings, UNSENT_WRITES);
-    Object unused = change.get();
     return new RevocationResult(wasSynced, false, warnings);
   }
 

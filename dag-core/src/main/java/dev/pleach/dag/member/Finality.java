@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import java.util.Comparator;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
@@ -97,6 +98,7 @@ public final class Finality {
                 decisionsAbout(authorization.member().digest()),
                 invite.stream().flatMap(Finality::revocationsOf))
             .flatMap(entries -> entries)
+            .sorted(Comparator.reverseOrder()) // The latest entry usually covers all states.
             .anyMatch(
                 entry ->
                     authorization.isRevokedBy(entry.entry())

@@ -267,15 +267,21 @@ class DecisionProblemsTest {
     team.connect();
 
     assertThat(till(ann).findById("of unknown")).isEmpty();
-    assertThat(till(ann).findById("of next").isPresent()).isEqualTo(hasNewUser);
     assertOne(unresolved(ann), Kind.MEMBER_WRITES_REVOKED, "phone", "acceptWrites");
+    // The revocation of the invite voids the sign-out, and so ends the next sign-in too.
+    assertThat(members(unknown).self()).isEmpty();
     members(ann).acceptWrites("phone");
-    assertThat(unresolved(ann)).isEmpty();
+    members(ann).acceptWrites("next");
+    assertThat(unresolved(ann))
+        .singleElement()
+        .returns(Kind.ADMIN_CHANGE_VOIDED, Problem::kind)
+        .returns(Optional.of(unknown.peerId()), Problem::peer);
     assertThat(till(ann).findById("of unknown")).isPresent();
+    assertThat(till(ann).findById("of next").isPresent()).isEqualTo(hasNewUser);
   }
 
   @Test
-  void removeDevice_itsInviteeHasAddedADeviceAndSignedOut_reportsThatDevice() {
+  void removeDevice_itsInviteeHasAddedADeviceAndSignedOut_removesThatDeviceToo() {
     TestDevice phone = team.join("phone");
     Invite invite = members(phone).inviteOwnDevice(Optional.empty());
     team.connect();
@@ -286,11 +292,10 @@ class DecisionProblemsTest {
     IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
     members(ann).removeDevice(phone.peerId());
     team.connect();
-    members(ann).acceptWrites("phone");
 
-    assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, third.peerId().toString(), "removeDevice");
-    members(ann).removeDevice(third.peerId());
-    assertThat(unresolved(ann)).isEmpty();
+    assertThat(members(third).self()).isEmpty();
+    assertThat(till(ann).findById("of third")).isEmpty();
+    assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, third.peerId().toString(), "inviteDevice");
   }
 
   @Test

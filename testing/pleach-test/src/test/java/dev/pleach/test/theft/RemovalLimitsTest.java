@@ -60,6 +60,7 @@ class RemovalLimitsTest {
   void revoke_memberIsSenior_isFinalOnlyOnAMoreSeniorDevice() {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice eve = theft.addAdmin();
+      theft.sync(theft.lost);
       assertFinal(members(eve).revoke("carl", Duration.ZERO));
       assertNotFinal(members(eve).grant("bob", Role.READ, List.of(), Duration.ZERO), "senior");
       assertNotFinal(members(eve).revoke("bob", Duration.ZERO), "senior");

@@ -152,11 +152,11 @@ class RepeatedRemovalTest {
     members(ann).invite(InviteTerms.of(Role.READ));
     AuthorId author = theft.network.await(ann.pleach().replica().status()).author();
 
-    other.transaction(
+    other.runInTransaction(
         transaction -> {
           transaction.collection("a").insertOne(Document.of("_id", 1));
           members(ann).removeDevice(lost.peerId(), Duration.ZERO);
-          return transaction.collection("b").insertOne(Document.of("_id", 1));
+          transaction.collection("b").insertOne(Document.of("_id", 1));
         });
     ann.restart();
     theft.sync(ann);

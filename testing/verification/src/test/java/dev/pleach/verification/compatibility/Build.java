@@ -16,7 +16,10 @@ enum Build {
   EARLIER("c572e09d"),
 
   /** The build whose stores, files, tests and examples must work with the code under test. */
-  RECENT("63308449");
+  RECENT("63308449"),
+
+  /** The last build in which an admin cannot repeat the removal of a device. */
+  SINGLE_REMOVAL("ff9e5464");
 
   /** The name of the folder that {@code .ci/earlier-build} creates. */
   private final String commit;

@@ -16,6 +16,7 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.port.PeerId;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,8 +159,35 @@ final class PeerProgram {
         yield database().members().joinFailure().orElse("");
       }
       case "inviteOwnDevice" -> database().members().inviteOwnDevice(Optional.empty()).link();
+      case "peerId" -> pleach.replica().peerId();
+      case "removeDevice" -> {
+        database().members().removeDevice(PeerId.parse(arguments.get(0)));
+        yield "";
+      }
+      case "activeDevices" -> activeDevices();
+      case "createRecoverable" -> createRecoverable();
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
+  }
+
+  private String activeDevices() {
+    return database().members().list().stream()
+        .flatMap(member -> member.devices().stream())
+        .filter(device -> !device.isOut())
+        .map(device -> device.peer().toString())
+        .collect(Collectors.joining("\t"));
+  }
+
+  /** Returns the recovery link. Uses reflection, because the earliest build lacks the method. */
+  private String createRecoverable() {
+    try {
+      Object created =
+          Pleach.class.getMethod("createRecoverableDatabase", String.class).invoke(pleach, "owner");
+      database().createCollection(COLLECTION);
+      return ((Invite) created.getClass().getMethod("recoveryInvite").invoke(created)).link();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Uses reflection, because only the current build has the method. */

@@ -68,8 +68,8 @@ public final class VoidedEntryReporter implements MemberLogListener {
               "the invite of %s, who is therefore no member; call grant to admit the member,"
                   + " or revoke to confirm";
           case JOIN ->
-              "the invite with which the device %2$s of %1$s has joined; call inviteDevice to add"
-                  + " the device again";
+              "the invite with which the device %2$s of %1$s has joined; if you trust the"
+                  + " device, call inviteDevice to add the device again";
           case ENDED_JOIN ->
               "the join of a device that has invited the device %2$s of %1$s; the invited device"
                   + " stays active, so call removeDevice, or grant to confirm";
