@@ -10,6 +10,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.executor.Waiter;
@@ -30,6 +31,7 @@ import dev.pleach.docdb.internal.value.SetLists;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ChunkSet;
@@ -334,6 +336,29 @@ public final class ApiBridge {
   public static CompletionStage<Void> stopHostingAt(
       Database database, String node, String token, UnsentChanges unsent, Executor steps) {
     return database.stopHostingAt(node, token, unsent, Waiter.on(steps));
+  }
+
+  /** Starts a sign-out. The stage completes after the sync with the blocking write. */
+  public static CompletionStage<Supplier<RevocationResult>> startSignOut(
+      Members members, Duration syncTimeout) {
+    return members.precedingSync().start(members::prepareSignOut, syncTimeout);
+  }
+
+  public static CompletionStage<Supplier<RevocationResult>> startGrant(
+      Members members, String member, Role role, List<String> collections, Duration syncTimeout) {
+    return members
+        .precedingSync()
+        .start(() -> members.prepareGrant(member, role, collections), syncTimeout);
+  }
+
+  public static CompletionStage<Supplier<RevocationResult>> startRevoke(
+      Members members, String member, Duration syncTimeout) {
+    return members.precedingSync().start(() -> members.prepareRevoke(member), syncTimeout);
+  }
+
+  public static CompletionStage<Supplier<RevocationResult>> startRemoveDevice(
+      Members members, PeerId device, Duration syncTimeout) {
+    return members.precedingSync().start(() -> members.prepareRemoveDevice(device), syncTimeout);
   }
 
   public static Database createRecoverableDatabase(

@@ -100,6 +100,7 @@ public final class Members {
   private final MembersHandle members;
   private final MemberLookup lookup;
   private final Revoker revoker;
+  private final PrecedingSync sync;
 
   Members(
       Replica replica,
@@ -119,6 +120,8 @@ public final class Members {
     this.members = database.members().orElseThrow();
     this.lookup = new MemberLookup(executor, members);
     this.revoker = new Revoker(replica, executor, database);
+    this.sync =
+        new PrecedingSync(replica, executor, database, () -> invites.hasRelay(database.id()));
   }
 
   private <T> T await(Supplier<CompletionStage<T>> work) {
@@ -429,8 +432,11 @@ public final class Members {
    * @param syncTimeout the longest wait for the sync; zero skips the sync
    */
   public RevocationResult signOut(Duration syncTimeout) {
-    requireNotNegative(syncTimeout);
-    return revoker.signOut(syncTimeout);
+    return sync.run(this::prepareSignOut, syncTimeout);
+  }
+
+  Revocation prepareSignOut() {
+    return revoker.signOut();
   }
 
   /**
@@ -529,14 +535,17 @@ public final class Members {
    */
   public RevocationResult grant(
       String member, Role role, List<String> collections, Duration syncTimeout) {
-    requireNotNegative(syncTimeout);
+    return sync.run(() -> prepareGrant(member, role, collections), syncTimeout);
+  }
+
+  Revocation prepareGrant(String member, Role role, List<String> collections) {
     Cid id = lookup.findMember(member);
     Set<ScopeId> allowedScopes = scopes(collections);
     if (role == Role.READ && !allowedScopes.isEmpty()) {
       await(
           () -> members.write((entries, state) -> labelEntries(entries, state, role, collections)));
     }
-    return revoker.assign(id, role, allowedScopes, syncTimeout);
+    return revoker.assign(id, role, allowedScopes);
   }
 
   /**
@@ -559,11 +568,14 @@ public final class Members {
    * @param syncTimeout the longest wait for the sync; zero skips the sync
    */
   public RevocationResult revoke(String member, Duration syncTimeout) {
-    requireNotNegative(syncTimeout);
+    return sync.run(() -> prepareRevoke(member), syncTimeout);
+  }
+
+  Revocation prepareRevoke(String member) {
     return lookup
         .findDeviceInvite(member)
         .map(revoker::revokeInvite)
-        .orElseGet(() -> revoker.removeMember(lookup.findMember(member), syncTimeout));
+        .orElseGet(() -> revoker.removeMember(lookup.findMember(member)));
   }
 
   /**
@@ -591,15 +603,15 @@ public final class Members {
    * @param syncTimeout the longest wait for the sync; zero skips the sync
    */
   public RevocationResult removeDevice(PeerId device, Duration syncTimeout) {
-    requireNotNegative(syncTimeout);
-    return revoker.removeDevice(device, syncTimeout);
+    return sync.run(() -> prepareRemoveDevice(device), syncTimeout);
   }
 
-  private static void requireNotNegative(Duration syncTimeout) {
-    if (syncTimeout.isNegative()) {
-      throw new IllegalArgumentException(
-          "the sync timeout " + syncTimeout + " is negative; pass zero to skip the sync");
-    }
+  Revocation prepareRemoveDevice(PeerId device) {
+    return revoker.removeDevice(device);
+  }
+
+  PrecedingSync precedingSync() {
+    return sync;
   }
 
   private static void logWarnings(RevocationResult result) {

@@ -8,6 +8,7 @@ import dev.pleach.dag.member.FinalityLimit;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Revocation.Need;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.port.PeerId;
@@ -15,7 +16,6 @@ import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,84 +24,76 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Runs the calls of {@link Members} that end a right. Each call syncs if the change could hide or
- * strand a write, writes the change, and collects the warnings. Thread-safe; methods block.
+ * Prepares the calls of {@link Members} that end a right. Each call needs a sync if the change
+ * could hide or strand a write. {@link PrecedingSync} runs the sync and then the write.
+ * Thread-safe; methods block.
  */
 final class Revoker {
-  private static final String UNSENT_WRITES =
-      "the sync before the change was not complete, so writes of this device may be unsent; keep"
-          + " the data until syncState().isSaved() is true, and join again if that state stays"
-          + " false";
-  private static final String UNRECEIVED_WRITES =
-      "the sync before the change was not complete, so the change voids the writes and decisions"
-          + " of the affected devices that this device has not received; problems will name them,"
-          + " and acceptWrites restores the writes";
-
   private final EngineInvoker executor;
   private final JoinedDatabase database;
   private final MembersHandle members;
-  private final PrecedingSync sync;
   private final PublicKey self;
 
   Revoker(Replica replica, EngineInvoker executor, JoinedDatabase database) {
     this.executor = executor;
     this.database = database;
     this.members = database.members().orElseThrow();
-    this.sync = new PrecedingSync(replica, executor, database);
     this.self = replica.peerId().key();
   }
 
-  RevocationResult signOut(Duration timeout) {
-    return executor.runWrite(
-        () -> giveUp(state(), timeout, () -> executor.await(members::signOut), now -> false));
+  Revocation signOut() {
+    return giveUp(state(), () -> executor.await(members::signOut), now -> false);
   }
 
-  RevocationResult assign(Cid account, Role role, Set<ScopeId> scopes, Duration timeout) {
-    return executor.runWrite(() -> decide(account, Optional.of(role), scopes, timeout));
+  Revocation assign(Cid account, Role role, Set<ScopeId> scopes) {
+    return decide(account, Optional.of(role), scopes);
   }
 
-  RevocationResult removeMember(Cid account, Duration timeout) {
-    return executor.runWrite(
+  Revocation removeMember(Cid account) {
+    Revocation removal = decide(account, Optional.empty(), Set.of());
+    return new Revocation(
+        removal.need(),
         () -> {
-          RevocationResult result = decide(account, Optional.empty(), Set.of(), timeout);
+          RevocationResult result = removal.write().get();
           // Otherwise the old links would work again after a later grant.
           MemberState state = state();
           if (isAdmin(state)) {
             new Accounts(state)
                 .membersOf(account).stream()
                     .filter(one -> one.role().isEmpty() && one.invites().contains(one.id()))
-                    .forEach(one -> revokeInvite(one.id()));
+                    .forEach(one -> takeBack(one.id()));
           }
           return result;
         });
   }
 
   /** Does not sync, because the sync could admit a device that waits with the invite. */
-  RevocationResult revokeInvite(Cid invite) {
+  Revocation revokeInvite(Cid invite) {
+    return new Revocation(Need.NOTHING, () -> takeBack(invite));
+  }
+
+  private RevocationResult takeBack(Cid invite) {
     Set<ScopeId> scopes = Set.copyOf(scopes());
     executor.awaitWrite(
         () -> members.write((entries, state) -> List.of(entries.takeBack(state, invite, scopes))));
     return new RevocationResult(true, true, List.of());
   }
 
-  RevocationResult removeDevice(PeerId device, Duration timeout) {
+  Revocation removeDevice(PeerId device) {
     PublicKey key = device.key();
-    return executor.runWrite(
-        () -> {
-          List<Cid> knownHeads = executor.await(members::heads);
-          MemberState state = state();
-          if (state.member(key).isEmpty()) {
-            throw new IllegalArgumentException("no member has a device " + device);
-          }
-          Supplier<Optional<FinalityLimit>> removal =
-              () -> executor.await(() -> members.removeDevice(key, arrivingScopes(), knownHeads));
-          if (key.equals(self)) {
-            return giveUp(state, timeout, removal, now -> now.role(self).isEmpty());
-          }
-          // Only an admin's removal revokes writes.
-          boolean needsSync = isAdmin(state) && !mayWaitToJoin(state, key);
-          return take(needsSync, timeout, "the removal of the device " + device, removal);
-        });
+    List<Cid> knownHeads = executor.await(members::heads);
+    MemberState state = state();
+    if (state.member(key).isEmpty()) {
+      throw new IllegalArgumentException("no member has a device " + device);
+    }
+    Supplier<Optional<FinalityLimit>> removal =
+        () -> executor.await(() -> members.removeDevice(key, arrivingScopes(), knownHeads));
+    if (key.equals(self)) {
+      return giveUp(state, removal, now -> now.role(self).isEmpty());
+    }
+    // Only an admin's removal revokes writes.
+    boolean needsSync = isAdmin(state) && !mayWaitToJoin(state, key);
+    return take(needsSync, "the removal of the device " + device, removal);
   }
 
   /**
@@ -115,8 +107,7 @@ final class Revoker {
             && !accounts.hasVoluntaryRole(state.member(device).orElseThrow().id()));
   }
 
-  private RevocationResult decide(
-      Cid account, Optional<Role> role, Set<ScopeId> scopes, Duration timeout) {
+  private Revocation decide(Cid account, Optional<Role> role, Set<ScopeId> scopes) {
     List<Cid> knownHeads = executor.await(members::heads);
     MemberState state = state();
     Accounts accounts = new Accounts(state);
@@ -135,13 +126,16 @@ final class Revoker {
         confirms
             || accounts.membersOf(account).stream().anyMatch(one -> losesRight(one, role, scopes));
     if (!endsRight && role.isPresent()) {
-      Optional<FinalityLimit> unused = decision.get();
-      return new RevocationResult(true, true, List.of());
+      return new Revocation(
+          Need.NOTHING,
+          () -> {
+            Optional<FinalityLimit> unused = decision.get();
+            return new RevocationResult(true, true, List.of());
+          });
     }
     if (isOwn) {
       return giveUp(
           state,
-          timeout,
           decision,
           now ->
               now.role(self).isEmpty()
@@ -150,7 +144,7 @@ final class Revoker {
     // A member without a device has no write, and a sync could admit the holder of its invite.
     boolean needsSync = endsRight && isAdmin(state) && !accounts.devicesOf(account).isEmpty();
     String subject = role.isEmpty() ? "the removal" : "the demotion";
-    return take(needsSync, timeout, subject + " of the member " + Members.id(account), decision);
+    return take(needsSync, subject + " of the member " + Members.id(account), decision);
   }
 
   private static boolean losesRight(Member member, Optional<Role> role, Set<ScopeId> scopes) {
@@ -161,14 +155,17 @@ final class Revoker {
   }
 
   /**
-   * Runs a change with which this device gives up a right.
+   * Prepares a change with which this device gives up a right.
    *
    * @param isGone tests whether a decision that has arrived during the sync has taken the right
    */
-  private RevocationResult giveUp(
-      MemberState before, Duration timeout, Supplier<?> change, Predicate<MemberState> isGone) {
-    List<String> warnings = new ArrayList<>();
-    boolean wasSynced = before.role(self).isEmpty() || syncOrWarn(timeout, warnings, UNSENT_WRITES);
+  private Revocation giveUp(MemberState before, Supplier<?> change, Predicate<MemberState> isGone) {
+    Need need = before.role(self).isEmpty() ? Need.NOTHING : Need.SEND;
+    return new Revocation(need, () -> writeUnlessGone(before, change, isGone));
+  }
+
+  private RevocationResult writeUnlessGone(
+      MemberState before, Supplier<?> change, Predicate<MemberState> isGone) {
     try {
       Object unused = change.get();
     } catch (NotAllowedException e) {
@@ -177,17 +174,19 @@ final class Revoker {
         throw e;
       }
     }
-    return new RevocationResult(wasSynced, false, warnings);
+    return new RevocationResult(true, false, List.of());
   }
 
-  /** Runs a change that takes a right from other devices. */
-  private RevocationResult take(
-      boolean needsSync,
-      Duration timeout,
-      String subject,
-      Supplier<Optional<FinalityLimit>> change) {
+  /** Prepares a change that takes a right from other devices. */
+  private Revocation take(
+      boolean needsSync, String subject, Supplier<Optional<FinalityLimit>> change) {
+    return new Revocation(
+        needsSync ? Need.RECEIVE : Need.NOTHING, () -> write(needsSync, subject, change));
+  }
+
+  private RevocationResult write(
+      boolean needsSync, String subject, Supplier<Optional<FinalityLimit>> change) {
     List<String> warnings = new ArrayList<>();
-    boolean wasSynced = !needsSync || syncOrWarn(timeout, warnings, UNRECEIVED_WRITES);
     Optional<FinalityLimit> limit = change.get();
     limit.ifPresent(one -> warnings.add(subject + " is not final, because " + explain(one)));
     int unprotected = needsSync ? unprotectedCollections().size() : 0;
@@ -199,18 +198,7 @@ final class Revoker {
               + " limit. If only the removed devices have a collection, grant the role again and"
               + " sync that collection first");
     }
-    return new RevocationResult(wasSynced, limit.isEmpty(), warnings);
-  }
-
-  private boolean syncOrWarn(Duration timeout, List<String> warnings, String warning) {
-    if (timeout.isZero()) {
-      return false;
-    }
-    boolean isComplete = sync.run(timeout);
-    if (!isComplete) {
-      warnings.add(warning);
-    }
-    return isComplete;
+    return new RevocationResult(true, limit.isEmpty(), warnings);
   }
 
   private String explain(FinalityLimit limit) {

@@ -3,10 +3,12 @@ package dev.pleach.docdb.internal.executor;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.ReplicaClosedException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +145,7 @@ public final class EngineInvoker {
     requireNotOnEngineThread();
     CompletableFuture<T> result = work.get().toCompletableFuture();
     try {
-      waitUntilDone(result);
+      waitUntilDone(result, () -> false);
       return result.get();
     } catch (ExecutionException e) {
       throw Tasks.unwrapped(e);
@@ -152,6 +154,25 @@ public final class EngineInvoker {
       throw new IllegalStateException(
           "interrupted while waiting; the operation continues and may still complete", e);
     }
+  }
+
+  /**
+   * Like {@link #await}, but returns empty as soon as an interrupt occurs inside {@link #runWrite}.
+   * The work then continues in the background.
+   */
+  public <T> Optional<T> awaitUnlessInterrupted(Supplier<? extends CompletionStage<T>> work) {
+    requireNotOnEngineThread();
+    CompletableFuture<T> result = work.get().toCompletableFuture();
+    DeferredInterrupt interrupt = Objects.requireNonNull(deferred.get(), "not inside runWrite");
+    if (interrupt.hasOccurred && !result.isDone()) {
+      return Optional.empty();
+    }
+    try {
+      waitUntilDone(result, () -> interrupt.hasOccurred);
+    } catch (InterruptedException e) {
+      interrupt.hasOccurred = true;
+    }
+    return result.isDone() ? Optional.of(await(() -> result)) : Optional.empty();
   }
 
   /** Calls {@link #await} inside {@link #runWrite}. */
@@ -201,9 +222,10 @@ public final class EngineInvoker {
    * merely idle runs the empty task, so a long wait for the network is not mistaken for a stalled
    * scheduler.
    */
-  private void waitUntilDone(CompletableFuture<?> result) throws InterruptedException {
+  private void waitUntilDone(CompletableFuture<?> result, BooleanSupplier isCancelled)
+      throws InterruptedException {
     StallDetector detector = new StallDetector(tracker);
-    while (!waitForInterval(result)) {
+    while (!waitForInterval(result) && !isCancelled.getAsBoolean()) {
       requireOpen(result);
       detector.check();
       if (detector.isIdle()) { // A busy engine would shorten the batches of a sync for the task.

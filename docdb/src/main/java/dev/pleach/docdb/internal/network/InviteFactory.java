@@ -44,6 +44,13 @@ public final class InviteFactory {
         database.id(), InviteAddresses.withHosts(peers, hostsOf(database.id(), status)), shared);
   }
 
+  /**
+   * Returns true if the invites of a database name a relay. Must be called on the engine thread.
+   */
+  public boolean hasRelay(DatabaseId database) {
+    return !relays.sharedWith(database).isEmpty();
+  }
+
   /** Creates an invite for a database that is not stored yet, and therefore has no hosts. */
   public Invite createForNewDatabase(DatabaseId database) {
     List<RelayAddress> shared = read(() -> relays.sharedWith(database));
