@@ -11,6 +11,7 @@ const DIAL_LOOKS = 60
 const DIAL_LOOK_MILLIS = 50
 
 const TERMS = { role: TEXT, name: TEXT, collections: LIST }
+const REVOCATION = { syncTimeout: NUMBER }
 
 /** Converts invite options for the engine. The expiry is passed as a duration, because clocks differ. */
 function termsOf (call, given, known) {
@@ -115,18 +116,22 @@ export class Database {
 
   async inviteOwnDevice (terms) { return this.#link('inviteOwnDevice', termsOf('inviteOwnDevice', terms)) }
   async inviteDevice (member, terms) { return this.#link('inviteDevice', { ...termsOf('inviteDevice', terms), member }) }
-  async signOut () { await this.#call('signOut') }
+  async signOut (options) { return this.#call('signOut', optionsOf('signOut', options, REVOCATION)) }
   isRecoverable () { return this.#call('isRecoverable') }
   hasKeyPerCollection () { return this.#call('hasKeyPerCollection') }
   members () { return this.#call('members') }
   observeMembers (next, failed) { return this.#observe('observeMembers', {}, () => next, failed) }
 
   async grant (member, role, options) {
-    return this.#call('grant', { ...optionsOf('grant', options, { collections: LIST }), member, role })
+    return this.#call('grant', { ...optionsOf('grant', options, { ...REVOCATION, collections: LIST }), member, role })
   }
 
-  revoke (member) { return this.#call('revoke', { member }) }
-  removeDevice (peer) { return this.#call('removeDevice', { peer }) }
+  async revoke (member, options) { return this.#call('revoke', { ...optionsOf('revoke', options, REVOCATION), member }) }
+
+  async removeDevice (peer, options) {
+    return this.#call('removeDevice', { ...optionsOf('removeDevice', options, REVOCATION), peer })
+  }
+
   joinFailure () { return this.#call('trouble') }
   revokedLocalWrites () { return this.#call('ownUncounted') }
   trouble () { return this.joinFailure() }

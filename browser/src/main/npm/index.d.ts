@@ -500,6 +500,21 @@ export interface Member {
 /** The expiry time of an invite. Null means that the invite never expires. The default is in 7 days. */
 export interface Validity { expires?: Date | null }
 
+export interface RevocationOptions {
+  /** The time limit, in milliseconds, of the sync before a right ends. The default is 12,000, and 0 skips the sync. */
+  syncTimeout?: number
+}
+
+/** The result of a call that can end a right. The change is made even if the result has warnings. */
+export interface RevocationResult {
+  /** False if a sync was needed, and was skipped or incomplete. */
+  wasSynced: boolean
+  /** False if a removed device can undo or evade the change. */
+  isFinal: boolean
+  /** Sentences for the user, each with its remedy. */
+  warnings: string[]
+}
+
 type WriteMethod = 'insertOne' | 'insertMany' | 'updateOne' | 'updateMany' | 'replaceOne' | 'deleteOne' | 'deleteMany'
 
 /** A collection in a transaction. All reads must precede the writes. A write is buffered, and has no result. */
@@ -656,25 +671,25 @@ export interface Database {
    */
   inviteDevice (member: string, validity?: Validity): Promise<string>
   /**
-   * Removes this device from its member, so that the device can join with any member's invite. Sync first. The writes of
+   * Removes this device from its member, so that the device can join with any member's invite. Syncs first. The writes of
    * this device stay in effect, and the documents stay readable here. Fails with `NotAllowed` on the only owner device.
    */
-  signOut (): Promise<void>
+  signOut (options?: RevocationOptions): Promise<RevocationResult>
   /** Returns true if the database has a recovery link. Returns false until a joining device has synced with a member. */
   isRecoverable (): Promise<boolean>
   /** Returns true if readers can be limited to collections. Returns false until a joining device has synced with a member. */
   hasKeyPerCollection (): Promise<boolean>
   members (): Promise<Member[]>
   observeMembers (next: (members: Member[]) => void, failed?: (error: PleachError) => void): Stop
-  /** Changes the role of a member, identified by name or id. */
-  grant (member: string, role: Role, options?: { collections?: string[] }): Promise<void>
+  /** Changes the role of a member, identified by name or id. A demotion syncs first, as {@link revoke} does. */
+  grant (member: string, role: Role, options?: { collections?: string[] } & RevocationOptions): Promise<RevocationResult>
   /**
-   * Removes a member with all its devices, or cancels an invite. Sync first: the removal voids the writes and decisions
-   * that this device has not received. See {@link Pleach.observeProblems}.
+   * Removes a member with all its devices, or cancels an invite. Syncs first, because the removal voids the writes and
+   * decisions that this device has not received. See {@link Pleach.observeProblems}.
    */
-  revoke (member: string): Promise<void>
-  /** Removes one device, such as a lost one. Sync first, as for {@link revoke}. */
-  removeDevice (peer: string): Promise<void>
+  revoke (member: string, options?: RevocationOptions): Promise<RevocationResult>
+  /** Removes one device, such as a lost one. Syncs first, as {@link revoke} does. */
+  removeDevice (peer: string, options?: RevocationOptions): Promise<RevocationResult>
   /** Returns the reason why this invited device has not become a member yet, or null if it is a member. */
   joinFailure (): Promise<string | null>
   /** @deprecated Use {@link joinFailure}. */

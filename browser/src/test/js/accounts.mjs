@@ -174,7 +174,7 @@ test('a recovery that another tab has ended stays ended, even if the engine stop
   const ended = []
   for (const end of ['delete', 'leave', 'signOut']) {
     const { address } = await recover()
-    await (await otherTab.join(address))[end]({ discardUnsent: true })
+    await (await otherTab.join(address))[end](end === 'signOut' ? {} : { discardUnsent: true })
     ended.push(await otherTab.join(address))
   }
   const shared = await recover()
@@ -206,7 +206,7 @@ test('a device signs out, and joins another existing member', OPTIONS, async t =
   const ofBob = await signInAndWrite(tablet, await database.invite({ role: 'write', name: 'Bob' }), 2)
   await assert.rejects(ofBob.inviteDevice('Alice'), { kind: 'NotAllowed' })
   await assert.rejects(ofBob.eraseCollection('todos'), { kind: 'NotAllowed' })
-  await ofBob.signOut()
+  assert.deepEqual(await ofBob.signOut(), { wasSynced: true, isFinal: false, warnings: [] })
   await whenSaved(ofBob)
   await signInAndWrite(tablet, await database.inviteDevice('Carol'), 3)
 
@@ -222,6 +222,57 @@ test('a device signs out, and joins another existing member', OPTIONS, async t =
   for (const call of [() => database.inviteDevice(), () => owner.createRecoverableDatabase({}), () => owner.eraseAttachment('a')]) {
     await assert.rejects(call, { kind: 'InvalidArgument' })
   }
+})
+
+async function addWriter (database, peer, name) {
+  const joined = await peer.join(await database.invite({ role: 'write', name }))
+  await joined.awaitCollection('todos')
+  await whenSaved(joined)
+  return joined
+}
+
+test('a removal keeps the write that only the host has, unless the sync is skipped', OPTIONS, async t => {
+  const [alice, bob] = [await open({ memory: true, peers: [url] }), await open({ memory: true, peers: [url] })]
+  t.after(() => Promise.all([alice.close(), bob.close()]))
+  const database = await alice.createPrivateDatabase('Alice')
+  const todos = await database.createCollection('todos')
+  await database.hostAt(url, token)
+  const ofBob = await addWriter(database, bob, 'Bob')
+  await alice.awaitInSync()
+  await alice.setOnline(false)
+  await ofBob.collection('todos').insertOne({ _id: 'saved' })
+  await whenSaved(ofBob)
+
+  await alice.setOnline(true)
+  assert.deepEqual(await database.revoke('Bob'), { wasSynced: true, isFinal: true, warnings: [] })
+  assert.deepEqual(await todos.findOne({ _id: 'saved' }), { _id: 'saved' })
+
+  await database.grant('Bob', 'write')
+  assert.deepEqual(await database.grant('Bob', 'read', { syncTimeout: 0 }), { wasSynced: false, isFinal: true, warnings: [] })
+  await alice.setOnline(false)
+  assert.match((await database.removeDevice((await bob.status()).peer)).warnings[0], /not in sync/)
+  for (const options of [{ syncTimeout: -1 }, { syncTimeout: '1' }, { timeout: 1 }]) {
+    await assert.rejects(database.revoke('Bob', options), { kind: 'InvalidArgument' })
+  }
+})
+
+test('reads and writes continue while a sign-out waits for an absent peer', OPTIONS, async t => {
+  const network = new TestNetwork()
+  t.after(() => network.close())
+  const [alice, bob] = [await network.open(), await network.open()]
+  const database = await alice.createPrivateDatabase('Alice')
+  await database.createCollection('todos')
+  const ofBob = await addWriter(database, bob, 'Bob')
+  await alice.close()
+  await bob.addPeer('ws://127.0.0.1:1')
+
+  const ended = []
+  const signOut = ofBob.signOut().finally(() => ended.push('signOut'))
+  await ofBob.collection('todos').insertOne({ _id: 1 })
+  ended.push(await ofBob.collection('todos').countDocuments())
+
+  assert.equal((await signOut).wasSynced, false)
+  assert.deepEqual(ended, [1, 'signOut'])
 })
 
 test('a collection and an attachment are erased once, despite a takeover', OPTIONS, async t => {

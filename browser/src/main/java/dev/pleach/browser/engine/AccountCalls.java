@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles the calls that create a recoverable database, recover the database, and sign out.
+ * Handles the calls that create a recoverable database, and recover the database.
  *
  * <p>A recovery secret must never be stored, but {@link CallDeduplicator} stores the result of each
  * write. The calling page therefore generates and holds the secret, and only a call without a
@@ -44,8 +44,7 @@ final class AccountCalls {
         "recoveryLink",
             in -> links.withoutWarning(databases.database(in).invite().withSecret(secret(in))),
         "isRecoverable", this::isRecoverable,
-        "resumeRecovery", this::resumeRecovery,
-        "signOut", this::signOut);
+        "resumeRecovery", this::resumeRecovery);
   }
 
   private static InviteSecret secret(Arguments in) {
@@ -98,12 +97,5 @@ final class AccountCalls {
     return members.list().stream()
         .flatMap(member -> member.devices().stream())
         .anyMatch(Member.Device::isThis);
-  }
-
-  private Value signOut(Arguments in) {
-    Database database = databases.database(in);
-    database.members().signOut();
-    recoveries.end(database.id());
-    return CallHandler.noResult();
   }
 }

@@ -72,23 +72,21 @@ final class CallDeduplicator {
    *     atomic, and runs at most once
    */
   void run(Arguments in, boolean isAsync, ResultCallback answer, Consumer<ResultCallback> call) {
-    if (store.isEmpty()) {
-      call.accept(answer);
-      return;
-    }
-    // A blocked call runs queued tasks, which may start other calls. Those calls must wait.
-    store
-        .get()
-        .whenDurable(
-            () -> {
-              if (!in.has("receipt")) {
-                call.accept(answer);
-              } else if (isAsync) {
-                runAtMostOnce(callId(in, "number"), answer, call);
-              } else {
-                runAtomically(callId(in, "number"), answer, call);
-              }
-            });
+    runWithoutReceipt(
+        () -> {
+          if (store.isEmpty() || !in.has("receipt")) {
+            call.accept(answer);
+          } else if (isAsync) {
+            runAtMostOnce(callId(in, "number"), answer, call);
+          } else {
+            runAtomically(callId(in, "number"), answer, call);
+          }
+        });
+  }
+
+  /** A blocked call runs queued tasks, which may start other calls. Those calls must wait. */
+  void runWithoutReceipt(Runnable task) {
+    store.ifPresentOrElse(files -> files.whenDurable(task), task);
   }
 
   private void runAtomically(CallId id, ResultCallback answer, Consumer<ResultCallback> call) {

@@ -26,4 +26,14 @@ interface CallHandler {
     /** Starts the call, and returns a stage that completes with the result. */
     CompletionStage<Value> handle(Arguments in);
   }
+
+  /**
+   * Handles a call that waits for other peers, and then makes one write. Other calls run during the
+   * wait. Only the write gets a receipt, so the next engine can repeat an unfinished wait.
+   */
+  @FunctionalInterface
+  interface Delayed {
+    /** Starts the wait. The stage completes with the handler of the write, and never fails. */
+    CompletionStage<CallHandler> prepare(Arguments in);
+  }
 }

@@ -7,7 +7,6 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
-import dev.pleach.port.PeerId;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Handles the calls that list, invite and remove the members of a private database. */
+/** Handles the calls that list and invite the members of a private database. */
 final class MemberCalls {
   private final Function<Arguments, Database> databases;
   private final ObservationRegistry observations;
@@ -43,12 +42,6 @@ final class MemberCalls {
         in -> links.of(members(in).inviteOwnDevice(validFor(in))),
         "inviteDevice",
         in -> links.of(members(in).inviteDevice(in.string("member"), validFor(in))),
-        "grant",
-        this::grant,
-        "revoke",
-        this::revoke,
-        "removeDevice",
-        this::removeDevice,
         "trouble",
         in -> CallResults.stringOrNull(members(in).joinFailure()),
         "ownUncounted",
@@ -95,7 +88,7 @@ final class MemberCalls {
     return CallHandler.noResult();
   }
 
-  private static Role role(Arguments in) {
+  static Role role(Arguments in) {
     String roleName = in.string("role");
     return Arrays.stream(Role.values())
         .filter(role -> role.word().equals(roleName))
@@ -125,20 +118,5 @@ final class MemberCalls {
             .withExpires(validFor(in))
             .withCollections(in.strings("collections"));
     return links.of(members(in).invite(terms));
-  }
-
-  private Value grant(Arguments in) {
-    members(in).grant(in.string("member"), role(in), in.strings("collections"));
-    return CallHandler.noResult();
-  }
-
-  private Value revoke(Arguments in) {
-    members(in).revoke(in.string("member"));
-    return CallHandler.noResult();
-  }
-
-  private Value removeDevice(Arguments in) {
-    members(in).removeDevice(PeerId.parse(in.string("peer")));
-    return CallHandler.noResult();
   }
 }

@@ -8,6 +8,7 @@ import dev.pleach.port.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
@@ -18,6 +19,8 @@ public final class PageEngine implements AutoCloseable {
   private final Pleach pleach;
   private final Map<String, CallHandler> calls = new HashMap<>();
   private final Map<String, CallHandler.Async> asyncCalls = new HashMap<>();
+  private final Map<String, CallHandler.Delayed> delayedCalls;
+  private final Scheduler executor;
   private final CollectionOpener collectionOpener;
   private final ErasingCalls erasing;
   private final CallDeduplicator deduplicator;
@@ -45,6 +48,7 @@ public final class PageEngine implements AutoCloseable {
    */
   public PageEngine(PleachOptions options, Scheduler executor, BiConsumer<String, String> events) {
     this.pleach = Pleach.open(options);
+    this.executor = executor;
     ObservationRegistry observations = new ObservationRegistry(executor, events);
     InviteLinks links = new InviteLinks(pleach, options.transports());
     PendingRecoveries recoveries = new PendingRecoveries(pleach.replica(), observations);
@@ -80,6 +84,7 @@ public final class PageEngine implements AutoCloseable {
     deduplicator = new CallDeduplicator(options.store());
     calls.putAll(deduplicator.handlers());
     calls.put("stopObserving", observations::stop);
+    delayedCalls = new RevocationCalls(databases::database, recoveries).handlers();
     asyncCalls.putAll(databases.asyncHandlers());
     asyncCalls.putAll(sync.asyncHandlers());
     asyncCalls.putAll(subscriptions.asyncHandlers());
@@ -99,10 +104,44 @@ public final class PageEngine implements AutoCloseable {
       if (deduplicator.replay(in, answer)) {
         return;
       }
+      CallHandler.Delayed delayed = delayedCalls.get(name);
       boolean isAsync = asyncCalls.containsKey(name);
-      Runnable work = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
+      Runnable work =
+          delayed == null
+              ? () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result))
+              : () -> deduplicator.runWithoutReceipt(() -> prepare(delayed, in, answer));
       Runnable call = () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, e)));
       collectionOpener.run(name, in, call);
+    } catch (RuntimeException | Error e) {
+      fail(answer, e);
+    }
+  }
+
+  /** A call that needs no wait makes its write at once, and so keeps its place among the calls. */
+  private void prepare(CallHandler.Delayed handler, Arguments in, ResultCallback answer) {
+    try {
+      CompletableFuture<CallHandler> write = handler.prepare(in).toCompletableFuture();
+      if (write.isDone()) {
+        finish(write.join(), in, answer);
+      } else {
+        var unused = write.thenAccept(ready -> executor.run(() -> finish(ready, in, answer)));
+      }
+    } catch (RuntimeException | Error e) {
+      fail(answer, e);
+    }
+  }
+
+  private void finish(CallHandler write, Arguments in, ResultCallback answer) {
+    try {
+      deduplicator.run(in, false, answer, result -> respond(write, in, result));
+    } catch (RuntimeException | Error e) {
+      fail(answer, e);
+    }
+  }
+
+  private static void respond(CallHandler handler, Arguments in, ResultCallback answer) {
+    try {
+      answer.accept(Json.write(handler.handle(in)), "", "");
     } catch (RuntimeException | Error e) {
       fail(answer, e);
     }

@@ -29,7 +29,7 @@ class AccountCallsTest {
       second.awaitEvent("early: []");
       assertThat(second.call("members", "")).contains("\"isSelf\":true");
 
-      assertThat(second.call("signOut", "")).isEqualTo("null");
+      assertThat(second.call("signOut", "")).contains("\"wasSynced\":true");
       second.call("resumeRecovery", invite + ", 'observation': 'late'");
       second.awaitEvent("late: []");
 

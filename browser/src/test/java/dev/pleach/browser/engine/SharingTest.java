@@ -151,7 +151,7 @@ class SharingTest {
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 60000")).isEqualTo("\"notes\"");
     assertThat(bob.call("trouble", "")).isEqualTo("null");
     assertThat(bob.call("insert", "'documents': [{'_id': 2}]")).startsWith("NotAllowed: ");
-    assertThat(alice.call("grant", "'member': 'Bob', 'role': 'write'")).isEqualTo("null");
+    assertThat(alice.call("grant", "'member': 'Bob', 'role': 'write'")).contains("\"warnings\":[]");
     assertThat(members(alice).get(1).text("role")).contains("write");
     Document phone =
         members(alice).get(1).list("devices").orElseThrow().stream()
@@ -160,8 +160,8 @@ class SharingTest {
             .orElseThrow();
     assertThat(phone.text("name")).contains("phone");
     assertThat(alice.call("removeDevice", "'peer': '" + phone.text("peer").orElseThrow() + "'"))
-        .isEqualTo("null");
-    assertThat(alice.call("revoke", "'member': 'Bob'")).isEqualTo("null");
+        .contains("\"isFinal\":true");
+    assertThat(alice.call("revoke", "'member': 'Bob'")).contains("\"isFinal\":true");
     assertThat(alice.call("ownUncounted", "")).isEqualTo("{}");
     assertThat(alice.call("invite", "'role': 'boss'"))
         .startsWith("InvalidArgument: there is no role 'boss': use one of relay, read, write");
