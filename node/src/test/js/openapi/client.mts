@@ -134,7 +134,8 @@ async function checkMembers() {
   const bob = { database, member: members.find((member) => member.name === 'Bob')!.id };
   await POST('/v2/database/invite-device', { body: { database, member: members.find((member) => member.self)!.id } });
   await POST('/v2/database/grant', { body: { ...bob, role: 'write' } });
-  await POST('/v2/database/revoke', { body: bob });
+  const removal = (await POST('/v2/database/revoke', { body: { ...bob, syncTimeout: 5 } })).data!;
+  assert.equal(removal.synced, true);
   await POST('/v2/database/revoked-writes', { body: bob });
   await POST('/v2/database/accept-writes', { body: bob });
   await POST('/v2/database/uncounted', { body: { database } });
@@ -148,7 +149,8 @@ async function checkSignOut() {
     assert.ok(!timeout.aborted, 'the invited node did not become a member');
     await host.POST('/v2/sync', { body: { timeout: 2 } });
   }
-  await host.POST('/v2/database/sign-out', { body: { database } });
+  const signOut = (await host.POST('/v2/database/sign-out', { body: { database, syncTimeout: 0 } })).data!;
+  assert.equal(signOut.synced, false);
 }
 
 async function checkRemovals() {

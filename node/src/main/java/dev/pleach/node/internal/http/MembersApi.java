@@ -16,6 +16,7 @@ import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.RevocationResult;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -23,7 +24,6 @@ import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +36,8 @@ import java.util.function.Function;
 
 /** Implements the HTTP endpoints that manage the members of private databases. */
 final class MembersApi {
+  private static final int SYNC_SECONDS_MAX = 3_600;
+
   private final NodeRuntime node;
   private final Function<JsonNode, Database> databases;
 
@@ -208,8 +210,8 @@ final class MembersApi {
   }
 
   private void signOut(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    members(in).signOut();
-    out.send(Json.node("revoked", node.pleach().replica().peerId().toString()));
+    RevocationResult result = members(in).signOut(syncTimeout(in));
+    out.send(withResult(Json.node("revoked", node.pleach().replica().peerId().toString()), result));
   }
 
   private static void sendIds(
@@ -340,58 +342,48 @@ final class MembersApi {
   private void grant(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     String member = AdminApi.requiredString(in, "member");
     Role role = role(in);
-    members(in).grant(member, role, collections(in));
-    out.send(Json.node("member", member, "role", MemberFormatter.name(role)));
+    RevocationResult result = members(in).grant(member, role, collections(in), syncTimeout(in));
+    out.send(withResult(Json.node("member", member, "role", MemberFormatter.name(role)), result));
   }
 
   private void revoke(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     if (in.hasNonNull("member") == in.hasNonNull("device")) {
       throw new Failures.BadInputException("specify either a member or a single device to remove");
     }
-    boolean isInSync = isInSync(in);
+    String revoked;
+    RevocationResult result;
     if (in.hasNonNull("device")) {
       PeerId device = PeerId.parse(AdminApi.requiredString(in, "device").strip());
-      members(in).removeDevice(device);
-      out.send(removalResult(in, device.toString(), isInSync));
+      revoked = device.toString();
+      result = members(in).removeDevice(device, syncTimeout(in));
     } else {
-      String member = AdminApi.requiredString(in, "member");
-      members(in).revoke(member);
-      out.send(removalResult(in, member, isInSync));
+      revoked = AdminApi.requiredString(in, "member");
+      result = members(in).revoke(revoked, syncTimeout(in));
     }
-  }
-
-  /** Returns true if a connected member is in sync, or if no other device is a member. */
-  private boolean isInSync(JsonNode in) {
-    List<PeerId> others =
-        members(in).list().stream()
-            .filter(member -> member.role().isPresent())
-            .flatMap(member -> member.devices().stream())
-            .filter(device -> !device.isOut() && !device.isThis())
-            .map(Member.Device::peer)
-            .toList();
-    ScopeId log = ScopeMembership.memberLog(databases.apply(in).id()).scopeId();
-    return others.isEmpty()
-        || AdminApi.await(node.pleach().replica().status()).peers().stream()
-            .anyMatch(
-                peer ->
-                    peer.isInSync() && peer.shared().contains(log) && others.contains(peer.peer()));
-  }
-
-  private JsonNode removalResult(JsonNode in, String revoked, boolean wasInSync) {
-    ObjectNode result = Json.node("revoked", revoked);
-    List<String> warnings = new ArrayList<>();
-    if (!wasInSync) {
-      warnings.add(
-          "this node was not in sync with a connected member, so the removal voids the writes and"
-              + " decisions of the removed devices that this node has not received; the log will"
-              + " name them, and 'accept-writes' restores the writes");
-    }
+    ObjectNode answer = Json.node("revoked", revoked);
     List<String> unprotected = members(in).unprotectedCollections();
     if (!unprotected.isEmpty()) {
-      unprotected.forEach(result.putArray("unprotectedCollections")::add);
-      warnings.add(
-          "writes to these collections are not limited, because this node lacks the collections; revoke the member on a node that has them");
+      unprotected.forEach(answer.putArray("unprotectedCollections")::add);
     }
-    return warnings.isEmpty() ? result : result.put("warning", String.join("; ", warnings));
+    out.send(withResult(answer, result));
+  }
+
+  private static Duration syncTimeout(JsonNode in) {
+    if (!in.hasNonNull("syncTimeout")) {
+      return Members.SYNC_TIMEOUT;
+    }
+    JsonNode seconds = in.get("syncTimeout");
+    if (!seconds.isInt() || seconds.asInt() < 0 || seconds.asInt() > SYNC_SECONDS_MAX) {
+      throw new Failures.BadInputException(
+          "the sync timeout must be 0 to %d seconds, got %s".formatted(SYNC_SECONDS_MAX, seconds));
+    }
+    return Duration.ofSeconds(seconds.asInt());
+  }
+
+  private static ObjectNode withResult(ObjectNode answer, RevocationResult result) {
+    answer.put("synced", result.wasSynced()).put("final", result.isFinal());
+    return result.warnings().isEmpty()
+        ? answer
+        : answer.put("warning", String.join("; ", result.warnings()));
   }
 }

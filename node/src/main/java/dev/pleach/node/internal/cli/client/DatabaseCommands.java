@@ -259,6 +259,11 @@ final class DatabaseCommands extends CommandGroup {
     printWarning(answer);
   }
 
+  private static void printWithWarning(JsonNode answer) {
+    Json.print(answer);
+    printWarning(answer);
+  }
+
   private static void printWarning(JsonNode answer) {
     if (answer.has("warning")) {
       System.err.println("pleach: " + answer.path("warning").asText());
@@ -346,15 +351,18 @@ final class DatabaseCommands extends CommandGroup {
               paramLabel = "COLLECTION",
               split = ",",
               description = COLLECTIONS_HELP)
-          @Nullable List<String> collections) {
-    call("database/grant", withCollections(Json.node("member", member, "role", role), collections));
+          @Nullable List<String> collections,
+      @Mixin SyncTimeoutOption syncTimeout) {
+    ObjectNode arguments = withCollections(Json.node("member", member, "role", role), collections);
+    client().stream(
+        "database/grant", syncTimeout.addTo(arguments), DatabaseCommands::printWithWarning);
   }
 
   @Command(
       name = "revoke",
       description = {
         "Removes a member from a private database, or revokes an invite.",
-        "Only the member's writes and decisions that this node has received stay in effect, so sync first. The"
+        "Syncs first, because only the member's writes and decisions that this node has received stay in effect. The"
             + " member keeps the data that the member has already read."
       })
   void revoke(
@@ -364,19 +372,17 @@ final class DatabaseCommands extends CommandGroup {
               names = "--device",
               paramLabel = "PEER",
               description = "Removes only this device. The member that owns the device stays.")
-          @Nullable String device) {
+          @Nullable String device,
+      @Mixin SyncTimeoutOption syncTimeout) {
     if ((member == null) == (device == null)) {
       throw new Failures.BadInputException(
           "specify a MEMBER to remove, or a single device with --device PEER; 'client"
               + " database members' lists members and devices");
     }
+    ObjectNode arguments =
+        Json.node(member == null ? "device" : "member", Objects.requireNonNullElse(member, device));
     client().stream(
-        "database/revoke",
-        Json.node(member == null ? "device" : "member", Objects.requireNonNullElse(member, device)),
-        answer -> {
-          Json.print(answer);
-          printWarning(answer);
-        });
+        "database/revoke", syncTimeout.addTo(arguments), DatabaseCommands::printWithWarning);
   }
 
   @Command(
@@ -396,11 +402,12 @@ final class DatabaseCommands extends CommandGroup {
 
   @Command(
       name = "sign-out",
-      description = "Removes this node from its member. The documents stay on the disk.")
-  void signOut(@Mixin Confirmation confirmation) {
+      description = "Syncs, and removes this node from its member. The documents stay on the disk.")
+  void signOut(@Mixin Confirmation confirmation, @Mixin SyncTimeoutOption syncTimeout) {
     confirmation.require(
         "This node will need a new invite, and may be unable to send its unsent writes until then.");
-    call("database/sign-out");
+    client().stream(
+        "database/sign-out", syncTimeout.addTo(Json.node()), DatabaseCommands::printWithWarning);
   }
 
   @Command(

@@ -172,7 +172,18 @@ class PrivateDatabaseCommandsTest {
           .isEqualTo(Json.node("c", List.of("todos")).get("c"));
       await("carol may write")
           .until(() -> run(carol, "doc", "insert", "todos", "{}").exitCode() == 0);
-      runForValue(alice, "database", "revoke", "--device", carol.peerId());
+      assertThat(
+              runForValue(
+                      alice,
+                      "database",
+                      "revoke",
+                      "--device",
+                      carol.peerId(),
+                      "--sync-timeout",
+                      "0")
+                  .toString())
+          .contains("\"synced\":false", "\"final\":true")
+          .doesNotContain("warning");
       assertThat(member("Carol").path("devices").path(0).path("out").asBoolean()).isTrue();
     }
   }
@@ -306,6 +317,8 @@ class PrivateDatabaseCommandsTest {
     assertThat(runForError(alice, "database", "invite", "--own-device", "--role", "read"))
         .contains("--own-device");
     assertThat(runForError(alice, "database", "revoke")).contains("MEMBER", "--device");
+    assertThat(runForError(alice, "database", "revoke", "Nobody", "--sync-timeout=-1"))
+        .contains("0 to 3600 seconds");
     assertThat(runForError(alice, "database", "revoke", "Nobody")).contains("'Nobody'");
     assertThat(runForError(alice, "database", "revoke", "--device", "nonsense")).isNotEmpty();
     assertThat(runForError(alice, "database", "grant", "Alice", "--role", "")).contains("role");
