@@ -81,10 +81,9 @@ public final class Main {
       Members onTablet = signIn(tablet, invites.admit(bobsAccount));
       System.out.println("Bob has " + onTablet.self().orElseThrow().devices().size() + " devices");
 
-      if (!tablet.sync(TIMEOUT).isComplete()) {
-        throw new IllegalStateException("the tablet must send its writes before it signs out");
+      if (!onTablet.signOut(TIMEOUT).wasSynced()) {
+        throw new AssertionError("the tablet has signed out without sending its writes");
       }
-      onTablet.signOut();
       challenge = wallets.challenge();
       response = wallet.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
       onTablet = signIn(tablet, invites.admit(wallets.account(carolsAccount, challenge, response)));

@@ -13,9 +13,9 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.RevocationResult;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -169,16 +169,18 @@ class AccountsTest extends MemberFixture {
     Database database = database(tablet);
     insert(tablet, "last");
 
-    SyncResult result = pleach.sync(Duration.ofMinutes(1));
-    if ((result.isComplete() || result.isDelivered()) && database.syncState().isSaved()) {
-      database.members().signOut();
-      pleach.sync(Duration.ofMinutes(1)); // Complete once a peer has received the sign-out.
-    }
+    RevocationResult result = database.members().signOut(Members.SYNC_TIMEOUT);
+    result.warnings().forEach(this::showToUser); // Names the remedy if the sync was incomplete.
+    pleach.sync(Duration.ofMinutes(1)); // Complete once a peer has received the sign-out.
     tablet.stop();
     network.settle();
 
     assertThat(activeDevices(owner)).containsExactly("owner");
     assertNotes(owner, "first", "last");
+  }
+
+  private void showToUser(String warning) {
+    throw new AssertionError("unexpected warning: " + warning);
   }
 
   @Test
