@@ -314,7 +314,7 @@ class SubscriberWritesTest {
     network.partition(admin);
     upsert("{'$set':{'n':1}}");
     evict(History.UNREACHABLE);
-    team.database(admin).members().grant("phone", Role.READ, List.of());
+    team.database(admin).members().grant("phone", Role.READ, List.of(), Duration.ZERO);
     connectAll();
     assertThat(team.database(phone).members().revokedLocalWrites().get(JOBS))
         .hasSize(2)
