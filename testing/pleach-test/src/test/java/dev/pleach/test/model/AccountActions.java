@@ -18,13 +18,21 @@ final class AccountActions {
   static void addDevice(Run run, SeededRandom random) {
     Peer admin = drawAdmin(run, random);
     String member = run.peers.get(random.between(1, 2)).name();
-    if (run.peers.size() < Run.PEERS_MAX && knows(run, admin, member)) {
+    if (run.countPeers() < Run.PEERS_MAX && knows(run, admin, member)) {
       String name = "phone" + run.peers.size();
       run.log(admin + " adds the device " + name + " to " + member);
       Peer added =
           run.join(name, inviteDevice(run, admin, member), run.signIns.firstRoleOf(member), "*");
       meetInviter(run, added, admin, random);
     }
+  }
+
+  static Invitation inviteOwnDevice(Run run, Peer peer) {
+    return run.signIns.invite(
+        peer,
+        run.signIns.current(peer).member(),
+        SignIn.Kind.OWN_DEVICE,
+        () -> membersOf(peer).inviteOwnDevice(Optional.empty()));
   }
 
   static Invitation inviteDevice(Run run, Peer admin, String member) {
@@ -63,7 +71,7 @@ final class AccountActions {
     boolean prefersOwnDevice = random.chance(0.6);
     String member = run.signIns.current(lost).member();
     Peer decider =
-        run.peers.stream()
+        run.honestPeers().stream()
             .filter(peer -> prefersOwnDevice && !peer.equals(lost))
             .filter(peer -> run.signIns.current(peer).member().equals(member))
             .findFirst()
@@ -74,9 +82,7 @@ final class AccountActions {
   }
 
   static void removeDevice(Run run, Peer decider, Peer lost) {
-    if (membersOf(decider).list().stream()
-        .flatMap(member -> member.devices().stream())
-        .anyMatch(device -> device.peer().equals(lost.device.peerId()))) {
+    if (isListed(decider, lost)) {
       run.log(decider + " removes the device " + lost);
       run.rights.removeDevice(
           decider,
@@ -125,7 +131,7 @@ final class AccountActions {
     Peer drawn = drawOtherThanOwner(run, random);
     boolean prefersDeviceThatIsOut = random.chance(0.85);
     Peer peer =
-        run.peers.stream()
+        run.honestPeers().stream()
             .filter(one -> prefersDeviceThatIsOut && run.rights.mayBeOut(one))
             .findFirst()
             .orElse(drawn);
@@ -152,11 +158,12 @@ final class AccountActions {
   }
 
   static Invitation inviteWriter(Run run, Peer admin, String member) {
+    return inviteMember(run, admin, member, Role.WRITE);
+  }
+
+  static Invitation inviteMember(Run run, Peer admin, String member, Role role) {
     return run.signIns.inviteMember(
-        admin,
-        member,
-        Role.WRITE,
-        () -> membersOf(admin).invite(InviteTerms.of(Role.WRITE).withName(member)));
+        admin, member, role, () -> membersOf(admin).invite(InviteTerms.of(role).withName(member)));
   }
 
   static void signIn(Run run, Peer peer, Invitation invitation) {
@@ -173,7 +180,7 @@ final class AccountActions {
     if (run.rights.hasSignedOut(peer)) {
       run.log(peer + " joins with the recovery link");
       signIn(run, peer, link);
-    } else if (run.peers.size() < Run.PEERS_MAX) {
+    } else if (run.countPeers() < Run.PEERS_MAX) {
       String name = "spare" + run.peers.size();
       run.log(name + " joins with the recovery link");
       peer = run.join(name, link, Role.OWNER, "*");
@@ -204,6 +211,13 @@ final class AccountActions {
         .filter(member -> member.role().isPresent())
         .flatMap(member -> member.devices().stream())
         .anyMatch(device -> device.peer().equals(peer.device.peerId()) && !device.isOut());
+  }
+
+  /** Returns true if the member list of one device has another device, which may be out. */
+  static boolean isListed(Peer viewer, Peer peer) {
+    return membersOf(viewer).list().stream()
+        .flatMap(member -> member.devices().stream())
+        .anyMatch(device -> device.peer().equals(peer.device.peerId()));
   }
 
   static boolean knows(Run run, Peer peer, String member) {

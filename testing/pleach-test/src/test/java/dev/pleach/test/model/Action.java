@@ -97,7 +97,19 @@ enum Action {
   ATTACH_BESIDE_LIMITS(4, SharingActions::attach, Feature.ATTACHMENTS, Feature.STORAGE_LIMITS),
   OPEN_ATTACHMENTS(4, StorageActions::openAttachments, Feature.STORAGE_LIMITS),
   FREE_SPACE(4, StorageActions::freeSpace, Feature.STORAGE_LIMITS),
-  CHANGE_SELECTION(4, StorageActions::changeSelection, Feature.SELECTIONS);
+  CHANGE_SELECTION(4, StorageActions::changeSelection, Feature.SELECTIONS),
+  REMOVE_LOST_PHONE_AS_MEMBER(3, TheftActions::removeAsMember, Feature.THEFT),
+  REMOVE_LOST_PHONE_AS_ADMIN(4, TheftActions::removeAsAdmin, Feature.THEFT),
+  ADD_ADMIN_AFTER_THEFT(1, TheftActions::addAdmin, Feature.THEFT),
+  RECOVER_AFTER_THEFT(1, TheftActions::recover, Feature.THEFT, Feature.RECOVERY),
+  WRITE_AFTER_THEFT(3, TheftActions::writeAsMember, Feature.THEFT),
+  THIEF_WRITES(4, ThiefActions::write, Feature.THEFT),
+  THIEF_ADDS_DEVICE(3, ThiefActions::addDevice, Feature.THEFT),
+  THIEF_REMOVES_DEVICE(3, ThiefActions::removeDevice, Feature.THEFT),
+  THIEF_LEAVES(1, ThiefActions::leaveOrStepDown, Feature.THEFT),
+  THIEF_SIGNS_OUT(1, ThiefActions::signOut, Feature.THEFT),
+  THIEF_RESTORES_COPY(1, ThiefActions::restoreCopy, Feature.THEFT),
+  THIEF_CONNECTS(3, ThiefActions::connect, Feature.THEFT);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

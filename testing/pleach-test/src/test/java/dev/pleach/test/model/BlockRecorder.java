@@ -201,19 +201,35 @@ final class BlockRecorder {
     if (block.payloadType() != Block.TYPE_SEALED) {
       return block;
     }
-    MemberLog log = members.orElseThrow();
-    memberEntries.stream().sorted(Block.TOPOLOGICAL).forEach(log::add);
-    memberEntries.clear();
     for (TestDevice device : network.devices()) {
-      Keyring keys =
-          keyrings.computeIfAbsent(
-              device.name(), any -> new Keyring(NetworkInspector.peerKey(device)));
-      keys.read(log);
-      Optional<Block> opened = keys.open(scope, block).map(block::opened);
+      Optional<Block> opened = keysOf(device).open(scope, block).map(block::opened);
       if (opened.isPresent()) {
         return opened.orElseThrow();
       }
     }
     return block;
+  }
+
+  /** Returns true if any entry of the member log gives a device the key of a block. */
+  boolean canDecrypt(TestDevice device, ScopeId scope, Cid block) {
+    return keysOf(device).open(scope, order.get(positionOf(block))).isPresent();
+  }
+
+  private Keyring keysOf(TestDevice device) {
+    MemberLog log = members.orElseThrow();
+    memberEntries.stream().sorted(Block.TOPOLOGICAL).forEach(log::add);
+    memberEntries.clear();
+    Keyring keys =
+        keyrings.computeIfAbsent(
+            device.name(), any -> new Keyring(NetworkInspector.peerKey(device)));
+    keys.read(log);
+    return keys;
+  }
+
+  /** Returns the entries of the member log among some blocks. */
+  Set<Cid> memberEntriesAmong(Set<Cid> blocks) {
+    Set<Cid> entries = new HashSet<>(blocks);
+    entries.removeIf(cid -> originals.get(cid).payloadType() != Block.TYPE_MEMBERS);
+    return entries;
   }
 }

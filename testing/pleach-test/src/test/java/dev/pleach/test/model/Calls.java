@@ -51,6 +51,7 @@ final class Calls {
     before.replaceAll((intent, view) -> run.visibility.baseOfWrite(view));
     Set<Role> roles = run.rights.possibleRoles(peer);
     Set<Edit> earlier = run.ledger.edits(any -> true);
+    run.theft.ifPresent(theft -> theft.checks.beforeWrite(peer, intents));
     try {
       call.run();
     } catch (RuntimeException e) {

@@ -80,7 +80,12 @@ enum Cause {
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.
    */
-  ORPHANED_NODE;
+  ORPHANED_NODE,
+  /**
+   * An admin device that lacked the removal of a lost phone has executed that phone's request to
+   * remove the member's other phone, or to lower the member's role.
+   */
+  EXECUTED_REQUEST;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

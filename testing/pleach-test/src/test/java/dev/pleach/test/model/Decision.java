@@ -30,6 +30,20 @@ record Decision(
     Set<String> incomplete,
     Set<String> unsynced,
     Set<Cid> receivedByAll) {
+  Decision withEntries(List<Cid> written) {
+    return new Decision(
+        written,
+        decider,
+        subject,
+        isAboutDevice,
+        role,
+        isVoluntary,
+        received,
+        incomplete,
+        unsynced,
+        receivedByAll);
+  }
+
   Cid entry() {
     return entries.get(0);
   }

@@ -91,13 +91,17 @@ final class DeviceActions {
       run.log(peer + " takes a snapshot");
       peer.snapshot = Optional.of(peer.device.snapshot());
     } else {
-      run.log(peer + " is restored from its snapshot");
-      RemovalActions.recordDiscard(run, peer, any -> true);
-      run.model.discards.merge(peer.name(), 1, Integer::sum);
-      run.model.signedOut.removeIf(signIn -> signIn.peer().equals(peer));
-      peer.device.restore(peer.snapshot.orElseThrow());
-      run.network.pass(Duration.ofSeconds(1)); // A repeated call must not create the same block.
+      restore(run, peer);
     }
+  }
+
+  static void restore(Run run, Peer peer) {
+    run.log(peer + " is restored from its snapshot");
+    RemovalActions.recordDiscard(run, peer, any -> true);
+    run.model.discards.merge(peer.name(), 1, Integer::sum);
+    run.model.signedOut.removeIf(signIn -> signIn.peer().equals(peer));
+    peer.device.restore(peer.snapshot.orElseThrow());
+    run.network.pass(Duration.ofSeconds(1)); // A repeated call must not create the same block.
   }
 
   static void fillOrFreeDisk(Run run, SeededRandom random) {

@@ -108,7 +108,12 @@ enum Feature {
   /** Gives all devices but the first a storage limit. Devices open attachments and free space. */
   STORAGE_LIMITS,
   /** Changes the patterns of a device, also around a leave or a restore, and then evicts. */
-  SELECTIONS;
+  SELECTIONS,
+  /**
+   * Adds a member with two phones. A thief takes one phone, and goes on using the phone while the
+   * member and the admins remove the phone.
+   */
+  THEFT;
 
   /** The features with which a device may store the last copy of data that it does not want. */
   static final Set<Feature> STORAGE = EnumSet.of(STORAGE_LIMITS, SELECTIONS);
@@ -141,7 +146,8 @@ enum Feature {
           DELAYED_JOINS,
           FOLDER_JOINS,
           STORAGE_LIMITS,
-          SELECTIONS);
+          SELECTIONS,
+          THEFT);
 
   boolean isCompatibleWith(Feature other) {
     return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))

@@ -43,6 +43,7 @@ final class FinalChecks {
     if (run.has(Feature.ONLINE)) {
       checkReconnecting();
     }
+    run.theft.ifPresent(Theft::end);
     if (run.has(Feature.SUBSCRIPTIONS)) {
       SubscriptionActions.checkAndSyncAll(run, writers());
     }
@@ -79,7 +80,12 @@ final class FinalChecks {
       ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
     }
     if (run.has(Feature.RECOVERY) && !run.has(Feature.BANDWIDTH)) {
-      run.accounts.checkRecovery(fresh); // The traffic check needs the founder's device.
+      // The traffic check needs the founder's device.
+      if (run.has(Feature.THEFT)) {
+        TheftActions.stealFoundersDevice(run, fresh, run.randomFor("founder"));
+      } else {
+        run.accounts.checkRecovery(fresh);
+      }
     }
   }
 

@@ -157,7 +157,7 @@ final class HostLossActions {
   /** Returns true if writers that keep their data have everything that the host has. */
   private static boolean hasOtherCopies(Run run) {
     List<Peer> writers =
-        run.peers.stream()
+        run.honestPeers().stream()
             .filter(
                 peer ->
                     !run.rights.wasDemoted(peer.name())

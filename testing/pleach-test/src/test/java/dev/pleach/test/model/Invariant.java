@@ -32,6 +32,15 @@ enum Invariant {
   RIGHTS,
   /** A device belongs to the member of its sign-in, and joins only when its user asks. */
   IDENTITY,
+  /**
+   * After an admin's removal has reached a peer, the lost phone and the devices that the phone adds
+   * are no members, read none of that peer's later writes, and have no new write with effect.
+   */
+  REMOVAL_IS_FINAL,
+  /** The other phone of the member keeps its rights and its writes, whatever a thief does. */
+  OTHER_PHONE_STAYS,
+  /** A removal reports that it is not final exactly if a documented limit applies. */
+  FINALITY_REPORTED,
   /** A device that uses a valid invite in time joins, at any age of the database. */
   VALID_INVITE_ADMITS,
   /** An invite that had expired before its use makes no device a member. */

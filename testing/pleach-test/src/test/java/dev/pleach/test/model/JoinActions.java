@@ -22,7 +22,7 @@ final class JoinActions {
 
   /** Creates an invite that a later step may use. */
   static void inviteForLater(Run run, SeededRandom random) {
-    if (run.peers.size() + run.model.unusedInvites.size() < PEERS_MAX) {
+    if (run.countPeers() + run.model.unusedInvites.size() < PEERS_MAX) {
       run.model.unusedInvites.add(invite(run, random));
     }
   }
@@ -32,7 +32,7 @@ final class JoinActions {
    * syncs with the inviter, and then meets another device, which may not know the invite.
    */
   static void useInvite(Run run, SeededRandom random) {
-    if (run.peers.size() >= PEERS_MAX) {
+    if (run.countPeers() >= PEERS_MAX) {
       return;
     }
     if (run.model.unusedInvites.isEmpty()) {
@@ -57,7 +57,7 @@ final class JoinActions {
 
   /** Lets a new device use a new invite at once, and reach the inviter only through the folder. */
   static void joinThroughFolder(Run run, SeededRandom random) {
-    if (run.peers.size() < PEERS_MAX) {
+    if (run.countPeers() < PEERS_MAX) {
       Invitation invitation = invite(run, random);
       shareFolder(run, join(run, invitation), invitation.inviter().orElseThrow().peer());
     }

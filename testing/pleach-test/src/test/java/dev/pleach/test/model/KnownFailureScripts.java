@@ -18,6 +18,7 @@ final class KnownFailureScripts {
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
       case REPLACED_LATE_JOIN -> useExpiredInviteThroughFolder(script);
       case REVOKED_BASE -> replaceTagBesideDemotion(script);
+      case EXECUTED_REQUEST -> requestRemovalOfOtherPhone(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -58,6 +59,15 @@ final class KnownFailureScripts {
     run.network.pass(Duration.ofSeconds(1));
     run.network.disconnectAll();
     script.meet(script.writer, script.owner);
+  }
+
+  private static void requestRemovalOfOtherPhone(Script script) {
+    Run run = script.run;
+    Theft theft = Theft.addVictim(run, new Theft.Victim(Role.WRITE, Theft.Phone.ADDED));
+    theft.losePhone();
+    TheftActions.remove(run, theft, script.owner, theft.lostPhone);
+    AccountActions.removeDevice(run, theft.lostPhone, theft.otherPhone);
+    script.meet(theft.lostPhone, script.admin);
   }
 
   private static void removeMemberBesideSignOut(Script script) {

@@ -27,8 +27,8 @@ final class MemberActions {
 
   /** Lets the admin or the newest device change the role of the third member. */
   static void changeRoleAsAdmin(Run run, SeededRandom random) {
-    Peer admin =
-        run.peers.get(random.chance(0.6) && run.peers.size() > 3 ? run.peers.size() - 1 : 1);
+    List<Peer> peers = run.honestPeers();
+    Peer admin = peers.get(random.chance(0.6) && peers.size() > 3 ? peers.size() - 1 : 1);
     if (admin.initialRole.mayInvite()) {
       changeRole(run, admin, run.peers.get(2), random.pick(ROLES));
     }
@@ -59,19 +59,11 @@ final class MemberActions {
   /** Adds a second device of a member. The first sync of the device may be interrupted. */
   static void addOwnDevice(Run run, SeededRandom random) {
     Peer member = run.peers.get(random.nextInt(3));
-    if (run.peers.size() < Run.PEERS_MAX) {
+    if (run.countPeers() < Run.PEERS_MAX) {
       String name = member.name() + run.peers.size();
       run.log(member + " adds the device " + name);
       Peer added =
-          run.join(
-              name,
-              run.signIns.invite(
-                  member,
-                  run.signIns.current(member).member(),
-                  SignIn.Kind.OWN_DEVICE,
-                  () -> member.database().members().inviteOwnDevice(Optional.empty())),
-              member.initialRole,
-              "*");
+          run.join(name, AccountActions.inviteOwnDevice(run, member), member.initialRole, "*");
       NetworkActions.meetInterrupted(run, added, member, random.between(10, 60));
     }
   }

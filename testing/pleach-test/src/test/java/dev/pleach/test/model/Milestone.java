@@ -15,5 +15,17 @@ enum Milestone {
   /** A revoked purge has remained, because no device had the originals. */
   REVOKED_WITHOUT_ORIGINALS,
   /** The disks were searched for a purged value. */
-  PURGED_VALUE_SEARCHED
+  PURGED_VALUE_SEARCHED,
+  /** A removal of a lost phone had to be final. */
+  FINAL_REMOVAL,
+  /** A removal that had to be final has repeated an earlier removal. */
+  REPEATED_REMOVAL,
+  /** A removal of a lost phone could not be final. */
+  LIMITED_REMOVAL,
+  /** A device had to revoke a write of a thief. */
+  THIEF_WRITE_REVOKED,
+  /** A device had to ignore a device that a thief has added. */
+  THIEF_DEVICE_IGNORED,
+  /** A device had to ignore a thief's removal of the member's other phone. */
+  THIEF_REMOVAL_IGNORED
 }

@@ -29,6 +29,7 @@ class ModelSoakTest {
 
   private final List<Long> failed = new ArrayList<>();
   private final Map<String, Integer> known = new TreeMap<>();
+  private final Map<Milestone, Integer> milestones = new TreeMap<>();
 
   private static Optional<Long> number(String name) {
     Optional<String> text = Optional.ofNullable(System.getProperty("pleach.soak." + name));
@@ -46,6 +47,9 @@ class ModelSoakTest {
     for (Feature required : Feature.fromProperty("pleach.model.with").orElse(Set.of())) {
       features.removeIf(one -> !one.isCompatibleWith(required));
       features.add(required);
+    }
+    if (Feature.fromProperty("pleach.model.with").orElse(Set.of()).contains(Feature.THEFT)) {
+      features.addAll(Scenario.theftFeaturesOf(seed));
     }
     if (Boolean.getBoolean("pleach.model.accounts")) {
       features.remove(Feature.SEQUENTIAL);
@@ -72,11 +76,14 @@ class ModelSoakTest {
       }
     }
     System.out.println("Scenarios with known failures: " + known);
+    System.out.println("Scenarios with milestones: " + milestones);
     assertThat(failed).as("the seeds with unknown failures").isEmpty();
   }
 
   private void run(Scenario scenario) {
-    Map<Violation, String> messages = Run.execute(scenario).violations();
+    Outcome outcome = Run.execute(scenario);
+    outcome.milestones().forEach(one -> milestones.merge(one, 1, Integer::sum));
+    Map<Violation, String> messages = outcome.violations();
     Set<Violation> violations = messages.keySet();
     violations.stream()
         .filter(KnownFailure::isKnown)

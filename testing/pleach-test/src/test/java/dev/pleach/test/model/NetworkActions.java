@@ -54,7 +54,7 @@ final class NetworkActions {
     int millis = random.between(30, 200);
     boolean settles = random.chance(0.4);
     run.log("all devices connect" + (settles ? "" : " for " + millis + " ms"));
-    run.network.heal();
+    run.connectAll();
     if (settles) {
       run.network.settle();
       run.checkSettled();

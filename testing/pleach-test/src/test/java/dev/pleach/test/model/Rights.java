@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import dev.pleach.test.TestDevice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -36,16 +37,97 @@ final class Rights {
     record(decider, member, EntryKind.ROLE, role.orElse(Role.RELAY), isOwn, call);
   }
 
-  /** Makes a call that signs a device out or removes a device, and records the decision. */
-  void removeDevice(Peer decider, Peer device, Runnable call) {
-    boolean isVoluntary =
-        decider.equals(device) || possibleRoles(decider).stream().noneMatch(Role::mayInvite);
-    record(decider, device.name(), EntryKind.REMOVAL, Role.RELAY, isVoluntary, call);
+  /**
+   * Makes a call that signs a device out or removes a device, and records the decision. The
+   * returned decision has no entries if the call has written none.
+   */
+  Decision removeDevice(Peer decider, Peer device, Runnable call) {
+    boolean isVoluntary = isVoluntary(decider, device);
+    return record(decider, device.name(), EntryKind.REMOVAL, Role.RELAY, isVoluntary, call);
   }
 
-  private void record(
+  /**
+   * Makes a call that syncs and then removes a device. The decision has received the writes that
+   * arrive during the sync, but is concurrent with the member entries that arrive, except for those
+   * that another honest remover of the device had received.
+   */
+  Decision removeDeviceAfterSync(Peer decider, Peer device, Runnable call) {
+    boolean isVoluntary = isVoluntary(decider, device);
+    Set<Cid> known = run.ledger.blocksOn(decider.device);
+    int earlier = run.recorder.size();
+    Decision decision;
+    try {
+      call.run();
+    } finally {
+      Set<Cid> received = new HashSet<>(run.ledger.blocksOn(decider.device));
+      received.removeAll(run.recorder.memberEntriesAmong(received));
+      received.addAll(known);
+      received.addAll(seenByRemovers(decider, device, known));
+      decision =
+          add(
+              describe(decider, device.name(), true, Role.RELAY, isVoluntary, received)
+                  .withEntries(entriesOfRemoval(earlier, decider, device.device)));
+    }
+    return decision;
+  }
+
+  /** Returns the entries before the honest removals of a device that a sync has brought. */
+  private Set<Cid> seenByRemovers(Peer decider, Peer device, Set<Cid> known) {
+    Set<Cid> stored = run.ledger.blocksOn(decider.device);
+    return about(device.name())
+        .filter(one -> one.isAboutDevice() && run.honestPeers().contains(one.decider()))
+        .filter(one -> stored.contains(one.entry()) && !known.contains(one.entry()))
+        .flatMap(one -> run.recorder.memberEntriesAmong(one.received()).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private boolean isVoluntary(Peer decider, Peer device) {
+    return decider.equals(device) || possibleRoles(decider).stream().noneMatch(Role::mayInvite);
+  }
+
+  private Decision record(
       Peer decider, String subject, EntryKind kind, Role role, boolean isVoluntary, Runnable call) {
     Set<Cid> received = run.ledger.blocksOn(decider.device);
+    Decision decision =
+        describe(decider, subject, kind == EntryKind.REMOVAL, role, isVoluntary, received);
+    int earlier = run.recorder.size();
+    try {
+      call.run();
+    } finally {
+      List<Cid> entries =
+          decision.isAboutDevice()
+              ? entriesOfRemoval(earlier, decider, run.network.device(subject))
+              : kind.writtenSince(run, earlier, decider);
+      decision = add(decision.withEntries(entries));
+    }
+    return decision;
+  }
+
+  /**
+   * Returns the entries of a call that removes a device, with the removal first. The call may also
+   * remove other devices, and revokes the device's invites before the device.
+   */
+  private List<Cid> entriesOfRemoval(int earlier, Peer decider, TestDevice device) {
+    List<Cid> entries = new ArrayList<>();
+    for (Cid entry : EntryKind.REMOVAL.writtenSince(run, earlier, decider)) {
+      Block block = run.recorder.blocksSince(run.recorder.positionOf(entry)).get(0);
+      if (EntryKind.removes(block, device)) {
+        entries.add(0, entry);
+      } else if (!EntryKind.DEVICE_REMOVAL.matches(block)) {
+        entries.add(entry);
+      }
+    }
+    return entries;
+  }
+
+  /** Returns a decision without entries, with the current state of the disks. */
+  private Decision describe(
+      Peer decider,
+      String subject,
+      boolean isAboutDevice,
+      Role role,
+      boolean isVoluntary,
+      Set<Cid> received) {
     Set<String> unsynced =
         DocumentLocation.COLLECTIONS.stream()
             .filter(name -> !run.claims.hasInitialEdits(decider.device, name))
@@ -55,28 +137,24 @@ final class Rights {
     run.peers.stream()
         .filter(peer -> !peer.equals(decider))
         .forEach(peer -> receivedByAll.retainAll(run.ledger.blocksOn(peer.device)));
-    int earlier = run.recorder.size();
-    try {
-      call.run();
-    } finally {
-      List<Cid> entries = kind.writtenSince(run, earlier, decider);
-      if (!entries.isEmpty()) {
-        decisions.add(
-            new Decision(
-                entries,
-                decider,
-                subject,
-                kind == EntryKind.REMOVAL,
-                role,
-                isVoluntary,
-                received,
-                DocumentLocation.COLLECTIONS.stream()
-                    .filter(decider::mayLack)
-                    .collect(Collectors.toSet()),
-                unsynced,
-                receivedByAll));
-      }
+    return new Decision(
+        List.of(),
+        decider,
+        subject,
+        isAboutDevice,
+        role,
+        isVoluntary,
+        received,
+        DocumentLocation.COLLECTIONS.stream().filter(decider::mayLack).collect(Collectors.toSet()),
+        unsynced,
+        receivedByAll);
+  }
+
+  private Decision add(Decision decision) {
+    if (!decision.entries().isEmpty()) {
+      decisions.add(decision);
     }
+    return decision;
   }
 
   void accept(Peer decider, String member) {
@@ -152,7 +230,7 @@ final class Rights {
   }
 
   /** An acceptance also awaits the other parts of a transaction. */
-  private boolean isAccepted(Edit edit) {
+  boolean isAccepted(Edit edit) {
     return acceptances.stream()
         .anyMatch(
             one -> covers(one, edit) || edit.call.stream().anyMatch(part -> covers(one, part)));
@@ -216,6 +294,11 @@ final class Rights {
     return decisions.stream().anyMatch(decision -> !decision.isVoluntary());
   }
 
+  /** Returns false for an entry that a device has written by itself, without a decision. */
+  boolean isEntryOfCall(Cid entry) {
+    return decisions.stream().anyMatch(decision -> decision.entries().contains(entry));
+  }
+
   boolean hasDecisions() {
     return !decisions.isEmpty();
   }
@@ -238,7 +321,8 @@ final class Rights {
     return run.signIns.ofDevice(device).stream().flatMap(this::about);
   }
 
-  private Stream<Decision> about(SignIn signIn) {
+  /** Returns the decisions about the member or the device of a sign-in. */
+  Stream<Decision> about(SignIn signIn) {
     return decisions.stream().filter(decision -> concerns(decision, signIn));
   }
 
@@ -260,13 +344,19 @@ final class Rights {
    * may void the invite.
    */
   boolean mayLoseInvite(SignIn signIn) {
+    return mayLoseInvite(signIn, any -> true);
+  }
+
+  /** Considers only the matching decisions about the inviters. */
+  boolean mayLoseInvite(SignIn signIn, Predicate<Decision> counts) {
     return signIn
         .inviter()
         .filter(
             inviter ->
-                mayLoseInvite(inviter)
+                mayLoseInvite(inviter, counts)
                     || mayLosePromotion(inviter)
                     || about(inviter)
+                        .filter(counts)
                         .filter(decision -> !run.signIns.isAmong(signIn, decision.received()))
                         .anyMatch(
                             decision ->
@@ -277,7 +367,7 @@ final class Rights {
   }
 
   /** Returns true if the admin who has promoted a member has concurrently lost its own role. */
-  private boolean mayLosePromotion(SignIn signIn) {
+  boolean mayLosePromotion(SignIn signIn) {
     return about(signIn)
         .filter(grant -> grant.role().mayInvite())
         .anyMatch(
@@ -304,7 +394,7 @@ final class Rights {
   }
 
   /** Returns true if the inviter has given up its rights without knowing of the join. */
-  private boolean mayHaveCancelledInvite(SignIn signIn) {
+  boolean mayHaveCancelledInvite(SignIn signIn) {
     return signIn.inviter().stream()
         .flatMap(this::about)
         .anyMatch(
@@ -330,6 +420,11 @@ final class Rights {
     return run.model.signedOut.contains(run.signIns.current(peer))
         || about(run.signIns.current(peer))
             .anyMatch(decision -> decision.isSignOut() && known.contains(decision.entry()));
+  }
+
+  /** Returns true if the disk of a device has a removal or a sign-out of the device. */
+  boolean knowsRemoval(Peer peer) {
+    return removalsOf(peer).stream().anyMatch(run.ledger.blocksOn(peer.device)::contains);
   }
 
   /** Returns the entries that have removed a device. */
@@ -445,6 +540,13 @@ final class Rights {
     }
   }
 
+  /** Returns true if some admin's removal of the author's device has listed an edit. */
+  boolean isListedByRemoval(Edit edit) {
+    return about(run.signIns.of(edit.cid))
+        .filter(one -> one.isAboutDevice() && !one.isVoluntary())
+        .anyMatch(one -> mayKeep(one, edit) && !keepsRevoked(one, edit));
+  }
+
   /** The removal of a device does not list what an earlier decision has revoked. */
   private boolean keepsRevoked(Decision removal, Edit edit) {
     return removal.isAboutDevice()
@@ -482,7 +584,7 @@ final class Rights {
    * Returns true if a decision has received an edit, or may keep a transaction that needs the edit.
    * A kept transaction needs all its parts, and the earlier edits of their author.
    */
-  private boolean mayKeep(Decision decision, Edit edit) {
+  boolean mayKeep(Decision decision, Edit edit) {
     Set<Edit> own = run.ledger.edits(one -> one.author.equals(edit.author));
     Set<Edit> kept =
         Ledger.select(

@@ -66,6 +66,12 @@ final class Run {
   /** The device that has made the most recent write. */
   Peer lastWriter;
 
+  /** The theft whose rules the checks apply. The final checks end the theft. */
+  Optional<Theft> theft = Optional.empty();
+
+  /** The device that all steps use instead of a random device, while a thief acts. */
+  private Optional<Peer> onlyPeer = Optional.empty();
+
   private final Scenario scenario;
   private final SeededRandom cacheRandom;
   private final Map<Violation, String> violations = new LinkedHashMap<>();
@@ -197,6 +203,10 @@ final class Run {
     return scenario.features().contains(feature);
   }
 
+  boolean mayPerform(Action action) {
+    return action.weight(scenario.features()) > 0;
+  }
+
   boolean isPrivate() {
     return Stream.of(
                 Feature.MEMBERS,
@@ -212,7 +222,7 @@ final class Run {
   }
 
   boolean hasAccounts() {
-    return Feature.ACCOUNTS.stream().anyMatch(this::has);
+    return Feature.ACCOUNTS.stream().anyMatch(this::has) || has(Feature.THEFT);
   }
 
   boolean checksJoins() {
@@ -234,10 +244,16 @@ final class Run {
   /** Restores the connections that the scenario has between its steps. */
   void resetLinks() {
     if (staysConnected()) {
-      network.heal();
+      connectAll();
     } else {
       network.disconnectAll();
     }
+  }
+
+  /** Connects all devices except those of a thief. */
+  void connectAll() {
+    network.heal();
+    theft.ifPresent(one -> one.thiefDevices().forEach(peer -> network.partition(peer.device)));
   }
 
   boolean mayFailToStore() {
@@ -283,11 +299,43 @@ final class Run {
     return network.device(model.hostName);
   }
 
-  /** Chooses a random device. The choice among the first three does not depend on later devices. */
+  /** Returns a random generator that depends only on the seed of the scenario and on a name. */
+  SeededRandom randomFor(String name) {
+    return SeededRandom.of(scenario.seed()).split(name);
+  }
+
+  /** Returns the devices that no thief has. */
+  List<Peer> honestPeers() {
+    return peers.stream()
+        .filter(peer -> theft.filter(one -> one.hasTaken(peer)).isEmpty())
+        .toList();
+  }
+
+  /** Counts the devices to which {@link #PEERS_MAX} applies. A theft has its own limits. */
+  int countPeers() {
+    return peers.size() - theft.map(Theft::countExtraDevices).orElse(0);
+  }
+
+  /** Runs a call during which {@link #drawPeer} chooses only one device. */
+  void runAs(Peer peer, Call call) throws IOException {
+    onlyPeer = Optional.of(peer);
+    try {
+      call.run();
+    } finally {
+      onlyPeer = Optional.empty();
+    }
+  }
+
+  /**
+   * Chooses a random device that no thief has. The choice among the first three does not depend on
+   * later devices.
+   */
   Peer drawPeer(SeededRandom random) {
     int first = random.nextInt(3);
     int later = random.nextInt(12);
-    return peers.get(later >= 3 && later < 3 * (peers.size() - 2) ? 2 + later / 3 : first);
+    List<Peer> honest = honestPeers();
+    return onlyPeer.orElse(
+        honest.get(later >= 3 && later < 3 * (honest.size() - 2) ? 2 + later / 3 : first));
   }
 
   void log(String step) {
@@ -368,6 +416,7 @@ final class Run {
     conservation.check();
     accounts.checkJoins();
     attempt(joins::checkExpiredInvites);
+    theft.ifPresent(one -> attempt(one.checks::check));
     for (Peer peer : peers) {
       attempt(() -> observe(peer));
     }

@@ -30,9 +30,13 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw {@link Feature#STORAGE}. */
   static final int FIRST_SEED_WITH_STORAGE = 18_000;
 
+  /** Lower seeds never draw {@link Feature#THEFT}. */
+  static final int FIRST_SEED_WITH_THEFT = 21_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
   private static final double JOINS_SHARE = 0.2;
   private static final double STORAGE_SHARE = 0.2;
+  private static final double THEFT_SHARE = 0.12;
 
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
@@ -70,6 +74,7 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
                 one ->
                     one != Feature.STORED_RULES
                         && one != Feature.HOST_LOSS
+                        && one != Feature.THEFT
                         && !Feature.ACCOUNTS.contains(one)
                         && !Feature.JOINS.contains(one)
                         && !Feature.STORAGE.contains(one))
@@ -108,6 +113,21 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
       features.add(Feature.ATTACHMENTS);
       Feature.STORAGE.stream().filter(any -> random.chance(0.7)).forEach(features::add);
     }
+    if (seed >= FIRST_SEED_WITH_THEFT
+        && !features.contains(Feature.SEQUENTIAL)
+        && random.chance(THEFT_SHARE)) {
+      features.addAll(theftFeaturesOf(seed));
+    }
+    return features;
+  }
+
+  /** Selects {@link Feature#THEFT}, and often a private host and a recovery link. */
+  static Set<Feature> theftFeaturesOf(long seed) {
+    SeededRandom random = SeededRandom.of(seed).split("theft features");
+    Set<Feature> features = EnumSet.of(Feature.THEFT);
+    Stream.of(Feature.PRIVATE_HOST, Feature.RECOVERY)
+        .filter(any -> random.chance(0.5))
+        .forEach(features::add);
     return features;
   }
 

@@ -57,6 +57,9 @@ final class Setup {
       database.hostAt(startHosting(run.host(), quota), Run.OWNER);
     }
     run.network.settle();
+    if (run.has(Feature.THEFT)) {
+      Theft.addVictim(run, Theft.Victim.draw(run.randomFor("victim")));
+    }
     run.resetLinks();
     run.ledger.initial.addAll(run.ledger.edits());
     run.model.revertible.clear();
@@ -71,10 +74,15 @@ final class Setup {
   }
 
   private static Database create(Run run, Pleach pleach) {
+    boolean hasKeyPerCollection = run.has(Feature.THEFT) && run.randomFor("keys").chance(0.3);
     if (run.has(Feature.RECOVERY)) {
-      RecoverableDatabase created = pleach.createRecoverableDatabase(Run.OWNER);
+      RecoverableDatabase created =
+          pleach.createRecoverableDatabase(Run.OWNER, hasKeyPerCollection);
       run.model.recoveryLink = Optional.of(created.recoveryInvite());
       return created.database();
+    }
+    if (hasKeyPerCollection) {
+      return pleach.createPrivateDatabaseWithKeyPerCollection(Run.OWNER);
     }
     return run.isPrivate() ? pleach.createPrivateDatabase(Run.OWNER) : pleach.createDatabase();
   }

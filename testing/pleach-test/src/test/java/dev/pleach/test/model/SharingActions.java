@@ -126,7 +126,7 @@ final class SharingActions {
   }
 
   static void joinLate(Run run, SeededRandom random) {
-    if (run.peers.size() < Run.PEERS_MAX) {
+    if (run.countPeers() < Run.PEERS_MAX) {
       String name = "joiner" + run.peers.size();
       run.log(name + " joins");
       Peer joiner = run.join(name, run.has(Feature.ADMINS) ? Role.ADMIN : Role.WRITE, "*");
@@ -142,7 +142,7 @@ final class SharingActions {
    */
   static void copyStore(Run run, SeededRandom random) {
     Peer original = run.drawPeer(random);
-    if (run.peers.size() < Run.PEERS_MAX && !run.isPrivate()) {
+    if (run.countPeers() < Run.PEERS_MAX && !run.isPrivate()) {
       String name = "copy" + run.peers.size();
       run.log(name + " starts with a copy of the store of " + original);
       Database database = original.database();

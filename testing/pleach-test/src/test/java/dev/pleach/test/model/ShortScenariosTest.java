@@ -35,7 +35,8 @@ class ShortScenariosTest {
         draw(2, "ADDED_DEVICES+SIGN_OUTS+DEVICE_REMOVALS+LEAVING+RECOVERY+PRIVATE_HOST"),
         draw(3, "PRIVATE_HOST+HOST_LOSS+ATTACHMENTS"),
         draw(3, "LONG_PAUSES+DELAYED_JOINS+FOLDER_JOINS"),
-        draw(1, "ATTACHMENTS+STORAGE_LIMITS+SELECTIONS"));
+        draw(1, "ATTACHMENTS+STORAGE_LIMITS+SELECTIONS"),
+        draw(2, "THEFT+PRIVATE_HOST"));
   }
 
   private static Scenario draw(long seed, String features) {

@@ -30,7 +30,7 @@ final class StorageActions {
   /** Downloads the attachments that a device shows, while all devices are connected. */
   static void openAttachments(Run run, Peer peer) {
     run.log("all devices connect, and " + peer + " opens its attachments");
-    run.network.heal();
+    run.connectAll();
     try {
       run.network.settle();
       run.startCrashedDevices();
@@ -59,7 +59,7 @@ final class StorageActions {
   /** Evicts a collection beside all other devices, compacts, and creates the collection again. */
   static void freeSpace(Run run, Peer peer, String name, UnsentChanges unsent) {
     run.log("all devices connect");
-    run.network.heal();
+    run.connectAll();
     try {
       run.network.settle();
       run.conservation.check();

@@ -59,7 +59,7 @@ final class SubscriptionActions {
     boolean isOnline = random.chance(0.3);
     if (isOnline) {
       run.log("all devices connect");
-      run.network.heal();
+      run.connectAll();
       run.network.pass(Duration.ofMillis(random.between(20, 300)));
     }
     try {

@@ -25,7 +25,7 @@ final class WaitActions {
     run.network.pass(Duration.ofSeconds(3)); // The devices notice the end of earlier connections.
     Set<Edit> before = run.ledger.editsOn(peer.device);
     before.addAll(run.ledger.editsOn(other.device));
-    run.network.heal();
+    run.connectAll();
     run.network.partition(peer.device, other.device);
     run.startCrashedDevices();
     try {
