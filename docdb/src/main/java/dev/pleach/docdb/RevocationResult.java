@@ -13,9 +13,10 @@ import java.util.List;
  *     hands of a thief. The value is false for a sign-out, for leaving and for stepping down, and
  *     true for a call that ends no right.
  * @param warnings messages for the user, each with its remedy. They explain an incomplete sync, a
- *     removal or demotion that is not final, and {@linkplain Members#unprotectedCollections
- *     unprotected collections}. A skipped sync causes no warning, and neither does the missing
- *     finality of a change that this device makes about itself or its own member's role.
+ *     removal or demotion that is not final, each further device that has lost or regained its
+ *     access, and {@linkplain Members#unprotectedCollections unprotected collections}. A skipped
+ *     sync causes no warning, and neither does the missing finality of a change that this device
+ *     makes about itself or its own member's role.
  */
 public record RevocationResult(boolean wasSynced, boolean isFinal, List<String> warnings) {
   /** Creates a result with an immutable copy of the list. */

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -93,7 +94,11 @@ final class Revoker {
     }
     // Only an admin's removal revokes writes.
     boolean needsSync = isAdmin(state) && !mayWaitToJoin(state, key);
-    return take(needsSync, "the removal of the device " + device, removal);
+    return take(
+        needsSync,
+        "the removal of the device " + device,
+        removal,
+        (before, after) -> RevocationWarnings.aboutDevices(key, state, before, after));
   }
 
   /**
@@ -144,7 +149,11 @@ final class Revoker {
     // A member without a device has no write, and a sync could admit the holder of its invite.
     boolean needsSync = endsRight && isAdmin(state) && !accounts.devicesOf(account).isEmpty();
     String subject = role.isEmpty() ? "the removal" : "the demotion";
-    return take(needsSync, subject + " of the member " + Members.id(account), decision);
+    return take(
+        needsSync,
+        subject + " of the member " + Members.id(account),
+        decision,
+        (before, after) -> RevocationWarnings.aboutOtherMembers(account, self, before, after));
   }
 
   private static boolean losesRight(Member member, Optional<Role> role, Set<ScopeId> scopes) {
@@ -177,53 +186,31 @@ final class Revoker {
     return new RevocationResult(true, false, List.of());
   }
 
-  /** Prepares a change that takes a right from other devices. */
+  /**
+   * Prepares a change that takes a right from other devices.
+   *
+   * @param sideEffects describes the further effects, given the states before and after the write
+   */
   private Revocation take(
-      boolean needsSync, String subject, Supplier<Optional<FinalityLimit>> change) {
+      boolean needsSync,
+      String subject,
+      Supplier<Optional<FinalityLimit>> change,
+      BiFunction<MemberState, MemberState, List<String>> sideEffects) {
     return new Revocation(
-        needsSync ? Need.RECEIVE : Need.NOTHING, () -> write(needsSync, subject, change));
-  }
-
-  private RevocationResult write(
-      boolean needsSync, String subject, Supplier<Optional<FinalityLimit>> change) {
-    List<String> warnings = new ArrayList<>();
-    Optional<FinalityLimit> limit = change.get();
-    limit.ifPresent(one -> warnings.add(subject + " is not final, because " + explain(one)));
-    int unprotected = needsSync ? unprotectedCollections().size() : 0;
-    if (unprotected > 0) {
-      warnings.add(
-          "the decision does not limit writes to "
-              + unprotected
-              + " collections that this device lacks; an admin device that has them will set the"
-              + " limit. If only the removed devices have a collection, grant the role again and"
-              + " sync that collection first");
-    }
-    return new RevocationResult(true, limit.isEmpty(), warnings);
-  }
-
-  private String explain(FinalityLimit limit) {
-    boolean isRecoverable = state().hasRecoveryKey();
-    String recovery = "join with the recovery link on an owner's device, and repeat the call there";
-    return switch (limit) {
-      case NOT_AN_ADMIN ->
-          "this device is no admin; if the device was stolen, ask an admin to remove the device too";
-      case SENIOR_TARGET ->
-          "the affected device is or was senior to this device, and can undo the change; if you"
-              + " distrust its holder, repeat the call on a more senior device, or "
-              + (isRecoverable ? recovery : "move the documents to a new database");
-      case LATER_CALLER ->
-          "this device became an admin device only after the first removal; repeat the call on a"
-              + " device that was an admin device before"
-              + (isRecoverable ? ", or " + recovery : "")
-              + "; otherwise revoke the member, and grant its role again";
-      case RESTORED_BACKUP ->
-          "the device has made or used a backup that was restored, and that backup can still add"
-              + " devices; if the device was stolen, let an admin of another member revoke the"
-              + " member and grant its role again";
-      case VOIDED ->
-          "a decision that arrived during the sync has taken the right of this device; let another"
-              + " admin repeat the call";
-    };
+        needsSync ? Need.RECEIVE : Need.NOTHING,
+        () -> {
+          MemberState before = state();
+          Optional<FinalityLimit> limit = change.get();
+          MemberState after = state();
+          List<String> warnings = new ArrayList<>();
+          limit.ifPresent(one -> warnings.add(RevocationWarnings.notFinal(subject, one, after)));
+          warnings.addAll(sideEffects.apply(before, after));
+          int unprotected = needsSync ? unprotectedCollections().size() : 0;
+          if (unprotected > 0) {
+            warnings.add(RevocationWarnings.unprotected(unprotected));
+          }
+          return new RevocationResult(true, limit.isEmpty(), warnings);
+        });
   }
 
   /** Returns the names of the collections that are not completely on this device. */

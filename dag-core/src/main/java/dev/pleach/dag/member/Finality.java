@@ -1,12 +1,12 @@
 package dev.pleach.dag.member;
 
-import java.util.Comparator;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -45,9 +45,11 @@ public final class LogBranches {
    * Returns the place at which this device removes a device as an admin. Returns empty if this
    * device is no admin there, or if another removal would add nothing.
    *
-   * @param known the heads at the start of the call; the removal is concurrent with later entries
+   * @param atStart the heads at the start of the call. The removal is concurrent with later
+   *     entries, except those that another device knew when that device removed the same device.
    */
-  public Optional<Removal> forRemoval(PublicKey device, List<Cid> known) {
+  public Optional<Removal> forRemoval(PublicKey device, List<Cid> atStart) {
+    List<Cid> known = withLaterRemovals(device, atStart);
     Set<EntryNode> earlier = log.withAncestors(known);
     Set<EntryNode> removals = new HashSet<>();
     List<Cid> links = known;
@@ -60,15 +62,49 @@ public final class LogBranches {
     MemberState seen = log.at(known);
     Optional<Authorization> own = Authorization.find(state, self, Role.ADMIN);
     if (own.isEmpty()
-        || seen.role(self).filter(Role::mayInvite).isEmpty()
+        || log.at(atStart).role(self).filter(Role::mayInvite).isEmpty()
         || !mayWrite(state, new Entry.RemoveDevice(device, RevocationCutoff.NONE))
-        || isRevoked(own.get(), log.withAncestors(known), earlier)
+        || isRevoked(own.get(), log.withAncestors(atStart), earlier)
         || !(removals.stream().allMatch(one -> isWeakerThan(own.get(), one))
             || hasUnrevokedInvite(state, seen, device))) {
       return Optional.empty();
     }
     return Optional.of(
         new Removal(links, withAddedDevices(device, state, seen, removals, earlier)));
+  }
+
+  /**
+   * Adds the removals by other devices to some heads. A replacement that has removed the device
+   * then stays, although the admin had missed its join.
+   */
+  private List<Cid> withLaterRemovals(PublicKey device, List<Cid> atStart) {
+    Set<EntryNode> known = log.withAncestors(atStart);
+    List<Cid> all = new ArrayList<>(atStart);
+    for (EntryNode node : log.entriesFrom(0)) {
+      if (!known.contains(node)
+          && removes(node, device)
+          && !node.authorization().orElseThrow().isSelfRevocation(node.entry())) {
+        all.add(node.cid());
+      }
+    }
+    Set<EntryNode> extended = log.withAncestors(all);
+    MemberState start = log.at(atStart);
+    // A thief's device could otherwise pass on its changes together with such a removal.
+    boolean hasOtherChange =
+        extended.stream()
+            .filter(node -> !known.contains(node) && !removes(node, device))
+            .filter(
+                node ->
+                    node.entry() instanceof Entry.RemoveDevice
+                        || node.entry() instanceof Entry.AssignRole
+                        || node.entry() instanceof Entry.Invite)
+            .map(node -> node.authorization().orElseThrow().device())
+            .anyMatch(author -> author.equals(device) || start.role(author).isEmpty());
+    return all.size() == atStart.size() || hasOtherChange ? atStart : headsOf(extended);
+  }
+
+  private static boolean removes(EntryNode node, PublicKey device) {
+    return node.entry() instanceof Entry.RemoveDevice removal && removal.device().equals(device);
   }
 
   /** Returns the entries because of which a device is not active. */
@@ -90,7 +126,7 @@ public final class LogBranches {
     return new EntryValidator(log.database(), state, author).validate(entry).isEmpty();
   }
 
-  /** Returns true if this device has lost an authorization since, and has got its role anew. */
+  /** Returns true if this device has lost an authorization since, and has got its role again. */
   private static boolean isRevoked(Authorization own, Set<EntryNode> all, Set<EntryNode> earlier) {
     return all.stream()
         .filter(node -> !earlier.contains(node) && own.isRevokedBy(node.entry()))
@@ -157,33 +193,46 @@ public final class LogBranches {
   }
 
   /**
-   * Returns true if an admin's decision about another account must be concurrent with the entries
-   * that have arrived since the start of the call. At the heads, the decision could be invalid,
-   * could replace a stricter decision, or would keep a new member whom the account has invited.
+   * Returns the links of an admin's role assignment for another account, or empty for the heads.
+   * After the entries that have arrived since the start of the call, the assignment could be
+   * invalid, could replace a stricter assignment, or could keep a guest whose invite it cancels.
    */
-  public boolean isOvertaken(Cid account, Optional<Role> role, List<Cid> known) {
-    MemberState before = log.at(known);
+  public Optional<List<Cid>> forAssignment(Cid account, Optional<Role> role, List<Cid> atStart) {
+    MemberState before = log.at(atStart);
     MemberState now = log.now();
     Accounts accounts = new Accounts(before);
     Optional<Authorization> own = Authorization.find(before, self, Role.ADMIN);
     if (own.isEmpty() || accounts.idOf(own.get().member()).equals(account)) {
-      return false;
+      return Optional.empty();
     }
     List<Cid> affected = accounts.membersOf(account).stream().map(Member::id).toList();
-    return !own.equals(Authorization.find(now, self, Role.ADMIN))
-        || affected.stream().anyMatch(id -> !assignments(before, id).equals(assignments(now, id)))
-        || (role.filter(Role::mayInvite).isEmpty()
-            && now.members().stream()
-                .filter(one -> one.invitedBy().filter(affected::contains).isPresent())
-                .anyMatch(one -> hasDevice(now, one.id()) && !hasDevice(before, one.id())));
+    if (!own.equals(Authorization.find(now, self, Role.ADMIN))
+        || affected.stream()
+            .anyMatch(id -> !assignments(before, id).equals(assignments(now, id)))) {
+      return Optional.of(atStart);
+    }
+    Set<EntryNode> guests = new HashSet<>(log.entriesFrom(0));
+    guests.removeAll(log.withAncestors(atStart));
+    guests.removeIf(
+        node -> role.filter(Role::mayInvite).isPresent() || !isWaitingGuest(node, affected, now));
+    return guests.isEmpty() ? Optional.empty() : Optional.of(headsWithout(guests));
+  }
+
+  /** Returns true for the join of some members' guest that no device but this one has admitted. */
+  private boolean isWaitingGuest(EntryNode node, List<Cid> inviters, MemberState state) {
+    return node.entry() instanceof Entry.Join join
+        && state
+            .member(join.invite())
+            .flatMap(Member::invitedBy)
+            .filter(inviters::contains)
+            .isPresent()
+        && log.withDescendants(Set.of(node)).stream()
+            .map(one -> state.authors().get(one.author()))
+            .allMatch(one -> self.equals(one) || join.certificate().device().equals(one));
   }
 
   private static List<RoleAssignment> assignments(MemberState state, Cid member) {
     return Objects.requireNonNull(state.memberRecords().get(member)).assignments();
-  }
-
-  private static boolean hasDevice(MemberState state, Cid member) {
-    return state.member(member).filter(one -> !one.devices().isEmpty()).isPresent();
   }
 
   /**
@@ -222,9 +271,7 @@ public final class LogBranches {
                 .filter(one -> RecoveryPrecedence.removes(one.entry(), self, protectedMember))
                 .map(EntryNode::cid)
                 .toList()));
-    Set<EntryNode> earlier = new HashSet<>(log.entriesFrom(0));
-    earlier.removeAll(log.withDescendants(removals));
-    List<Cid> links = headsOf(earlier);
+    List<Cid> links = headsWithout(removals);
     MemberState state = log.at(links);
     DeviceRecord former = state.devices().get(self);
     boolean isUseful =
@@ -234,6 +281,12 @@ public final class LogBranches {
             && (own == null || member.isPresent())
             && recovery.memberFor(state, self).equals(member);
     return isUseful ? Optional.of(links) : Optional.empty();
+  }
+
+  private List<Cid> headsWithout(Set<EntryNode> entries) {
+    Set<EntryNode> earlier = new HashSet<>(log.entriesFrom(0));
+    earlier.removeAll(log.withDescendants(entries));
+    return headsOf(earlier);
   }
 
   /** Returns the highest heads of a set that contains all ancestors of its entries. */

@@ -143,13 +143,10 @@ class AccountsTest extends MemberFixture {
     insert(lost, "kept");
     add("carol", Role.READ);
     network.partition(lost);
-    Pleach pleach = owner.pleach();
     Members members = members(owner);
 
-    if (!pleach.sync(Duration.ofMinutes(1)).isComplete()) {
-      throw new IllegalStateException("Connect first, or the removal can hide saved work.");
-    }
-    members.removeDevice(lostDevice);
+    RevocationResult result = members.removeDevice(lostDevice, Members.SYNC_TIMEOUT);
+    result.warnings().forEach(this::showToUser);
     Invite invite = members.inviteDevice("bob", Optional.of(Duration.ofDays(1)));
 
     insert(lost, "revoked");
@@ -248,6 +245,33 @@ class AccountsTest extends MemberFixture {
     assertThat(self(bob).role()).contains(Role.ADMIN);
     assertThat(self(namedAsId).role()).contains(Role.READ);
     assertThatThrownBy(() -> members(owner).grant(namedAsPrefix.name(), Role.ADMIN, List.of()))
+        .hasMessageContaining("2 members match");
+  }
+
+  @Test
+  void revoke_employeeHasReturnedUnderTheSameName_removesTheCurrentMember() {
+    add("bob", Role.ADMIN);
+    members(owner).revoke("bob");
+    TestDevice returned = join(network.device("returned"), invite("Bob", Role.READ));
+
+    members(owner).grant("bob", Role.WRITE, List.of());
+    TestDevice phone =
+        join(network.device("phone"), members(owner).inviteDevice("bob", Optional.empty()));
+    assertThat(self(phone).id()).isEqualTo(self(returned).id());
+    assertThat(self(phone).role()).contains(Role.WRITE);
+    members(owner).revoke("bob");
+
+    assertThat(activeDevices(owner)).hasSize(1);
+    assertThatThrownBy(() -> members(owner).grant("bob", Role.READ, List.of()))
+        .hasMessageContaining("2 members match");
+  }
+
+  @Test
+  void inviteDevice_namesakeHasOnlySignedOut_refusesTheName() {
+    members(add("bob", Role.READ)).signOut();
+    join(network.device("admin"), invite("bob", Role.ADMIN));
+
+    assertThatThrownBy(() -> members(owner).inviteDevice("bob", Optional.empty()))
         .hasMessageContaining("2 members match");
   }
 

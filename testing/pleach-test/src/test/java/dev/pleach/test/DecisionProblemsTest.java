@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.ReceivedBlocks;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -15,7 +16,9 @@ import dev.pleach.replica.Problem.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -296,6 +299,69 @@ class DecisionProblemsTest {
     assertThat(members(third).self()).isEmpty();
     assertThat(till(ann).findById("of third")).isEmpty();
     assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, third.peerId().toString(), "inviteDevice");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removalOfAnEarlierRelease_itsInviteeHasSignedOut_revokesAndReportsTheWritesOfTheInvitee(
+      boolean hasNewUser) {
+    Invite next = team.invite("next", Role.WRITE);
+    TestDevice phone = team.join("phone");
+    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
+    team.connect();
+    TestDevice unknown = joinAndWrite("unknown", invite);
+    members(unknown).signOut();
+    syncWithoutOwner();
+    if (hasNewUser) {
+      unknown.pleach().join(next);
+      syncWithoutOwner();
+      till(unknown).insertOne(Document.of("_id", "of next"));
+      syncWithoutOwner();
+    }
+    // These entries put the removal after the sign-out in the order of the log.
+    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
+    removeWithoutInvites(phone);
+    team.connect();
+
+    assertThat(till(ann).findById("of unknown")).isEmpty();
+    assertThat(till(ann).findById("of next").isPresent()).isEqualTo(hasNewUser);
+    assertOne(unresolved(ann), Kind.MEMBER_WRITES_REVOKED, "phone", "acceptWrites");
+    members(ann).acceptWrites("phone");
+    assertThat(unresolved(ann)).isEmpty();
+    assertThat(till(ann).findById("of unknown")).isPresent();
+  }
+
+  @Test
+  void removalOfAnEarlierRelease_itsInviteeHasAddedADeviceAndSignedOut_reportsThatDevice() {
+    TestDevice phone = team.join("phone");
+    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
+    team.connect();
+    TestDevice second = joinAndWrite("second", invite);
+    TestDevice third = joinAndWrite("third", members(second).inviteOwnDevice(Optional.empty()));
+    members(second).signOut();
+    syncWithoutOwner();
+    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
+    removeWithoutInvites(phone);
+    team.connect();
+    members(ann).acceptWrites("phone");
+
+    assertOne(unresolved(ann), Kind.ADMIN_CHANGE_VOIDED, third.peerId().toString(), "removeDevice");
+    members(ann).removeDevice(third.peerId());
+    assertThat(unresolved(ann)).isEmpty();
+  }
+
+  /** Writes a removal as earlier releases do, which revokes no invite explicitly. */
+  private void removeWithoutInvites(TestDevice device) {
+    ReceivedBlocks none = new ReceivedBlocks(Map.of(), Optional.of(Set.of()));
+    network.await(
+        ann.pleach()
+            .replica()
+            .members(team.database(ann).id())
+            .thenCompose(
+                log ->
+                    log.write(
+                        (entries, state) ->
+                            entries.revocations(state).removeDevice(device.peerId().key(), none))));
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.RevocationResult;
 import dev.pleach.port.PeerId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -39,14 +40,16 @@ class RecoveryLinkTest extends MemberFixture {
     return recoveryLink;
   }
 
-  private static Database recover(Pleach pleach, String recoveryLink, PeerId lostDevice) {
+  private Database recover(Pleach pleach, String recoveryLink, PeerId lostDevice) {
     Database database = pleach.join(Invite.parse(recoveryLink), "replacement");
     database.awaitCollection("notes", Duration.ofMinutes(1));
-    if (!pleach.sync(Duration.ofMinutes(1)).isComplete()) {
-      throw new IllegalStateException("Connect first, or the removal can hide saved work.");
-    }
-    database.members().removeDevice(lostDevice);
+    RevocationResult result = database.members().removeDevice(lostDevice, Duration.ofMinutes(1));
+    result.warnings().forEach(this::showToUser);
     return database;
+  }
+
+  private void showToUser(String warning) {
+    throw new AssertionError("unexpected warning: " + warning);
   }
 
   @Test

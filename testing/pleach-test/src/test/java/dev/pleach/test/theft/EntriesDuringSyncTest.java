@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -37,13 +38,16 @@ class EntriesDuringSyncTest {
     theft.close();
   }
 
-  /** Starts a device that can reach the host, and returns its members before the first sync. */
   private Members open(TestDevice device) {
+    return open(device, theft.host);
+  }
+
+  /** Starts a device that can reach one peer, and returns its members before the first sync. */
+  private Members open(TestDevice device, TestDevice peer) {
     device.stop();
     theft.network.heal();
-    theft.network.partition(device, theft.host);
     theft.network.devices().stream()
-        .filter(one -> !one.equals(device) && !one.equals(theft.host))
+        .filter(one -> !one.equals(device) && !one.equals(peer))
         .forEach(theft.network::partition);
     device.start();
     return members(device);
@@ -65,29 +69,80 @@ class EntriesDuringSyncTest {
     write(ann, "later");
     connectAll();
 
-    assertThat(result).isEqualTo(new RevocationResult(true, true, List.of()));
+    assertThat(result.wasSynced() && result.isFinal()).isTrue();
+    assertThat(result.warnings())
+        .satisfiesExactlyInAnyOrder(
+            one -> assertThat(one).contains(bob.peerId() + " has access"),
+            one -> assertThat(one).contains(added.peerId() + " is out too"));
     assertThat(List.of(lost, added)).noneMatch(one -> theft.isMember(one) || has(one, "later"));
     assertThat(List.of("saved", "later")).allMatch(id -> has(bob, id));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void decision_guestOfTheAdminWaitsAtTheHost_admitsNoGuest(boolean demotes) {
+  void removeDevice_unknownReplacementHasRemovedThePhone_keepsTheReplacement(boolean thiefObjects) {
+    TestDevice replacement = theft.addOwnDevice("replacement", lost);
+    write(replacement, "saved");
+    theft.remove(replacement, lost);
+    if (thiefObjects) {
+      members(lost).removeDevice(replacement.peerId(), Duration.ZERO);
+      theft.sync(lost);
+    }
+
+    RevocationResult result = open(ann).removeDevice(lost.peerId(), Members.SYNC_TIMEOUT);
+    connectAll();
+
+    assertThat(result.isFinal()).isTrue();
+    assertThat(result.warnings())
+        .singleElement()
+        .asString()
+        .contains(replacement.peerId() + " has");
+    assertThat(theft.isMember(replacement) && has(theft.carl, "saved")).isTrue();
+    assertThat(theft.isMember(lost)).isFalse();
+  }
+
+  @Test
+  void removeDevice_addedDeviceHasRemovedBothPhones_voidsItsRemovals() {
+    TestDevice added = theft.addOwnDevice("added", lost);
+    members(added).removeDevice(bob.peerId(), Duration.ZERO);
+    theft.remove(added, lost);
+
+    open(ann).removeDevice(lost.peerId());
+    connectAll();
+
+    assertThat(List.of(lost, added)).noneMatch(theft::isMember);
+    assertThat(theft.isMember(bob)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void decision_adminHasInvitedAGuest_keepsTheGuestOnlyIfAnotherDeviceHasAdmittedTheGuest(
+      boolean demotes, boolean isAdmitted) {
     Invite invite = members(bob).invite(InviteTerms.of(Role.WRITE).withName("guest"));
-    theft.sync(bob, ann);
-    TestDevice guest = theft.join("guest", theft.host, invite);
     write(bob, "saved");
     theft.sync(bob);
-
-    if (demotes) {
-      open(ann).grant("bob", Role.READ, List.of());
+    TestDevice guest = theft.network.device("guest");
+    guest.pleach().join(invite, "guest").setName("chat");
+    if (isAdmitted) {
+      theft.network.meet(guest, bob);
+      theft.sync(bob);
     } else {
-      open(ann).revoke("bob");
+      theft.sync(ann);
+      theft.network.await(ann.pleach().replica().addReplicator(guest.address()));
     }
+
+    Members members = open(ann, isAdmitted ? theft.host : guest);
+    RevocationResult result =
+        demotes
+            ? members.grant("bob", Role.READ, List.of(), Members.SYNC_TIMEOUT)
+            : members.revoke("bob", Members.SYNC_TIMEOUT);
     write(ann, "later");
     connectAll();
 
-    assertThat(theft.isMember(guest) || has(guest, "later")).isFalse();
+    assertThat(result.warnings().toString().contains(guest.peerId() + " is out too"))
+        .isNotEqualTo(isAdmitted);
+    assertThat(theft.isMember(guest)).isEqualTo(isAdmitted);
+    assertThat(has(guest, "later")).isEqualTo(isAdmitted);
     assertThat(has(theft.carl, "saved")).isTrue();
   }
 

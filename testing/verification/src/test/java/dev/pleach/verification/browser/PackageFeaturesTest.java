@@ -23,7 +23,7 @@ class PackageFeaturesTest {
   private static final String SECRET = "a secret that is only for this test";
 
   @ParameterizedTest
-  @ValueSource(strings = {"features.mjs", "accounts.mjs"})
+  @ValueSource(strings = {"features.mjs", "accounts.mjs", "theft.mjs"})
   void script_underNode_passes(String name, @TempDir Path folder) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node");
     assumeTrue(Files.exists(node), "needs the Node version that .ci/interop-setup installs");

@@ -114,15 +114,18 @@ public final class DecisionWriter {
       List<Cid> known) {
     return decide(
         log -> {
-          if (known.equals(log.heads())
-              || !new LogBranches(log.log(), log.self()).isOvertaken(account, role, known)) {
+          Optional<List<Cid>> links =
+              known.equals(log.heads())
+                  ? Optional.empty()
+                  : new LogBranches(log.log(), log.self()).forAssignment(account, role, known);
+          if (links.isEmpty()) {
             return writer.writeChange(
                 database,
                 any -> revocations.assignAccount(log, account, role, allowed, incomplete));
           }
           writeBranch(
               log,
-              known,
+              links.get(),
               (entries, state) ->
                   new Accounts(state)
                       .membersOf(account).stream()
