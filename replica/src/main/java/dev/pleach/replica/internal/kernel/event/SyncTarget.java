@@ -38,6 +38,6 @@ public final class SyncTarget {
   }
 
   public boolean contains(ScopeId scope) {
-    return isAll() || database.get().equals(commonScopes.apply(scope));
+    return database.isEmpty() || database.get().equals(commonScopes.apply(scope));
   }
 }
