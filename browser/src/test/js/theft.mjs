@@ -1,4 +1,4 @@
-// Tests that a page removes a stolen device for good: node theft.mjs
+// Tests that the removal of a stolen device by a page is final: node theft.mjs
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { TestNetwork } from '../../../target/npm/testing.js'
@@ -28,6 +28,8 @@ for (const keyPerCollection of [false, true]) {
     }
     const [ofThief, notesOfThief, lostId] = await join(lost, await database.invite({ role: 'write', name: 'Bob' }))
     const [ofBob, notesOfBob, bobId] = await join(bob, await ofThief.inviteOwnDevice())
+    const problems = []
+    ann.observeProblems(problem => problems.push(problem.message))
     await network.disconnect(lost)
 
     const ofMember = await ofBob.removeDevice(lostId)
@@ -46,6 +48,7 @@ for (const keyPerCollection of [false, true]) {
     assert.equal(ofMember.isFinal, false)
     assert.match(ofMember.warnings[0], /ask an admin/)
     assert.deepEqual(ofAdmin, { wasSynced: true, isFinal: true, warnings: [] })
+    assert.match(problems.join(), new RegExp(`the removal of the device ${bobId} of 'Bob'`))
     assert.equal((await thisDevice(ofBob)).isRemoved, false)
     for (const collection of [notes, notesOfBob]) {
       assert.deepEqual((await collection.find().toArray()).map(note => note._id).sort(), ['later', 'of Bob'])

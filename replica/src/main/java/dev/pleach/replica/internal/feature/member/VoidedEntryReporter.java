@@ -68,18 +68,18 @@ public final class VoidedEntryReporter implements MemberLogListener {
               "the invite of %s, who is therefore no member; call grant to admit the member,"
                   + " or revoke to confirm";
           case JOIN ->
-              "the invite with which the device %2$s of %1$s has joined; if you trust the"
+              "the invite with which %s has joined; if you trust the"
                   + " device, call inviteDevice to add the device again";
           case ENDED_JOIN ->
-              "the join of a device that has invited the device %2$s of %1$s; the invited device"
+              "the join of a device that has invited %s; the invited device"
                   + " stays active, so call removeDevice, or grant to confirm";
           case ROLE_CHANGE -> "a role change of %s; call grant with the right role";
           case MEMBER_REMOVAL ->
               "the removal of %s, who is a member again and receives new writes; call revoke to"
                   + " remove the member, or grant to confirm the role";
           case DEVICE_REMOVAL ->
-              "the removal of the device %2$s of %1$s, which receives new writes again; call"
-                  + " removeDevice";
+              "the removal of %s, which receives new writes again; call removeDevice, unless a"
+                  + " thief has made that removal";
           case INVITE_CANCELLATION ->
               "the cancellation of an invite of %s, which works again; call revoke";
           case RULES -> "a change of the rules by %s; call setRules";
@@ -122,7 +122,7 @@ public final class VoidedEntryReporter implements MemberLogListener {
   /**
    * Returns a problem about the account of a member.
    *
-   * @param format the message, whose arguments are the member and the device
+   * @param format the message, whose only argument is the member, or the device with its member
    */
   static Problem problemOf(
       LocalMemberLog log, Cid member, Problem.Kind kind, String format, Optional<PeerId> device) {
@@ -134,14 +134,21 @@ public final class VoidedEntryReporter implements MemberLogListener {
             .filter(given -> !given.isEmpty())
             .or(() -> account.devices().stream().findFirst().flatMap(log.entries()::nameOf))
             .orElse("");
+    // The formatter of a web page ignores the positions of arguments.
+    String subject =
+        device.map(peer -> "the device " + peer + " of ").orElse("")
+            + "'"
+            + name
+            + "' ("
+            + id
+            + ")";
     return new Problem(
         kind,
         device,
         Direction.BOTH,
         Optional.empty(),
         Optional.empty(),
-        String.format(
-            format, "'" + name + "' (" + id + ")", device.map(PeerId::toString).orElse("")),
+        String.format(format, subject),
         Optional.empty(),
         1,
         Optional.of(id));
