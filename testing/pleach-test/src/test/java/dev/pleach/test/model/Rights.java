@@ -49,7 +49,8 @@ final class Rights {
   /**
    * Makes a call that syncs and then removes a device. The decision has received the writes that
    * arrive during the sync, but is concurrent with the member entries that arrive, except for those
-   * that another honest remover of the device had received.
+   * that another remover of the device had received, unless the thief has changed other members or
+   * devices there.
    */
   Decision removeDeviceAfterSync(Peer decider, Peer device, Runnable call) {
     boolean isVoluntary = isVoluntary(decider, device);
@@ -71,14 +72,26 @@ final class Rights {
     return decision;
   }
 
-  /** Returns the entries before the honest removals of a device that a sync has brought. */
+  /** Returns the entries before the removals of a device that a sync has brought. */
   private Set<Cid> seenByRemovers(Peer decider, Peer device, Set<Cid> known) {
     Set<Cid> stored = run.ledger.blocksOn(decider.device);
     return about(device.name())
-        .filter(one -> one.isAboutDevice() && run.honestPeers().contains(one.decider()))
+        .filter(one -> one.isAboutDevice() && !one.isSignOut())
+        .filter(one -> !followsChangeByThief(one, known))
         .filter(one -> stored.contains(one.entry()) && !known.contains(one.entry()))
         .flatMap(one -> run.recorder.memberEntriesAmong(one.received()).stream())
         .collect(Collectors.toSet());
+  }
+
+  /** Returns true if a removal follows an unknown decision or member invite of the thief. */
+  private boolean followsChangeByThief(Decision removal, Set<Cid> known) {
+    Stream<Cid> invites =
+        run.signIns.all().stream()
+            .filter(one -> one.kind() == SignIn.Kind.NEW_MEMBER)
+            .flatMap(one -> one.invite().stream());
+    return Stream.concat(decisions.stream().map(Decision::entry), invites)
+        .filter(entry -> removal.received().contains(entry) && !known.contains(entry))
+        .anyMatch(entry -> !run.honestPeers().contains(run.signIns.of(entry).peer()));
   }
 
   private boolean isVoluntary(Peer decider, Peer device) {
@@ -357,13 +370,23 @@ final class Rights {
                     || mayLosePromotion(inviter)
                     || about(inviter)
                         .filter(counts)
-                        .filter(decision -> !run.signIns.isAmong(signIn, decision.received()))
+                        .filter(decision -> missesJoin(decision, inviter, signIn))
                         .anyMatch(
                             decision ->
                                 decision.revokesAdminRole()
                                     && (decision.isAboutDevice()
                                         || signIn.kind() != SignIn.Kind.OWN_DEVICE)))
         .isPresent();
+  }
+
+  /** A repeated removal also removes the devices whose join the first removal has missed. */
+  private boolean missesJoin(Decision decision, SignIn inviter, SignIn signIn) {
+    return !run.signIns.isAmong(signIn, decision.received())
+        || (decision.isAboutDevice()
+            && about(inviter)
+                .filter(
+                    first -> first.isAboutDevice() && decision.received().contains(first.entry()))
+                .anyMatch(first -> !run.signIns.isAmong(signIn, first.received())));
   }
 
   /** Returns true if the admin who has promoted a member has concurrently lost its own role. */
@@ -393,15 +416,19 @@ final class Rights {
         || about(signIn).anyMatch(one -> one.role() == Role.RELAY);
   }
 
-  /** Returns true if the inviter has given up its rights without knowing of the join. */
+  /**
+   * Returns true if the inviter has given up its rights without knowing of the join, or if the same
+   * applies to the inviter's own invite.
+   */
   boolean mayHaveCancelledInvite(SignIn signIn) {
-    return signIn.inviter().stream()
-        .flatMap(this::about)
-        .anyMatch(
-            one ->
-                one.isVoluntary()
-                    && !one.role().mayInvite()
-                    && !run.signIns.isAmong(signIn, one.received()));
+    return signIn.inviter().filter(this::mayHaveCancelledInvite).isPresent()
+        || signIn.inviter().stream()
+            .flatMap(this::about)
+            .anyMatch(
+                one ->
+                    one.isVoluntary()
+                        && !one.role().mayInvite()
+                        && !run.signIns.isAmong(signIn, one.received()));
   }
 
   /** Returns true if some blocks contain a removal of a device that nothing can void. */
