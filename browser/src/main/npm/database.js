@@ -13,6 +13,9 @@ const DIAL_LOOK_MILLIS = 50
 const TERMS = { role: TEXT, name: TEXT, collections: LIST }
 const REVOCATION = { syncTimeout: NUMBER }
 
+/** Ignores all other options, because these calls have always ignored a further argument, such as an event. */
+const syncOptions = (call, options) => optionsOf(call, { syncTimeout: options?.syncTimeout }, REVOCATION)
+
 /** Converts invite options for the engine. The expiry is passed as a duration, because clocks differ. */
 function termsOf (call, given, known) {
   const { expires, ...terms } = optionsOf(call, given, { ...known, expires: TIME })
@@ -116,7 +119,7 @@ export class Database {
 
   async inviteOwnDevice (terms) { return this.#link('inviteOwnDevice', termsOf('inviteOwnDevice', terms)) }
   async inviteDevice (member, terms) { return this.#link('inviteDevice', { ...termsOf('inviteDevice', terms), member }) }
-  async signOut (options) { return this.#call('signOut', optionsOf('signOut', options, REVOCATION)) }
+  async signOut (options) { return this.#call('signOut', syncOptions('signOut', options)) }
   isRecoverable () { return this.#call('isRecoverable') }
   hasKeyPerCollection () { return this.#call('hasKeyPerCollection') }
   members () { return this.#call('members') }
@@ -126,10 +129,10 @@ export class Database {
     return this.#call('grant', { ...optionsOf('grant', options, { ...REVOCATION, collections: LIST }), member, role })
   }
 
-  async revoke (member, options) { return this.#call('revoke', { ...optionsOf('revoke', options, REVOCATION), member }) }
+  async revoke (member, options) { return this.#call('revoke', { ...syncOptions('revoke', options), member }) }
 
   async removeDevice (peer, options) {
-    return this.#call('removeDevice', { ...optionsOf('removeDevice', options, REVOCATION), peer })
+    return this.#call('removeDevice', { ...syncOptions('removeDevice', options), peer })
   }
 
   joinFailure () { return this.#call('trouble') }

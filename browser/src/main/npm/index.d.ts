@@ -500,9 +500,10 @@ export interface Member {
 /** The expiry time of an invite. Null means that the invite never expires. The default is in 7 days. */
 export interface Validity { expires?: Date | null }
 
+/** A call with these options resolves with its warnings. Without them, the call logs the warnings. */
 export interface RevocationOptions {
   /** The time limit, in milliseconds, of the sync before a right ends. The default is 12,000, and 0 skips the sync. */
-  syncTimeout?: number
+  syncTimeout: number
 }
 
 /** The result of a call that can end a right. The change is made even if the result has warnings. */
@@ -674,7 +675,8 @@ export interface Database {
    * Removes this device from its member, so that the device can join with any member's invite. Syncs first. The writes of
    * this device stay in effect, and the documents stay readable here. Fails with `NotAllowed` on the only owner device.
    */
-  signOut (options?: RevocationOptions): Promise<RevocationResult>
+  signOut (options: RevocationOptions): Promise<RevocationResult>
+  signOut (): Promise<void>
   /** Returns true if the database has a recovery link. Returns false until a joining device has synced with a member. */
   isRecoverable (): Promise<boolean>
   /** Returns true if readers can be limited to collections. Returns false until a joining device has synced with a member. */
@@ -682,14 +684,17 @@ export interface Database {
   members (): Promise<Member[]>
   observeMembers (next: (members: Member[]) => void, failed?: (error: PleachError) => void): Stop
   /** Changes the role of a member, identified by name or id. A demotion syncs first, as {@link revoke} does. */
-  grant (member: string, role: Role, options?: { collections?: string[] } & RevocationOptions): Promise<RevocationResult>
+  grant (member: string, role: Role, options: { collections?: string[] } & RevocationOptions): Promise<RevocationResult>
+  grant (member: string, role: Role, options?: { collections?: string[] }): Promise<void>
   /**
    * Removes a member with all its devices, or cancels an invite. Syncs first, because the removal voids the writes and
    * decisions that this device has not received. See {@link Pleach.observeProblems}.
    */
-  revoke (member: string, options?: RevocationOptions): Promise<RevocationResult>
+  revoke (member: string, options: RevocationOptions): Promise<RevocationResult>
+  revoke (member: string): Promise<void>
   /** Removes one device, such as a lost one. Syncs first, as {@link revoke} does. */
-  removeDevice (peer: string, options?: RevocationOptions): Promise<RevocationResult>
+  removeDevice (peer: string, options: RevocationOptions): Promise<RevocationResult>
+  removeDevice (peer: string): Promise<void>
   /** Returns the reason why this invited device has not become a member yet, or null if it is a member. */
   joinFailure (): Promise<string | null>
   /** @deprecated Use {@link joinFailure}. */

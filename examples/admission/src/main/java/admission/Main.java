@@ -81,7 +81,7 @@ public final class Main {
       Members onTablet = signIn(tablet, invites.admit(bobsAccount));
       System.out.println("Bob has " + onTablet.self().orElseThrow().devices().size() + " devices");
 
-      if (!onTablet.signOut(TIMEOUT).wasSynced()) {
+      if (!onTablet.signOutAfterSync(TIMEOUT).wasSynced()) {
         throw new AssertionError("the tablet has signed out without sending its writes");
       }
       challenge = wallets.challenge();

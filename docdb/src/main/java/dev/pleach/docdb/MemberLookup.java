@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,7 +52,15 @@ final class MemberLookup {
    * @throws IllegalArgumentException if no member or several members match
    */
   Cid findMember(String text) {
-    return find(text, (invite, member) -> true);
+    return find(text, (invite, member) -> true, removed -> false);
+  }
+
+  /** Works like {@link #findMember}, but a removed member counts while it has revoked writes. */
+  Cid findMemberWithWrites(String text) {
+    return find(
+        text,
+        (invite, member) -> true,
+        removed -> !executor.await(() -> members.revokedWrites(removed.id())).isEmpty());
   }
 
   /**
@@ -63,15 +72,17 @@ final class MemberLookup {
         text,
         (invite, member) ->
             invite.role().isEmpty()
-                || (invite.role().equals(member.role()) && invite.only().equals(member.only())));
+                || (invite.role().equals(member.role()) && invite.only().equals(member.only())),
+        removed -> false);
   }
 
   /**
    * Finds a member.
    *
    * @param replaces tests whether a member makes a lapsed invite with the same name irrelevant
+   * @param counts tests whether a removed member is relevant beside a current member
    */
-  private Cid find(String text, BiPredicate<Member, Member> replaces) {
+  private Cid find(String text, BiPredicate<Member, Member> replaces, Predicate<Member> counts) {
     String nameOrId = text.strip();
     Accounts accounts = new Accounts(executor.await(members::state));
     List<Member> matches = findMatches(accounts, nameOrId);
@@ -81,7 +92,9 @@ final class MemberLookup {
     for (Member one : named) {
       if (isLapsedInvite(one)
           ? matches.stream().anyMatch(other -> !isLapsedInvite(other) && replaces.test(one, other))
-          : one.role().isEmpty() && named.stream().anyMatch(MemberLookup::isCurrent)) {
+          : one.role().isEmpty()
+              && named.stream().anyMatch(other -> succeeds(other, one))
+              && !counts.test(one)) {
         found.remove(one);
       }
     }
@@ -108,8 +121,11 @@ final class MemberLookup {
     return member.invites().isEmpty() && member.devices().isEmpty();
   }
 
-  private static boolean isCurrent(Member member) {
-    return member.role().isPresent() && !isLapsedInvite(member);
+  /** A device that has chosen its own name must not take the name that an admin has given. */
+  private boolean succeeds(Member member, Member removed) {
+    return member.role().isPresent()
+        && !isLapsedInvite(member)
+        && (isNamedByInviter(member) || !isNamedByInviter(removed));
   }
 
   /**

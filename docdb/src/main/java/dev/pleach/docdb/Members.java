@@ -262,7 +262,7 @@ public final class Members {
    * @param member the member, identified as for {@link #grant}
    */
   public Map<String, List<Value>> revokedWrites(String member) {
-    Cid id = lookup.findMember(member);
+    Cid id = lookup.findMemberWithWrites(member);
     Map<ScopeId, List<DocumentId>> found = await(() -> members.revokedWrites(id));
     Map<String, List<Value>> ids = idsByCollection(found);
     catalogueEntries(found).forEach(name -> ids.putIfAbsent(name, List.of()));
@@ -292,7 +292,7 @@ public final class Members {
    * @throws NotAllowedException if this device is no admin
    */
   public void acceptWrites(String member) {
-    Cid id = lookup.findMember(member);
+    Cid id = lookup.findMemberWithWrites(member);
     executor.awaitWrite(() -> members.acceptWrites(id));
   }
 
@@ -423,15 +423,16 @@ public final class Members {
    * @throws NotAllowedException if this device is the only owner device
    */
   public void signOut() {
-    logWarnings(signOut(SYNC_TIMEOUT));
+    logWarnings(signOutAfterSync(SYNC_TIMEOUT));
   }
 
   /**
-   * Works like {@link #signOut()}, but returns the warnings.
+   * Works like {@link #signOut()}, but returns the warnings. The name differs, because an overload
+   * would make a method reference such as {@code executor.submit(members::signOut)} ambiguous.
    *
    * @param syncTimeout the longest wait for the sync; zero skips the sync
    */
-  public RevocationResult signOut(Duration syncTimeout) {
+  public RevocationResult signOutAfterSync(Duration syncTimeout) {
     return sync.run(this::prepareSignOut, syncTimeout);
   }
 

@@ -30,12 +30,12 @@ final class PrecedingSync {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   private static final String UNSENT_WRITES =
-      "this device was not in sync before the change, so its writes may be unsent; keep the data"
-          + " until syncState().isSaved() is true, and join again if that state stays false";
+      "this device was not in sync before the change; if syncState().isSaved() stays false after"
+          + " the next sync, keep the data, and join again to deliver the unsent writes";
   private static final String UNRECEIVED_WRITES =
-      "this device was not in sync before the change, so the change voids the writes and decisions"
-          + " of the affected devices that this device has not received; problems will name them,"
-          + " and acceptWrites restores the writes";
+      "this device was not in sync before the change; if the affected devices have writes or"
+          + " decisions that this device has not received, problems will name them, and"
+          + " acceptWrites restores the writes";
 
   private final Replica replica;
   private final EngineInvoker executor;

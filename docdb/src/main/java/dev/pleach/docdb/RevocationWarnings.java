@@ -7,8 +7,9 @@ import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.FinalityLimit;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.port.PeerId;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 
 /** Creates the warnings about a removal or a demotion, each with its remedy. */
 final class RevocationWarnings {
@@ -29,11 +30,12 @@ final class RevocationWarnings {
               "this device became an admin device only after the first removal; repeat the call on"
                   + " a device that was an admin device before"
                   + (state.hasRecoveryKey() ? ", or " + recovery : "")
-                  + "; otherwise revoke the member, and grant its role again";
+                  + "; otherwise revoke the member, and grant its role again, which leaves only the writes of a device that uses an older invite of the removed device";
           case RESTORED_BACKUP ->
               "the device has made or used a backup that was restored, and that backup can still"
                   + " add devices; if the device was stolen, let an admin of another member revoke"
-                  + " the member and grant its role again";
+                  + " the member and grant its role again"
+                  + (state.hasRecoveryKey() ? "; for an owner's device, " + recovery : "");
           case VOIDED ->
               "a decision that arrived during the sync has taken the right of this device; let"
                   + " another admin repeat the call";
@@ -43,15 +45,14 @@ final class RevocationWarnings {
 
   static String unprotected(int collections) {
     return "the decision does not limit writes to "
-        + collections
-        + " collections that this device lacks; an admin device that has them will set the limit."
-        + " If only the removed devices have a collection, grant the role again and sync that"
-        + " collection first";
+        + (collections == 1 ? "a collection" : collections + " collections")
+        + " that this device lacks; an admin device that has the data will set the limit."
+        + " The writes there count until then, so sync such a device now";
   }
 
   /**
-   * Names the other devices whose access the removal of a device has changed, and the devices of
-   * the same account whose access the sync has changed.
+   * Names the other devices whose access the removal of a device has changed, and the devices that
+   * the removed device has added and that stay, although the caller has not known them.
    *
    * @param start the state before the sync
    * @param before the state between the sync and the removal
@@ -59,45 +60,56 @@ final class RevocationWarnings {
   static List<String> aboutDevices(
       PublicKey removed, MemberState start, MemberState before, MemberState after) {
     Accounts accounts = new Accounts(after);
-    return describe(
-        after,
-        device ->
-            !device.equals(removed)
-                && (differs(device, before, after)
-                    || (differs(device, start, after)
-                        && accounts.idOf(device).equals(accounts.idOf(removed)))));
+    List<String> warnings = new ArrayList<>();
+    for (PublicKey device : devicesOf(after)) {
+      if (start.role(device).isEmpty()
+          && after.role(device).isPresent()
+          && accounts.inviterOf(device).equals(Optional.of(removed))) {
+        warnings.add(
+            "the removed device has added the device "
+                + new PeerId(device)
+                + ", whose join has only now arrived, and which has access; remove that device"
+                + " unless you trust its holder");
+      } else if (!device.equals(removed)) {
+        describeChange(device, before, after).ifPresent(warnings::add);
+      }
+    }
+    return warnings;
   }
 
   /** Names the devices of other accounts whose access a decision about an account has changed. */
   static List<String> aboutOtherMembers(
       Cid account, PublicKey self, MemberState before, MemberState after) {
     Accounts accounts = new Accounts(after);
-    return describe(
-        after,
-        device ->
-            differs(device, before, after)
-                && !device.equals(self)
-                && accounts.idOf(device).filter(account::equals).isEmpty());
+    return devicesOf(after).stream()
+        .filter(
+            device ->
+                !device.equals(self) && accounts.idOf(device).filter(account::equals).isEmpty())
+        .flatMap(device -> describeChange(device, before, after).stream())
+        .toList();
   }
 
-  private static boolean differs(PublicKey device, MemberState first, MemberState second) {
-    return first.role(device).isPresent() != second.role(device).isPresent();
+  private static Optional<String> describeChange(
+      PublicKey device, MemberState before, MemberState after) {
+    boolean hasRole = after.role(device).isPresent();
+    if (before.role(device).isPresent() == hasRole) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        hasRole
+            ? "the sync has brought a removal of the device "
+                + new PeerId(device)
+                + ", which is void now; repeat that removal, unless a thief has made it"
+            : "the sync has brought the join of the device "
+                + new PeerId(device)
+                + ", which is out too; if you trust its holder, invite that device again");
   }
 
-  private static List<String> describe(MemberState state, Predicate<PublicKey> isSelected) {
+  private static List<PublicKey> devicesOf(MemberState state) {
     return state.members().stream()
         .flatMap(member -> member.devices().stream())
         .map(Device::key)
         .distinct()
-        .filter(isSelected)
-        .map(
-            device ->
-                "after the changes that arrived during the sync, the device "
-                    + new PeerId(device)
-                    + (state.role(device).isPresent()
-                        ? " has access; remove that device unless you trust its holder"
-                        : " is out too; if you trust its holder, invite that device again, and"
-                            + " call acceptWrites"))
         .toList();
   }
 }

@@ -7,6 +7,7 @@ import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.FinalityLimit;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.ReceivedJoin;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Revocation.Need;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
@@ -16,6 +17,7 @@ import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +45,7 @@ final class Revoker {
   }
 
   Revocation signOut() {
-    return giveUp(state(), () -> executor.await(members::signOut), now -> false);
+    return giveUp(state(), () -> executor.await(members::signOut), now -> now.role(self).isEmpty());
   }
 
   Revocation assign(Cid account, Role role, Set<ScopeId> scopes) {
@@ -97,6 +99,7 @@ final class Revoker {
     return take(
         needsSync,
         "the removal of the device " + device,
+        join -> join.inviter().equals(key),
         removal,
         (before, after) -> RevocationWarnings.aboutDevices(key, state, before, after));
   }
@@ -134,7 +137,7 @@ final class Revoker {
       return new Revocation(
           Need.NOTHING,
           () -> {
-            Optional<FinalityLimit> unused = decision.get();
+            executor.await(() -> members.decide(account, role, scopes, arrivingScopes()));
             return new RevocationResult(true, true, List.of());
           });
     }
@@ -152,6 +155,9 @@ final class Revoker {
     return take(
         needsSync,
         subject + " of the member " + Members.id(account),
+        join ->
+            join.account().equals(account)
+                || accounts.idOf(join.inviter()).equals(Optional.of(account)),
         decision,
         (before, after) -> RevocationWarnings.aboutOtherMembers(account, self, before, after));
   }
@@ -189,18 +195,25 @@ final class Revoker {
   /**
    * Prepares a change that takes a right from other devices.
    *
+   * @param isWaiting selects the joins that the sync must not admit
    * @param sideEffects describes the further effects, given the states before and after the write
    */
   private Revocation take(
       boolean needsSync,
       String subject,
+      Predicate<ReceivedJoin> isWaiting,
       Supplier<Optional<FinalityLimit>> change,
       BiFunction<MemberState, MemberState, List<String>> sideEffects) {
+    Subscription hold = executor.await(() -> members.holdJoins(isWaiting));
     return new Revocation(
         needsSync ? Need.RECEIVE : Need.NOTHING,
         () -> {
-          MemberState before = state();
-          Optional<FinalityLimit> limit = change.get();
+          MemberState before;
+          Optional<FinalityLimit> limit;
+          try (hold) {
+            before = state();
+            limit = change.get();
+          }
           MemberState after = state();
           List<String> warnings = new ArrayList<>();
           limit.ifPresent(one -> warnings.add(RevocationWarnings.notFinal(subject, one, after)));
@@ -209,7 +222,7 @@ final class Revoker {
           if (unprotected > 0) {
             warnings.add(RevocationWarnings.unprotected(unprotected));
           }
-          return new RevocationResult(true, limit.isEmpty(), warnings);
+          return new RevocationResult(true, limit.isEmpty() && unprotected == 0, warnings);
         });
   }
 

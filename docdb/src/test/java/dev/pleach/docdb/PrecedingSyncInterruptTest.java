@@ -50,7 +50,7 @@ class PrecedingSyncInterruptTest {
         joined.awaitCollection("plans", Duration.ofMinutes(1));
       }
 
-      RevocationResult result = joined.members().signOut(TIMEOUT);
+      RevocationResult result = joined.members().signOutAfterSync(TIMEOUT);
 
       assertThat(Thread.interrupted()).isTrue();
       assertThat(result.wasSynced()).isFalse();

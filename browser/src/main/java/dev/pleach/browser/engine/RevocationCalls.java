@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.ApplicationWarnings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,8 @@ import java.util.function.Supplier;
 
 /** Handles the calls that can end a right, and that therefore sync before their write. */
 final class RevocationCalls {
+  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(RevocationCalls.class);
+
   private final Function<Arguments, Database> databases;
   private final PendingRecoveries recoveries;
 
@@ -39,7 +42,7 @@ final class RevocationCalls {
                 unused -> {
                   RevocationResult result = write.get();
                   recoveries.end(database.id());
-                  return toValue(result);
+                  return toValue(result, in);
                 });
   }
 
@@ -50,18 +53,18 @@ final class RevocationCalls {
             MemberCalls.role(in),
             in.strings("collections"),
             syncTimeout(in))
-        .thenApply(RevocationCalls::toHandler);
+        .thenApply(write -> toHandler(write, in));
   }
 
   private CompletionStage<CallHandler> revoke(Arguments in) {
     return ApiBridge.startRevoke(members(in), in.string("member"), syncTimeout(in))
-        .thenApply(RevocationCalls::toHandler);
+        .thenApply(write -> toHandler(write, in));
   }
 
   private CompletionStage<CallHandler> removeDevice(Arguments in) {
     return ApiBridge.startRemoveDevice(
             members(in), PeerId.parse(in.string("peer")), syncTimeout(in))
-        .thenApply(RevocationCalls::toHandler);
+        .thenApply(write -> toHandler(write, in));
   }
 
   private Members members(Arguments in) {
@@ -72,11 +75,15 @@ final class RevocationCalls {
     return in.optionalLong("syncTimeout").map(Duration::ofMillis).orElse(Members.SYNC_TIMEOUT);
   }
 
-  private static CallHandler toHandler(Supplier<RevocationResult> write) {
-    return unused -> toValue(write.get());
+  private static CallHandler toHandler(Supplier<RevocationResult> write, Arguments in) {
+    return unused -> toValue(write.get(), in);
   }
 
-  private static Value toValue(RevocationResult result) {
+  /** A caller without a timeout expects no result, and so would miss the warnings. */
+  private static Value toValue(RevocationResult result, Arguments in) {
+    if (in.optionalLong("syncTimeout").isEmpty()) {
+      result.warnings().forEach(WARNINGS::warn);
+    }
     return Document.of(
             "wasSynced", result.wasSynced(),
             "isFinal", result.isFinal(),

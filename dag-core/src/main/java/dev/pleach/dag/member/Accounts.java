@@ -323,6 +323,13 @@ public final class Accounts {
         .map(row -> row.effectiveChange().node().cid());
   }
 
+  /** Returns the device that has written the invite of a device's latest join. */
+  public Optional<PublicKey> inviterOf(PublicKey device) {
+    return Optional.ofNullable(state.devices().get(device))
+        .flatMap(row -> row.effectiveChange().invite())
+        .flatMap(invite -> deviceOf(invite.author()));
+  }
+
   /** Returns true if the sign-out of the inviting device has ended the latest join of a device. */
   public boolean isRemovedWithInviter(PublicKey device) {
     DeviceRecord row = state.devices().get(device);

@@ -3,6 +3,7 @@ package dev.pleach.dag.member;
 import dev.pleach.dag.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -26,8 +27,15 @@ import java.util.function.Function;
  * depend on those entries. Because of this order, no decision needs to be revisited.
  */
 final class ConcurrentEntryResolver implements CausalContext {
+  /** The ancestors of this many entries take 16 MB. A larger region is searched for each query. */
+  private static final int INDEXED_MAX = 16_384;
+
   private final List<EntryNode> nodes = new ArrayList<>();
-  private final Set<EntryNode> regionNodes;
+  private final Map<EntryNode, Integer> positions = new HashMap<>();
+
+  /** The positions of the ancestors of the first entries of the region, computed on demand. */
+  private final List<BitSet> ancestorPositions = new ArrayList<>();
+
   private final Set<EntryNode> invalidated = new HashSet<>();
 
   /** The invalidated entries that would have no effect even without voluntary entries. */
@@ -49,8 +57,8 @@ final class ConcurrentEntryResolver implements CausalContext {
       }
     }
     commonBase = pending.remove();
-    regionNodes = new HashSet<>(nodes);
     Collections.reverse(nodes);
+    nodes.forEach(node -> positions.put(node, positions.size()));
     applyRanks(new RecoveryPrecedence(after));
     applyRevocations();
   }
@@ -196,10 +204,30 @@ final class ConcurrentEntryResolver implements CausalContext {
 
   @Override
   public boolean happenedBefore(EntryNode earlier, EntryNode later) {
-    if (!regionNodes.contains(earlier)) {
+    Integer first = positions.get(earlier);
+    Integer second = positions.get(later);
+    if (first == null) {
       return true;
     }
-    return ancestors(later, earlier.height()).contains(earlier);
+    return second == null || second >= INDEXED_MAX
+        ? ancestors(later, earlier.height()).contains(earlier)
+        : ancestorsAt(second).get(first);
+  }
+
+  /** A removal on a branch can be concurrent with all entries of many years. */
+  private BitSet ancestorsAt(int position) {
+    while (ancestorPositions.size() <= position) {
+      BitSet found = new BitSet();
+      for (EntryNode link : nodes.get(ancestorPositions.size()).links()) {
+        Integer at = positions.get(link);
+        if (at != null) {
+          found.or(ancestorPositions.get(at));
+          found.set(at);
+        }
+      }
+      ancestorPositions.add(found);
+    }
+    return ancestorPositions.get(position);
   }
 
   /** Returns the ancestors of an entry within the concurrent region, down to the given height. */
@@ -208,7 +236,7 @@ final class ConcurrentEntryResolver implements CausalContext {
     Deque<EntryNode> pending = new ArrayDeque<>(List.of(later));
     while (!pending.isEmpty()) {
       for (EntryNode link : pending.pop().links()) {
-        if (link.height() >= height && regionNodes.contains(link) && found.add(link)) {
+        if (link.height() >= height && positions.containsKey(link) && found.add(link)) {
           pending.push(link);
         }
       }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of a device or an invite in the member log. An invite is treated like a device, because
@@ -192,6 +193,11 @@ record DeviceRecord(
         .filter(change -> !change.isActive())
         .map(Change::node)
         .collect(Collectors.toSet());
+  }
+
+  /** Returns the entries that have revoked this invite explicitly. */
+  Stream<EntryNode> revocations() {
+    return removals().stream().filter(one -> one.entry() instanceof Entry.RevokeInvite);
   }
 
   /** Returns the change that assigns the device to its member. */

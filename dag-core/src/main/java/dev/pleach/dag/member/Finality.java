@@ -96,7 +96,7 @@ public final class Finality {
         || Stream.of(
                 decisionsAbout(Revocations.subjectOf(authorization.device())),
                 decisionsAbout(authorization.member().digest()),
-                invite.stream().flatMap(Finality::revocationsOf))
+                invite.stream().flatMap(DeviceRecord::revocations))
             .flatMap(entries -> entries)
             .sorted(Comparator.reverseOrder()) // The latest entry usually covers all states.
             .anyMatch(
@@ -119,7 +119,7 @@ public final class Finality {
               if (device.knowsSecretOf(invite)
                   && !invite.isSpent()
                   && !isVoid(invite)
-                  && revocationsOf(invite).findAny().isEmpty()
+                  && invite.revocations().findAny().isEmpty()
                   && !Collections.disjoint(invite.removals(), removals)
                   && !isVoidedByOtherEntry(invite, device)) {
                 found.add(invite);
@@ -150,10 +150,6 @@ public final class Finality {
   private boolean isVoid(DeviceRecord invite) {
     return invite.removals().contains(invite.effectiveChange().invite().orElseThrow())
         || Objects.requireNonNull(now.memberRecords().get(invite.member())).assignments().isEmpty();
-  }
-
-  private static Stream<EntryNode> revocationsOf(DeviceRecord invite) {
-    return invite.removals().stream().filter(one -> one.entry() instanceof Entry.RevokeInvite);
   }
 
   private Stream<EntryNode> decisionsAbout(Digest subject) {

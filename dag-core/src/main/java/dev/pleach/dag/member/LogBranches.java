@@ -13,9 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Chooses the links of the entries that must not continue the log at its heads
+ * Chooses the links of the decisions that must not continue the log at its heads
  * (docs/spec/members.md#final-removals). A revocation voids only concurrent entries, and a removed
  * device cannot be removed again at the heads. Such an entry therefore starts a branch at an
  * earlier state. Not thread-safe.
@@ -45,11 +46,10 @@ public final class LogBranches {
    * Returns the place at which this device removes a device as an admin. Returns empty if this
    * device is no admin there, or if another removal would add nothing.
    *
-   * @param atStart the heads at the start of the call. The removal is concurrent with later
-   *     entries, except those that another device knew when that device removed the same device.
+   * @param atStart the heads at the start of the call; the removal is concurrent with later entries
    */
   public Optional<Removal> forRemoval(PublicKey device, List<Cid> atStart) {
-    List<Cid> known = withLaterRemovals(device, atStart);
+    List<Cid> known = withReplacement(device, atStart);
     Set<EntryNode> earlier = log.withAncestors(known);
     Set<EntryNode> removals = new HashSet<>();
     List<Cid> links = known;
@@ -74,33 +74,50 @@ public final class LogBranches {
   }
 
   /**
-   * Adds the removals by other devices to some heads. A replacement that has removed the device
-   * then stays, although the admin had missed its join.
+   * Adds the join of a replacement that has removed the device to some heads. The replacement then
+   * stays, although the admin had missed its join.
    */
-  private List<Cid> withLaterRemovals(PublicKey device, List<Cid> atStart) {
+  private List<Cid> withReplacement(PublicKey device, List<Cid> atStart) {
     Set<EntryNode> known = log.withAncestors(atStart);
-    List<Cid> all = new ArrayList<>(atStart);
+    MemberState start = log.at(atStart);
+    List<Cid> joins = new ArrayList<>();
     for (EntryNode node : log.entriesFrom(0)) {
-      if (!known.contains(node)
-          && removes(node, device)
-          && !node.authorization().orElseThrow().isSelfRevocation(node.entry())) {
-        all.add(node.cid());
+      if (known.contains(node) || node.authorization().isEmpty()) {
+        continue;
+      }
+      Authorization by = node.authorization().orElseThrow();
+      boolean isNew = !by.device().equals(device) && start.role(by.device()).isEmpty();
+      if (isNew && removes(node, device)) {
+        joins.add(by.deviceSince().cid());
+      } else if (isNew
+          && !(node.entry() instanceof Entry.InviteDevice)
+          && !(node.entry() instanceof Entry.RevokeInvite)) {
+        return atStart; // A thief's device could otherwise pass on its other changes.
       }
     }
-    Set<EntryNode> extended = log.withAncestors(all);
-    MemberState start = log.at(atStart);
-    // A thief's device could otherwise pass on its changes together with such a removal.
-    boolean hasOtherChange =
-        extended.stream()
-            .filter(node -> !known.contains(node) && !removes(node, device))
-            .filter(
-                node ->
-                    node.entry() instanceof Entry.RemoveDevice
-                        || node.entry() instanceof Entry.AssignRole
-                        || node.entry() instanceof Entry.Invite)
-            .map(node -> node.authorization().orElseThrow().device())
-            .anyMatch(author -> author.equals(device) || start.role(author).isEmpty());
-    return all.size() == atStart.size() || hasOtherChange ? atStart : headsOf(extended);
+    return joins.isEmpty()
+        ? atStart
+        : headsOf(log.withAncestors(Stream.concat(atStart.stream(), joins.stream()).toList()));
+  }
+
+  /**
+   * Returns the devices that have a role now because a device has invited them after some links,
+   * directly or through each other.
+   */
+  public List<PublicKey> findAddedAfter(PublicKey device, List<Cid> links) {
+    MemberState before = log.at(links);
+    MemberState now = log.now();
+    List<DeviceRecord> added = new ArrayList<>();
+    now.index()
+        .activeDevices()
+        .forEach(
+            row -> {
+              if (now.role(row.key()).isPresent() && before.role(row.key()).isEmpty()) {
+                added.add(row);
+              }
+            });
+    List<PublicKey> found = withInvitedDevices(device, added, now);
+    return found.subList(1, found.size());
   }
 
   private static boolean removes(EntryNode node, PublicKey device) {
@@ -108,7 +125,7 @@ public final class LogBranches {
   }
 
   /** Returns the entries because of which a device is not active. */
-  private static Set<EntryNode> findRemovals(MemberState state, PublicKey device) {
+  static Set<EntryNode> findRemovals(MemberState state, PublicKey device) {
     Set<EntryNode> found = new HashSet<>();
     DeviceRecord row = state.devices().get(device);
     for (EntryNode node : row == null ? Set.<EntryNode>of() : row.removals()) {
@@ -150,10 +167,7 @@ public final class LogBranches {
     return RevocationEntries.findUnusedInvites(state, device, state.role(self).orElseThrow())
         .stream()
         .map(id -> Objects.requireNonNull(seen.invites().get(id)))
-        .anyMatch(
-            invite ->
-                invite.removals().stream()
-                    .noneMatch(one -> one.entry() instanceof Entry.RevokeInvite));
+        .anyMatch(invite -> invite.revocations().findAny().isEmpty());
   }
 
   private List<PublicKey> withAddedDevices(
@@ -162,7 +176,6 @@ public final class LogBranches {
       MemberState seen,
       Set<EntryNode> removals,
       Set<EntryNode> earlier) {
-    List<PublicKey> found = new ArrayList<>(List.of(device));
     List<DeviceRecord> candidates = new ArrayList<>();
     state
         .index()
@@ -177,6 +190,13 @@ public final class LogBranches {
                 candidates.add(row);
               }
             });
+    return withInvitedDevices(device, candidates, state);
+  }
+
+  /** Returns a device, followed by the candidates that the device or these candidates invited. */
+  private static List<PublicKey> withInvitedDevices(
+      PublicKey device, List<DeviceRecord> candidates, MemberState state) {
+    List<PublicKey> found = new ArrayList<>(List.of(device));
     for (int i = 0; i < found.size(); i++) {
       DeviceRecord inviter = Objects.requireNonNull(state.devices().get(found.get(i)));
       for (DeviceRecord row : candidates) {
@@ -193,104 +213,29 @@ public final class LogBranches {
   }
 
   /**
-   * Returns the links of an admin's role assignment for another account, or empty for the heads.
-   * After the entries that have arrived since the start of the call, the assignment could be
-   * invalid, could replace a stricter assignment, or could keep a guest whose invite it cancels.
+   * Returns true if an admin's role assignment for another account must be concurrent with the
+   * entries that have arrived since the start of the call. At the heads, the assignment could be
+   * invalid, or could replace a stricter assignment.
    */
-  public Optional<List<Cid>> forAssignment(Cid account, Optional<Role> role, List<Cid> atStart) {
+  public boolean isOvertaken(Cid account, List<Cid> atStart) {
     MemberState before = log.at(atStart);
     MemberState now = log.now();
     Accounts accounts = new Accounts(before);
     Optional<Authorization> own = Authorization.find(before, self, Role.ADMIN);
-    if (own.isEmpty() || accounts.idOf(own.get().member()).equals(account)) {
-      return Optional.empty();
-    }
-    List<Cid> affected = accounts.membersOf(account).stream().map(Member::id).toList();
-    if (!own.equals(Authorization.find(now, self, Role.ADMIN))
-        || affected.stream()
-            .anyMatch(id -> !assignments(before, id).equals(assignments(now, id)))) {
-      return Optional.of(atStart);
-    }
-    Set<EntryNode> guests = new HashSet<>(log.entriesFrom(0));
-    guests.removeAll(log.withAncestors(atStart));
-    guests.removeIf(
-        node -> role.filter(Role::mayInvite).isPresent() || !isWaitingGuest(node, affected, now));
-    return guests.isEmpty() ? Optional.empty() : Optional.of(headsWithout(guests));
-  }
-
-  /** Returns true for the join of some members' guest that no device but this one has admitted. */
-  private boolean isWaitingGuest(EntryNode node, List<Cid> inviters, MemberState state) {
-    return node.entry() instanceof Entry.Join join
-        && state
-            .member(join.invite())
-            .flatMap(Member::invitedBy)
-            .filter(inviters::contains)
-            .isPresent()
-        && log.withDescendants(Set.of(node)).stream()
-            .map(one -> state.authors().get(one.author()))
-            .allMatch(one -> self.equals(one) || join.certificate().device().equals(one));
+    return own.isPresent()
+        && !accounts.idOf(own.get().member()).equals(account)
+        && (!own.equals(Authorization.find(now, self, Role.ADMIN))
+            || accounts.membersOf(account).stream()
+                .anyMatch(
+                    one -> !assignments(before, one.id()).equals(assignments(now, one.id()))));
   }
 
   private static List<RoleAssignment> assignments(MemberState state, Cid member) {
     return Objects.requireNonNull(state.memberRecords().get(member)).assignments();
   }
 
-  /**
-   * Returns the links at which this device recovers as well, so that the device can repeat the
-   * removals that may not be final. Returns empty if the log has no such removal.
-   */
-  public Optional<List<Cid>> forRecovery() {
-    MemberState now = log.now();
-    DeviceRecord own = now.devices().get(self);
-    if (now.recovery().isEmpty() || (own != null && !own.isActive())) {
-      return Optional.empty();
-    }
-    Recovery recovery = now.recovery().orElseThrow();
-    Optional<Cid> member = recovery.memberFor(now, self);
-    Set<EntryNode> removals = new HashSet<>();
-    now.devices()
-        .forEach(
-            row -> {
-              boolean isAdmin =
-                  Objects.requireNonNull(now.memberRecords().get(row.member()))
-                      .role()
-                      .filter(Role::mayInvite)
-                      .isPresent();
-              Set<EntryNode> ends = findRemovals(now, row.key());
-              if (isAdmin || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
-                ends.stream()
-                    .filter(one -> !(one.entry() instanceof Entry.InviteDevice))
-                    .forEach(removals::add);
-              }
-            });
-    // A recovery voids the concurrent entries against its device and its member.
-    Cid protectedMember = member.orElse(recovery.key().member());
-    removals.removeAll(
-        log.withAncestors(
-            log.entriesFrom(0).stream()
-                .filter(one -> RecoveryPrecedence.removes(one.entry(), self, protectedMember))
-                .map(EntryNode::cid)
-                .toList()));
-    List<Cid> links = headsWithout(removals);
-    MemberState state = log.at(links);
-    DeviceRecord former = state.devices().get(self);
-    boolean isUseful =
-        !removals.isEmpty()
-            && Recovery.rankOf(state, self) == 0
-            && (former == null || former.isActive())
-            && (own == null || member.isPresent())
-            && recovery.memberFor(state, self).equals(member);
-    return isUseful ? Optional.of(links) : Optional.empty();
-  }
-
-  private List<Cid> headsWithout(Set<EntryNode> entries) {
-    Set<EntryNode> earlier = new HashSet<>(log.entriesFrom(0));
-    earlier.removeAll(log.withDescendants(entries));
-    return headsOf(earlier);
-  }
-
   /** Returns the highest heads of a set that contains all ancestors of its entries. */
-  private static List<Cid> headsOf(Set<EntryNode> entries) {
+  static List<Cid> headsOf(Set<EntryNode> entries) {
     TreeSet<EntryNode> heads = new TreeSet<>(Comparator.reverseOrder());
     heads.addAll(entries);
     entries.forEach(node -> node.links().forEach(heads::remove));

@@ -184,6 +184,11 @@ public final class OpenDecision {
     return accept(member.digest(), listing);
   }
 
+  /** Returns the payloads of the extensions that give the listed writes of a device effect. */
+  public static List<byte[]> acceptOfDevice(PublicKey device, Map<ScopeId, List<Cid>> tips) {
+    return accept(Revocations.subjectOf(device), new ReceivedBlocks(tips, Optional.empty()));
+  }
+
   private static List<byte[]> accept(Digest subject, ReceivedBlocks listing) {
     return CutoffEncoder.encode(listing, scope -> false).stream()
         .map(cutoff -> new Amendment(subject, Optional.empty(), cutoff).encode())

@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A valid join that is not in the log yet, and whose invite can expire or be used up. The methods
- * find the evidence that the join needs for its admission (docs/spec/members.md#admission). An
- * instance describes the log at the time of its creation. Not thread-safe.
+ * A valid join that is not in the log yet. The methods find the evidence that the join needs for
+ * its admission (docs/spec/members.md#admission). An instance describes the log at the time of its
+ * creation. Not thread-safe.
  *
  * @hidden
  */
@@ -36,9 +36,34 @@ public final class ReceivedJoin {
    * @param block an entry that {@link MemberLog#refusal} has accepted
    */
   public static Optional<ReceivedJoin> of(MemberLog log, Block block) {
+    return ofAnyInvite(log, block).filter(ReceivedJoin::needsAdmission);
+  }
+
+  /** Works like {@link #of}, but also for a join that needs no admission. */
+  public static Optional<ReceivedJoin> ofAnyInvite(MemberLog log, Block block) {
     return decode(block).orElse(null) instanceof Entry.Join join
-        ? Optional.of(new ReceivedJoin(log, join)).filter(one -> one.invite.needsAdmission())
+        ? Optional.of(new ReceivedJoin(log, join))
         : Optional.empty();
+  }
+
+  /** Returns true if the invite can expire or be used up. */
+  public boolean needsAdmission() {
+    return invite.needsAdmission();
+  }
+
+  /** Returns the device that has written the invite. */
+  public PublicKey inviter() {
+    return invite
+        .effectiveChange()
+        .invite()
+        .flatMap(EntryNode::authorization)
+        .orElseThrow()
+        .device();
+  }
+
+  /** Returns the account to which the invite adds the device. */
+  public Cid account() {
+    return accountOf(invite);
   }
 
   /** Returns true if a block has the form of a join. */

@@ -166,7 +166,7 @@ class AccountsTest extends MemberFixture {
     Database database = database(tablet);
     insert(tablet, "last");
 
-    RevocationResult result = database.members().signOut(Members.SYNC_TIMEOUT);
+    RevocationResult result = database.members().signOutAfterSync(Members.SYNC_TIMEOUT);
     result.warnings().forEach(this::showToUser); // Names the remedy if the sync was incomplete.
     pleach.sync(Duration.ofMinutes(1)); // Complete once a peer has received the sign-out.
     tablet.stop();
@@ -263,6 +263,33 @@ class AccountsTest extends MemberFixture {
 
     assertThat(activeDevices(owner)).hasSize(1);
     assertThatThrownBy(() -> members(owner).grant("bob", Role.READ, List.of()))
+        .hasMessageContaining("2 members match");
+  }
+
+  @Test
+  void grant_deviceHasTakenTheNameOfARemovedMember_refusesTheName() {
+    add("bob", Role.ADMIN);
+    members(owner).revoke("bob");
+    TestDevice reader = network.device("reader");
+    reader.pleach().join(invite("", Role.READ), "bob");
+    network.settle();
+
+    assertThatThrownBy(() -> members(owner).grant("bob", Role.ADMIN, List.of()))
+        .hasMessageContaining("2 members match");
+  }
+
+  @Test
+  void acceptWrites_removedNamesakeHasRevokedWrites_refusesTheName() {
+    TestDevice bob = add("bob", Role.WRITE);
+    add("carl", Role.WRITE);
+    network.partition(owner);
+    insert(bob, "late");
+    network.settle();
+    members(owner).revoke("bob");
+    invite("bob", Role.WRITE);
+    heal();
+
+    assertThatThrownBy(() -> members(owner).acceptWrites("bob"))
         .hasMessageContaining("2 members match");
   }
 

@@ -49,7 +49,9 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
     restart(bob, host);
 
     RevocationResult result =
-        isLeaving ? members(bob).revoke("bob", SYNC_TIMEOUT) : members(bob).signOut(SYNC_TIMEOUT);
+        isLeaving
+            ? members(bob).revoke("bob", SYNC_TIMEOUT)
+            : members(bob).signOutAfterSync(SYNC_TIMEOUT);
 
     visitHost(bob, owner);
     assertThat(result.wasSynced()).isTrue();
@@ -82,7 +84,7 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
     network.pass(Duration.ofMinutes(1));
     insert(bob, "last");
 
-    assertThat(members(bob).signOut(SYNC_TIMEOUT).wasSynced()).isTrue();
+    assertThat(members(bob).signOutAfterSync(SYNC_TIMEOUT).wasSynced()).isTrue();
 
     owner.pleach().syncThrough("folder:shared");
     network.pass(Duration.ofMinutes(10));
@@ -110,7 +112,7 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
     insert(bob, "last");
     restart(bob, host);
 
-    assertThat(members(bob).signOut(SYNC_TIMEOUT).wasSynced()).isTrue();
+    assertThat(members(bob).signOutAfterSync(SYNC_TIMEOUT).wasSynced()).isTrue();
 
     visitHost(bob, owner);
     assertNotes(owner, "first", "last");

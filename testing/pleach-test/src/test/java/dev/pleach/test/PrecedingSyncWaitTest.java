@@ -34,7 +34,8 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
     TestDevice bob = hostedMember("bob");
     bob.pleach().setOnline(false);
 
-    assertThat(within(NO_WAIT, () -> members(bob).signOut(SYNC_TIMEOUT)).wasSynced()).isFalse();
+    assertThat(within(NO_WAIT, () -> members(bob).signOutAfterSync(SYNC_TIMEOUT)).wasSynced())
+        .isFalse();
   }
 
   @Test
@@ -59,7 +60,8 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
     TestDevice bob = hostedMember("bob");
     restart(bob);
 
-    assertThat(within(ANSWER_WAIT, () -> members(bob).signOut(SYNC_TIMEOUT)).wasSynced()).isFalse();
+    assertThat(within(ANSWER_WAIT, () -> members(bob).signOutAfterSync(SYNC_TIMEOUT)).wasSynced())
+        .isFalse();
     assertThat(members(bob).self()).isEmpty();
   }
 
@@ -87,7 +89,8 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
     TestDevice bob = hostedMember("bob");
     restart(bob, host);
 
-    assertThat(within(ANSWER_WAIT, () -> members(bob).signOut(SYNC_TIMEOUT)).wasSynced()).isTrue();
+    assertThat(within(ANSWER_WAIT, () -> members(bob).signOutAfterSync(SYNC_TIMEOUT)).wasSynced())
+        .isTrue();
   }
 
   @Test
@@ -206,7 +209,8 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
     connect(bob, host);
     network.settle();
     List<RevocationResult> results = new ArrayList<>();
-    Watch watch = notes(bob).watch(change -> results.add(members(bob).signOut(SYNC_TIMEOUT)));
+    Watch watch =
+        notes(bob).watch(change -> results.add(members(bob).signOutAfterSync(SYNC_TIMEOUT)));
 
     insert(bob, "last");
     network.pass(Duration.ofSeconds(5));

@@ -210,7 +210,7 @@ final class MembersApi {
   }
 
   private void signOut(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    RevocationResult result = members(in).signOut(syncTimeout(in));
+    RevocationResult result = members(in).signOutAfterSync(syncTimeout(in));
     out.send(withResult(Json.node("revoked", node.pleach().replica().peerId().toString()), result));
   }
 

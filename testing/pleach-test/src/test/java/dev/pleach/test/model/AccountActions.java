@@ -59,7 +59,7 @@ final class AccountActions {
     if (membersOf(peer).self().isPresent()) {
       SignIn ended = run.signIns.current(peer);
       run.log(peer + " signs out");
-      run.rights.removeDevice(peer, peer, () -> membersOf(peer).signOut(Duration.ZERO));
+      run.rights.removeDevice(peer, peer, () -> membersOf(peer).signOutAfterSync(Duration.ZERO));
       run.model.signedOut.add(ended);
     }
   }

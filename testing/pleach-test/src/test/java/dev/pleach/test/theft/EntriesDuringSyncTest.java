@@ -62,6 +62,8 @@ class EntriesDuringSyncTest {
   void removeDevice_thiefHasReachedTheHostFirst_keepsTheWritesButVoidsTheEntries() {
     write(lost, "saved");
     TestDevice added = theft.addOwnDevice("added", lost);
+    write(added, "saved by the added device");
+    theft.sync(added);
     members(lost).removeDevice(bob.peerId(), Duration.ZERO);
     theft.sync(lost);
 
@@ -72,10 +74,10 @@ class EntriesDuringSyncTest {
     assertThat(result.wasSynced() && result.isFinal()).isTrue();
     assertThat(result.warnings())
         .satisfiesExactlyInAnyOrder(
-            one -> assertThat(one).contains(bob.peerId() + " has access"),
-            one -> assertThat(one).contains(added.peerId() + " is out too"));
+            one -> assertThat(one).contains(bob.peerId() + ", which is void"),
+            one -> assertThat(one).contains(added.peerId() + ", which is out too"));
     assertThat(List.of(lost, added)).noneMatch(one -> theft.isMember(one) || has(one, "later"));
-    assertThat(List.of("saved", "later")).allMatch(id -> has(bob, id));
+    assertThat(List.of("saved", "saved by the added device", "later")).allMatch(id -> has(bob, id));
   }
 
   @ParameterizedTest
@@ -96,7 +98,7 @@ class EntriesDuringSyncTest {
     assertThat(result.warnings())
         .singleElement()
         .asString()
-        .contains(replacement.peerId() + " has");
+        .contains(replacement.peerId().toString(), "has access");
     assertThat(theft.isMember(replacement) && has(theft.carl, "saved")).isTrue();
     assertThat(theft.isMember(lost)).isFalse();
   }
@@ -139,11 +141,70 @@ class EntriesDuringSyncTest {
     write(ann, "later");
     connectAll();
 
-    assertThat(result.warnings().toString().contains(guest.peerId() + " is out too"))
-        .isNotEqualTo(isAdmitted);
+    assertThat(result.isFinal()).isTrue();
     assertThat(theft.isMember(guest)).isEqualTo(isAdmitted);
-    assertThat(has(guest, "later")).isEqualTo(isAdmitted);
+    assertThat(reads(guest, "before")).isEqualTo(isAdmitted);
     assertThat(has(theft.carl, "saved")).isTrue();
+  }
+
+  private static boolean reads(TestDevice device, String id) {
+    return Theft.database(device).collectionNames().contains("messages") && has(device, id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removal_deviceWaitsWithAnInviteOfThePhone_givesThatDeviceNothing(boolean removesMember) {
+    Invite invite = members(lost).inviteOwnDevice(Optional.empty());
+    theft.sync(lost, ann);
+    TestDevice waiting = theft.network.device("waiting");
+    waiting.pleach().join(invite, "waiting").setName("chat");
+    theft.network.await(ann.pleach().replica().addReplicator(waiting.address()));
+
+    if (removesMember) {
+      open(ann, waiting).revoke("bob");
+    } else {
+      open(ann, waiting).removeDevice(lost.peerId());
+    }
+    theft.network.pass(Duration.ofMinutes(1));
+
+    assertThat(reads(waiting, "before")).isFalse();
+  }
+
+  @Test
+  void removeDevice_knownPhoneHasSeenTheThiefsJoin_voidsThatJoin() {
+    TestDevice added = theft.addOwnDevice("added", lost);
+    theft.sync(lost);
+    theft.remove(bob, lost);
+
+    assertThat(open(ann).removeDevice(lost.peerId(), Members.SYNC_TIMEOUT).isFinal()).isTrue();
+    connectAll();
+
+    assertThat(theft.isMember(added)).isFalse();
+  }
+
+  @Test
+  void removeDevice_otherPhoneHasAddedATablet_warnsOfNothing() {
+    TestDevice tablet = theft.addOwnDevice("tablet", bob);
+    theft.sync(bob);
+
+    assertThat(open(ann).removeDevice(lost.peerId(), Members.SYNC_TIMEOUT).warnings()).isEmpty();
+    connectAll();
+
+    assertThat(theft.isMember(tablet)).isTrue();
+  }
+
+  @Test
+  void revoke_anotherAdminHasChangedTheRoleAndAddedADevice_removesThatDeviceAtOnce() {
+    members(bob).grant("carl", Role.READ, List.of(), Duration.ZERO);
+    TestDevice added =
+        theft.join("added", bob, members(bob).inviteDevice("carl", Optional.empty()));
+    theft.sync(bob);
+
+    open(ann).revoke("carl");
+    write(ann, "later");
+    connectAll();
+
+    assertThat(has(added, "later")).isFalse();
   }
 
   @Test

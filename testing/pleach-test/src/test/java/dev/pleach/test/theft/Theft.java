@@ -147,7 +147,7 @@ final class Theft implements AutoCloseable {
   /** Signs a device out at the host. The device then continues from a copy of its earlier state. */
   void signOutAndRollBack(TestDevice device) {
     DeviceSnapshot copy = device.snapshot();
-    members(device).signOut(Duration.ZERO);
+    members(device).signOutAfterSync(Duration.ZERO);
     sync(device);
     device.restore(copy);
     if (!device.isRunning()) {
@@ -176,7 +176,7 @@ final class Theft implements AutoCloseable {
       members(lost).removeDevice(bob.peerId(), Duration.ZERO);
     }
     if (misuse == Misuse.REMOVE_AND_SIGN_OUT) {
-      members(lost).signOut(Duration.ZERO);
+      members(lost).signOutAfterSync(Duration.ZERO);
     }
     network.meet(lost, carl);
   }

@@ -7,6 +7,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.LogBranches;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.RecoveryBranch;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.PendingRecovery;
@@ -40,16 +41,18 @@ public final class BranchWriter {
   }
 
   /**
-   * Binds a single-use author key after some links, and appends entries there. The same commit
-   * introduces a new content key at the heads, if the log needs one.
+   * Binds a single-use author key after some links, and appends entries there. The same commit has
+   * an edit at the heads, which also introduces a new content key if the log needs one.
    *
    * @param entries creates the entries for the state after the binding
+   * @param atHeads the edit that follows the branch
    */
   void write(
       LocalMemberLog log,
       List<Cid> links,
-      BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
-    write(log, links, MemberEntries::author, entries, any -> List.of());
+      BiFunction<MemberEntries, MemberState, List<byte[]>> entries,
+      LocalEdit<Boolean> atHeads) {
+    write(log, links, MemberEntries::author, entries, atHeads);
   }
 
   /**
@@ -57,11 +60,12 @@ public final class BranchWriter {
    * device could otherwise not repeat the removals that the log contains.
    */
   void recover(LocalMemberLog log, PendingRecovery recovery) {
-    Function<LocalMemberLog, List<byte[]>> atHeads =
-        any -> List.of(recovery.createEntry(log.entries(), log.log(), log.state()));
-    Optional<List<Cid>> links = new LogBranches(log.log(), log.self()).forRecovery();
+    LocalEdit<Boolean> atHeads =
+        MemberLogEdits.appendEntries(
+            log, any -> List.of(recovery.createEntry(log.entries(), log.log(), log.state())));
+    Optional<List<Cid>> links = RecoveryBranch.find(log.log(), log.self());
     if (links.isEmpty()) {
-      commits.commitNow(List.of(MemberLogEdits.appendEntries(log, atHeads)), List.of());
+      commits.commitNow(List.of(atHeads), List.of());
     } else {
       write(
           log,
@@ -82,7 +86,7 @@ public final class BranchWriter {
       List<Cid> links,
       Function<MemberEntries, byte[]> binding,
       BiFunction<MemberEntries, MemberState, List<byte[]>> entries,
-      Function<LocalMemberLog, List<byte[]>> atHeads) {
+      LocalEdit<Boolean> atHeads) {
     byte[] seed = new byte[SEED_BYTES];
     entropy.fill(seed);
     SigningKey key = SigningKey.ofSeed(seed);
@@ -109,9 +113,6 @@ public final class BranchWriter {
           return created;
         };
     commits.commitNow(
-        List.of(
-            new LocalEdit<>(log.name(), branch, (document, created) -> true),
-            MemberLogEdits.appendEntries(log, atHeads)),
-        key);
+        List.of(new LocalEdit<>(log.name(), branch, (document, created) -> true), atHeads), key);
   }
 }

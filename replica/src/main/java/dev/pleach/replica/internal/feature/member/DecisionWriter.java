@@ -9,23 +9,28 @@ import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.Finality;
 import dev.pleach.dag.member.FinalityLimit;
 import dev.pleach.dag.member.LogBranches;
+import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.ReceivedBlocks;
 import dev.pleach.dag.member.RevocationEntries;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.MemberLogs;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.kernel.commit.LocalEdit;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Writes the removals and role changes of one database that a user has asked for, at the heads of
@@ -73,11 +78,7 @@ public final class DecisionWriter {
             : new LogBranches(log.log(), log.self()).forRemoval(device, known);
     boolean isOnBranch = place.filter(one -> !one.links().equals(log.heads())).isPresent();
     if (isOnBranch) {
-      List<PublicKey> devices = place.orElseThrow().devices();
-      writeBranch(
-          log,
-          place.orElseThrow().links(),
-          (entries, state) -> removals(log, entries.revocations(state), devices, incomplete));
+      writeRemoval(log, place.orElseThrow(), incomplete);
     } else if (new Accounts(log.state()).joinOf(device).isPresent()) {
       return writer.writeChange(database, any -> revocations.removeDevice(log, device, incomplete));
     }
@@ -86,6 +87,31 @@ public final class DecisionWriter {
         ? CompletableFuture.completedFuture(true)
         : writer.writeExtensions(
             database, Extension.Type.AMENDMENT, any -> revocations.amendments(log, device));
+  }
+
+  /**
+   * Writes a removal on a branch. The removal voids the joins of the devices that the device has
+   * added since, but their received writes stay, like those of the device itself.
+   */
+  private void writeRemoval(
+      LocalMemberLog log, LogBranches.Removal place, Set<ScopeId> incomplete) {
+    List<byte[]> acceptances = new ArrayList<>();
+    for (PublicKey added :
+        new LogBranches(log.log(), log.self())
+            .findAddedAfter(place.devices().get(0), place.links())) {
+      Map<ScopeId, List<Cid>> tips = revocations.receivedFrom(log, added, Set.of()).tips();
+      if (!tips.values().stream().allMatch(List::isEmpty)) {
+        acceptances.addAll(OpenDecision.acceptOfDevice(added, tips));
+      }
+    }
+    writeBranch(
+        log,
+        place.links(),
+        (entries, state) -> removals(log, entries.revocations(state), place.devices(), incomplete),
+        MemberLogEdits.appendExtensions(
+            log,
+            Extension.Type.AMENDMENT,
+            any -> log.role().filter(Role::mayInvite).isPresent() ? acceptances : List.of()));
   }
 
   private List<byte[]> removals(
@@ -114,36 +140,41 @@ public final class DecisionWriter {
       List<Cid> known) {
     return decide(
         log -> {
-          Optional<List<Cid>> links =
-              known.equals(log.heads())
-                  ? Optional.empty()
-                  : new LogBranches(log.log(), log.self()).forAssignment(account, role, known);
-          if (links.isEmpty()) {
+          if (!new LogBranches(log.log(), log.self()).isOvertaken(account, known)) {
             return writer.writeChange(
                 database,
                 any -> revocations.assignAccount(log, account, role, allowed, incomplete));
           }
+          BiFunction<RevocationEntries, Stream<Cid>, List<byte[]>> assign =
+              (entries, members) ->
+                  members
+                      .map(
+                          id ->
+                              revocations.assignAsAdmin(
+                                  log, entries, id, role, allowed, incomplete))
+                      .flatMap(List::stream)
+                      .toList();
           writeBranch(
               log,
-              links.get(),
+              known,
               (entries, state) ->
-                  new Accounts(state)
-                      .membersOf(account).stream()
-                          .flatMap(
-                              one ->
-                                  revocations
-                                      .assignAsAdmin(
-                                          log,
-                                          entries.revocations(state),
-                                          one.id(),
-                                          role,
-                                          allowed,
-                                          incomplete)
-                                      .stream())
-                          .toList());
+                  assign.apply(
+                      entries.revocations(state),
+                      new Accounts(state).membersOf(account).stream().map(Member::id)),
+              MemberLogEdits.appendEntries(
+                  log,
+                  any ->
+                      assign.apply(log.entries().revocations(log.state()), missed(log, account))));
           return CompletableFuture.completedFuture(true);
         },
         finality -> finality.ofAccount(account, role));
+  }
+
+  /** Returns the linked members of an account that an assignment on a branch has missed. */
+  private static Stream<Cid> missed(LocalMemberLog log, Cid account) {
+    Accounts accounts = new Accounts(log.state());
+    List<Cid> found = accounts.findExcessRights(log.self());
+    return found.stream().filter(id -> accounts.idOf(id).equals(account));
   }
 
   private CompletionStage<Optional<FinalityLimit>> decide(
@@ -164,9 +195,10 @@ public final class DecisionWriter {
   private void writeBranch(
       LocalMemberLog log,
       List<Cid> links,
-      BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
+      BiFunction<MemberEntries, MemberState, List<byte[]>> entries,
+      LocalEdit<Boolean> atHeads) {
     try {
-      branches.write(log, links, entries);
+      branches.write(log, links, entries, atHeads);
     } catch (RuntimeException e) {
       // The log is read from the store again, so the documents must follow an in-doubt entry.
       executor.run(commits::tryRecoverInDoubtCommits);

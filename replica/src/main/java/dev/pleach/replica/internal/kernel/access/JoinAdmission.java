@@ -49,14 +49,19 @@ final class JoinAdmission implements BlockAdmission {
     if (trustsSender && delivered.contains(block.cid())) {
       return true;
     }
-    return ReceivedJoin.of(log.log(), block)
+    return ReceivedJoin.ofAnyInvite(log.log(), block)
         .map(
             join ->
                 isVouchedBySender(block, join)
                     || join.isRedundant()
-                    || (log.join().admitsDevices() && !log.log().isLateJoin(block, log.millis()))
+                    || (isUsable(block, join) && !log.isHeld(join))
                     || descendants.get().stream().anyMatch(later -> vouchesFor(later, join)))
         .orElse(true);
+  }
+
+  private boolean isUsable(Block block, ReceivedJoin join) {
+    return !join.needsAdmission()
+        || (log.join().admitsDevices() && !log.log().isLateJoin(block, log.millis()));
   }
 
   /**

@@ -16,6 +16,7 @@ import dev.pleach.dag.member.Keyring;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberLog;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.ReceivedJoin;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.NotAllowedException;
@@ -64,6 +65,7 @@ public final class LocalMemberLog {
 
   private final AcceptedInvites invites;
   private final LocalJoin join;
+  private final List<Predicate<ReceivedJoin>> heldJoins = new ArrayList<>();
 
   private MemberLog log;
   private JoinReceipts receipts;
@@ -392,6 +394,19 @@ public final class LocalMemberLog {
       refresh();
     }
     return join.awaitsAdmission();
+  }
+
+  /**
+   * Stops admitting some joins, unless another member has admitted them. Returns the action that
+   * admits these joins again.
+   */
+  public Runnable holdJoins(Predicate<ReceivedJoin> isHeld) {
+    heldJoins.add(isHeld);
+    return () -> heldJoins.remove(isHeld);
+  }
+
+  boolean isHeld(ReceivedJoin join) {
+    return heldJoins.stream().anyMatch(hold -> hold.test(join));
   }
 
   /** Returns the joins that lack a receipt. */

@@ -1,0 +1,70 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Chooses the links of the first of two <i>recover</i> entries (docs/spec/accounts.md#recovery).
+ *
+ * @hidden
+ */
+@InternalApi
+public final class RecoveryBranch {
+  private RecoveryBranch() {}
+
+  /**
+   * Returns the links at which a device recovers as well, so that the device can repeat the
+   * removals that may not be final. Returns empty if the log has no such removal.
+   */
+  public static Optional<List<Cid>> find(MemberLog log, PublicKey self) {
+    MemberState now = log.now();
+    DeviceRecord own = now.devices().get(self);
+    if (now.recovery().isEmpty() || (own != null && !own.isActive())) {
+      return Optional.empty();
+    }
+    Recovery recovery = now.recovery().orElseThrow();
+    Optional<Cid> member = recovery.memberFor(now, self);
+    Set<EntryNode> removals = new HashSet<>();
+    now.devices()
+        .forEach(
+            row -> {
+              boolean isAdmin =
+                  Objects.requireNonNull(now.memberRecords().get(row.member()))
+                      .role()
+                      .filter(Role::mayInvite)
+                      .isPresent();
+              Set<EntryNode> ends = LogBranches.findRemovals(now, row.key());
+              if (isAdmin || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
+                ends.stream()
+                    .filter(one -> !(one.entry() instanceof Entry.InviteDevice))
+                    .forEach(removals::add);
+              }
+            });
+    // A recovery voids the concurrent entries against its device and its member.
+    Cid protectedMember = member.orElse(recovery.key().member());
+    removals.removeAll(
+        log.withAncestors(
+            log.entriesFrom(0).stream()
+                .filter(one -> RecoveryPrecedence.removes(one.entry(), self, protectedMember))
+                .map(EntryNode::cid)
+                .toList()));
+    Set<EntryNode> earlier = new HashSet<>(log.entriesFrom(0));
+    earlier.removeAll(log.withDescendants(removals));
+    List<Cid> links = LogBranches.headsOf(earlier);
+    MemberState state = log.at(links);
+    DeviceRecord former = state.devices().get(self);
+    boolean isUseful =
+        !removals.isEmpty()
+            && Recovery.rankOf(state, self) == 0
+            && (former == null || former.isActive())
+            && (own == null || member.isPresent())
+            && recovery.memberFor(state, self).equals(member);
+    return isUseful ? Optional.of(links) : Optional.empty();
+  }
+}
