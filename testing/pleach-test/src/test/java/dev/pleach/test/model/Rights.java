@@ -49,8 +49,8 @@ final class Rights {
   /**
    * Makes a call that syncs and then removes a device. The decision has received the writes that
    * arrive during the sync, but is concurrent with the member entries that arrive, except for those
-   * that another remover of the device had received, unless the thief has changed other members or
-   * devices there.
+   * that an unknown remover of the device had received, unless the thief has changed other members
+   * or devices there.
    */
   Decision removeDeviceAfterSync(Peer decider, Peer device, Runnable call) {
     boolean isVoluntary = isVoluntary(decider, device);
@@ -78,6 +78,7 @@ final class Rights {
     return about(device.name())
         .filter(one -> one.isAboutDevice() && !one.isSignOut())
         .filter(one -> !followsChangeByThief(one, known))
+        .filter(one -> !run.signIns.isAmong(run.signIns.of(one.entry()), known))
         .filter(one -> stored.contains(one.entry()) && !known.contains(one.entry()))
         .flatMap(one -> run.recorder.memberEntriesAmong(one.received()).stream())
         .collect(Collectors.toSet());
@@ -571,7 +572,15 @@ final class Rights {
   boolean isListedByRemoval(Edit edit) {
     return about(run.signIns.of(edit.cid))
         .filter(one -> one.isAboutDevice() && !one.isVoluntary())
-        .anyMatch(one -> mayKeep(one, edit) && !keepsRevoked(one, edit));
+        .anyMatch(one -> mayKeep(one, edit) && (!keepsRevoked(one, edit) || hasOwnRemoval(edit)));
+  }
+
+  /** The removal of an admin's own device may leave collections to the next admin. */
+  private boolean hasOwnRemoval(Edit edit) {
+    SignIn author = run.signIns.of(edit.cid);
+    return about(author)
+        .filter(one -> one.isAboutDevice() && !one.isVoluntary())
+        .anyMatch(one -> run.signIns.of(one.entry()).member().equals(author.member()));
   }
 
   /** The removal of a device does not list what an earlier decision has revoked. */

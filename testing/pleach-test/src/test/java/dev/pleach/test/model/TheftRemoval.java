@@ -63,7 +63,12 @@ record TheftRemoval(
             .map(Decision::entry)
             .filter(entry -> run.recorder.positionOf(entry) < earlier)
             .anyMatch(entry -> log.contains(entry) && !decision.received().contains(entry));
-    ExpectedFinality expected = hasNews ? ExpectedFinality.UNKNOWN : atStart;
+    // The removal does not limit the writes to a collection that the caller lacks.
+    boolean mayLackCollection = !decision.incomplete().isEmpty() || !decision.unsynced().isEmpty();
+    ExpectedFinality expected =
+        hasNews || (mayLackCollection && atStart == ExpectedFinality.FINAL)
+            ? ExpectedFinality.UNKNOWN
+            : atStart;
     boolean isFinal = expected == ExpectedFinality.FINAL || result.isFinal();
     Set<Cid> kept = atStart == ExpectedFinality.FINAL ? decision.received() : log;
     theft.thiefDevices().stream()
