@@ -164,11 +164,22 @@ final class DocumentChecks {
           cause.or(copies::causeOfSurplus),
           "the deleted character " + added + " is back");
     } else if (model.marks.containsKey(write)
-        && !(model.marks.get(write).equals(Model.SHARED_MARK) && model.unmarked.contains(added))
+        && !(model.marks.get(write).equals(Model.SHARED_MARK)
+            && (model.unmarked.contains(added) || mayBeUnmarkedWhileRevoked(edit)))
         && !lacksPurgedValue
         && !hasMark(added, model.marks.get(write))) {
       fail(Invariant.DURABILITY, cause, "the mark of " + write + " is missing");
     }
+  }
+
+  /** The removal of a mark also covers the revoked characters that its author has in the range. */
+  private boolean mayBeUnmarkedWhileRevoked(Edit insertion) {
+    return expected.edits.stream()
+        .filter(one -> one.write.map(model.marks::get).equals(Optional.of(Model.SHARED_MARK)))
+        .anyMatch(
+            one ->
+                one.past.contains(insertion)
+                    && one.found.filter(seen -> !seen.contains(insertion)).isPresent());
   }
 
   /**
