@@ -255,6 +255,28 @@ class UnusedInviteTest extends MemberFixture {
   }
 
   @Test
+  void join_expiredInviteWasUsedAndCancelled_succeedsWithANewInvite() {
+    TestDevice admin = add("admin", Role.ADMIN);
+    Invite expired = invite("guest", Role.WRITE);
+    network.settle();
+    network.partition(admin);
+    members(admin).revoke("guest");
+    List.of(owner, admin).forEach(TestDevice::stop);
+    network.pass(Duration.ofDays(8));
+    List.of(owner, admin).forEach(TestDevice::start);
+    network.disconnectAll();
+    phone.pleach().join(expired, "phone").setName("db");
+    network.meet(phone, owner);
+    heal();
+    assertThat(members(phone).self()).isEmpty();
+
+    join(phone, invite("new", Role.WRITE));
+
+    assertThat(members(phone).joinFailure()).isEmpty();
+    assertNotes(phone, "first");
+  }
+
+  @Test
   void join_nameIsTooLong_reportsTheNameAndKeepsTheInvite() {
     Invite invite = invite("bob", Role.WRITE);
     phone.pleach().join(invite, "x".repeat(2_000)).setName("db");

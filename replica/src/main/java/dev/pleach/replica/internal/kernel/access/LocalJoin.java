@@ -314,9 +314,16 @@ public final class LocalJoin {
         .toList();
   }
 
-  /** Returns true if this device has signed out before any member had confirmed its first join. */
+  /**
+   * Returns true if the first join of this device has ended before any member had confirmed the
+   * join: the device has signed out, or an admin has cancelled its invite.
+   */
   public boolean isAbandoned() {
-    return log.role().isEmpty() && !confirmation.exists() && log.signOut().exists();
+    return log.role().isEmpty()
+        && !confirmation.exists()
+        && (log.signOut().exists()
+            || (accounts().joinOf(self()).isEmpty()
+                && !log.receipts().openJoinsOf(self()).isEmpty()));
   }
 
   /**
