@@ -63,8 +63,12 @@ record TheftRemoval(
             .map(Decision::entry)
             .filter(entry -> run.recorder.positionOf(entry) < earlier)
             .anyMatch(entry -> log.contains(entry) && !decision.received().contains(entry));
-    // The removal does not limit the writes to a collection that the caller lacks.
-    boolean mayLackCollection = !decision.incomplete().isEmpty() || !decision.unsynced().isEmpty();
+    // The removal does not limit the writes to a collection that the caller lacks. A device that
+    // has joined during the scenario may have met only subscribers.
+    boolean mayLackCollection =
+        !decision.incomplete().isEmpty()
+            || !decision.unsynced().isEmpty()
+            || (run.has(Feature.SUBSCRIPTIONS) && caller.name().startsWith("spare"));
     ExpectedFinality expected =
         hasNews || (mayLackCollection && atStart == ExpectedFinality.FINAL)
             ? ExpectedFinality.UNKNOWN
