@@ -76,16 +76,25 @@ public final class ErasureWriter {
   private int addEntries(List<DocumentName> names, List<Erasure.Entry> entries) {
     int storedCount = 0;
     for (DocumentName name : names) {
-      DocumentName first = tombstones.currentIncarnation(name);
-      storedCount += addEntry(first, entries) ? 1 : 0;
-      // A reverted erasure hides later incarnations, which this erasure would make visible.
-      for (DocumentName later = nextAfter(first);
-          !tips(later).isEmpty();
-          later = nextAfter(later)) {
-        addEntry(later, entries);
+      DocumentName last = tombstones.currentIncarnation(name);
+      storedCount += addEntry(last, entries) ? 1 : 0;
+      // A reverted erasure hides later incarnations, which this erasure would make visible. An
+      // incarnation that has merely arrived before its erasure was never shown, and must stay.
+      while (!tips(nextAfter(last)).isEmpty() && isListed(last)) {
+        last = nextAfter(last);
+        addEntry(last, entries);
       }
     }
     return storedCount;
+  }
+
+  /** Returns true if a stored block of the erasure list contains a name, even a revoked block. */
+  private boolean isListed(DocumentName name) {
+    ScopeMembership listScope = scopes.require(list.scope());
+    return local.blocks().history(list.documentId()).stream()
+        .flatMap(block -> Erasure.of(block).stream())
+        .flatMap(one -> one.entries().stream().map(entry -> entry.name(one.scope(listScope))))
+        .anyMatch(name::equals);
   }
 
   /** Adds the entry for an incarnation, and returns true if the incarnation is stored here. */
