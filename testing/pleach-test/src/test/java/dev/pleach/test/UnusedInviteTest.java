@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
+import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.SyncReason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -269,6 +270,27 @@ class UnusedInviteTest extends MemberFixture {
     network.meet(phone, owner);
     heal();
     assertThat(members(phone).self()).isEmpty();
+
+    join(phone, invite("new", Role.WRITE));
+
+    assertThat(members(phone).joinFailure()).isEmpty();
+    assertNotes(phone, "first");
+  }
+
+  @Test
+  void join_signedOutAfterARefusedJoinThroughAFolder_succeedsWithANewInvite() {
+    Invite expired = invite("guest", Role.WRITE);
+    network.disconnectAll();
+    StorageSync upload = owner.pleach().syncThrough("folder:shared");
+    network.settle();
+    upload.close();
+    network.pass(Duration.ofDays(8));
+    phone.pleach().join(expired, "phone").setName("db");
+    phone.pleach().syncThrough("folder:shared");
+    network.settle();
+    heal();
+    members(phone).signOut();
+    network.settle();
 
     join(phone, invite("new", Role.WRITE));
 

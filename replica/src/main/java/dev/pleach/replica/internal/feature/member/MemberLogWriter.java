@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.replica.ScopeMembership;
@@ -15,8 +16,10 @@ import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.Tombstones;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Writes the entries of this device to member logs. Must be used only on the engine thread, unless
@@ -56,7 +59,7 @@ public final class MemberLogWriter {
             ? !log.isJoined() && !new Accounts(log.state()).isInviteUsedBy(invite, log.self())
             : log.join().isAbandoned()
                 && log.state().mayHaveComeTooLate(log.self())
-                && !hasDocuments(log);
+                && !hasOwnWrites(log);
     if (isUnconfirmed && !needsRestoredLog(log, invite)) {
       new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
       DocumentRemoval removal = committer.newRemoval(DeletionPermit.WithoutReceipt.FOREIGN_LOG);
@@ -80,9 +83,20 @@ public final class MemberLogWriter {
   }
 
   private boolean hasDocuments(LocalMemberLog log) {
+    return documents(log, 1).findAny().isPresent();
+  }
+
+  /** A refused device can have received the documents of others through a folder. */
+  private boolean hasOwnWrites(LocalMemberLog log) {
+    return documents(log, Integer.MAX_VALUE)
+        .flatMap(document -> local.rows().tips(document).stream())
+        .anyMatch(tip -> log.state().device(tip.author()).equals(Optional.of(log.self())));
+  }
+
+  private Stream<DocumentId> documents(LocalMemberLog log, int limitPerScope) {
     return log.state().scopes().stream()
         .map(secret -> ScopeMembership.closed(secret, log.database()).scopeId())
-        .anyMatch(scope -> !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty());
+        .flatMap(scope -> local.rows().pageOfScope(scope, new byte[0], limitPerScope).stream());
   }
 
   /** Appends entries to a member log. May be called from any thread. */
