@@ -251,21 +251,8 @@ class DecisionProblemsTest {
   @ValueSource(booleans = {false, true})
   void removeDevice_itsInviteeHasSignedOut_revokesAndReportsTheWritesOfTheInvitee(
       boolean hasNewUser) {
-    Invite next = team.invite("next", Role.WRITE);
     TestDevice phone = team.join("phone");
-    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
-    team.connect();
-    TestDevice unknown = joinAndWrite("unknown", invite);
-    members(unknown).signOut();
-    syncWithoutOwner();
-    if (hasNewUser) {
-      unknown.pleach().join(next);
-      syncWithoutOwner();
-      till(unknown).insertOne(Document.of("_id", "of next"));
-      syncWithoutOwner();
-    }
-    // These entries put the removal after the sign-out in the order of the log.
-    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
+    TestDevice unknown = addInviteeThatSignsOut(phone, hasNewUser);
     members(ann).removeDevice(phone.peerId());
     team.connect();
 
@@ -305,21 +292,8 @@ class DecisionProblemsTest {
   @ValueSource(booleans = {false, true})
   void removalOfAnEarlierRelease_itsInviteeHasSignedOut_revokesAndReportsTheWritesOfTheInvitee(
       boolean hasNewUser) {
-    Invite next = team.invite("next", Role.WRITE);
     TestDevice phone = team.join("phone");
-    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
-    team.connect();
-    TestDevice unknown = joinAndWrite("unknown", invite);
-    members(unknown).signOut();
-    syncWithoutOwner();
-    if (hasNewUser) {
-      unknown.pleach().join(next);
-      syncWithoutOwner();
-      till(unknown).insertOne(Document.of("_id", "of next"));
-      syncWithoutOwner();
-    }
-    // These entries put the removal after the sign-out in the order of the log.
-    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
+    TestDevice unknown = addInviteeThatSignsOut(phone, hasNewUser);
     removeWithoutInvites(phone);
     team.connect();
 
@@ -379,5 +353,26 @@ class DecisionProblemsTest {
     team.connect();
     assertThat(team.collection(ann, "trips").countDocuments()).isEqualTo(1);
     assertThat(team.database(bob).syncState().isSaved()).isTrue();
+  }
+
+  /**
+   * Returns a device that a phone has invited, and that signs out without the owner's knowledge.
+   */
+  private TestDevice addInviteeThatSignsOut(TestDevice phone, boolean hasNewUser) {
+    Invite next = team.invite("next", Role.WRITE);
+    Invite invite = members(phone).inviteOwnDevice(Optional.empty());
+    team.connect();
+    TestDevice unknown = joinAndWrite("unknown", invite);
+    members(unknown).signOut();
+    syncWithoutOwner();
+    if (hasNewUser) {
+      unknown.pleach().join(next);
+      syncWithoutOwner();
+      till(unknown).insertOne(Document.of("_id", "of next"));
+      syncWithoutOwner();
+    }
+    // These entries put the removal after the sign-out in the order of the log.
+    IntStream.range(0, 16).forEach(i -> team.invite("guest" + i, Role.READ));
+    return unknown;
   }
 }

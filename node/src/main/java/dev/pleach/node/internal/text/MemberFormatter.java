@@ -153,7 +153,8 @@ public final class MemberFormatter {
       }
     }
     if (members.stream().mapToLong(MemberFormatter::ownerDevices).sum() == 1) {
-      lines.add("One owner, one device: if the device is lost, nobody can ever remove it");
+      lines.add(
+          "One owner, one device: if the device is lost, nobody can remove it without a recovery link");
       lines.add("  → " + StatusFormatter.SINGLE_OWNER_REMEDY);
     }
     return lines;

@@ -87,7 +87,7 @@ class MemberFormatterTest {
             "(no name), removed",
             "  id 33",
             "  device C1",
-            "One owner, one device: if the device is lost, nobody can ever remove it",
+            "One owner, one device: if the device is lost, nobody can remove it without a recovery link",
             "  → " + StatusFormatter.SINGLE_OWNER_REMEDY);
   }
 
