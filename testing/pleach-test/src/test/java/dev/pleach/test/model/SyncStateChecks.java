@@ -59,6 +59,7 @@ final class SyncStateChecks {
       return 0;
     }
     return DocumentLocation.ALL.stream()
+        .filter(location -> !mayHaveHiddenReplacement(run, peer, location))
         .flatMap(location -> peer.read(location).stream())
         .flatMap(document -> document.attachment("photo").stream())
         .distinct()
@@ -67,6 +68,15 @@ final class SyncStateChecks {
                 run.model.holders.getOrDefault(photo, Set.of()).equals(Set.of(peer.name()))
                     && peer.device.pleach().attachments().isLocal(photo))
         .count();
+  }
+
+  /**
+   * Returns true if a document waits for a transaction. A stored edit that is not shown yet may
+   * then have replaced the photo, and a replaced photo needs no delivery.
+   */
+  private static boolean mayHaveHiddenReplacement(Run run, Peer peer, DocumentLocation location) {
+    return Exemption.WAITING.covers(
+        DocumentView.read(run, peer, location).filter(DocumentView::isWaiting).isPresent());
   }
 
   /** Checks that a writer reports no missing work after all devices have synced. */
