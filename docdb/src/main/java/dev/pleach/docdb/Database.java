@@ -49,6 +49,7 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.SyncResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ import java.util.function.Function;
  *   <li>Change several documents together: {@link #runInTransaction runInTransaction}
  *   <li>Undo: {@link #undoManager undoManager}, {@link #revert(WriteResult) revert}
  *   <li>Show whether writes are saved: {@link #syncState syncState}, {@link #watchSyncState
- *       watchSyncState}, {@link #awaitPeers awaitPeers}
+ *       watchSyncState}, {@link #awaitPeers awaitPeers}, {@link #sync sync}
  *   <li>Sync only a part: {@link #setSyncedCollections setSyncedCollections}, {@link #subscriptions
  *       subscriptions}, {@link #evictCollection(String) evictCollection}
  *   <li>Back up: {@link #backup(Path) backup}
@@ -426,6 +427,19 @@ public final class Database implements JsonConvertible {
     }
     ScopeId scope = scope(collection).scopeId();
     executor.awaitWrite(() -> replica.syncStates().setComplete(scope, true));
+  }
+
+  /**
+   * Works like {@link Pleach#sync}, but waits only for this database, and the result describes only
+   * this database. A problem of another database, such as a removal or an expired invite, has no
+   * effect on the call. See docs/how-to/monitor-sync.md.
+   *
+   * @throws UnknownDatabaseException if this device has left or deleted the database
+   */
+  public SyncResult sync(Duration timeout) {
+    executor.writes().awaitEarlierWrites();
+    ScopeId common = database().commonScope();
+    return executor.await(() -> replica.syncOnce(common, timeout, timeout));
   }
 
   /** Returns what this device has not sent or received, and why. Does not wait for peers. */
