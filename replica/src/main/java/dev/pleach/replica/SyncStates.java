@@ -13,10 +13,7 @@ import dev.pleach.replica.internal.feature.remote.StorageWorker;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
 import dev.pleach.replica.internal.kernel.event.AttachmentListener;
-import dev.pleach.replica.internal.kernel.event.CommitEvent;
-import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
-import dev.pleach.replica.internal.kernel.event.ProblemListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.ReplicaListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
@@ -349,23 +346,12 @@ public final class SyncStates {
    * return at once.
    */
   public Subscription watch(Runnable listener) {
-    final class SummaryObserver implements CommitListener, ProblemListener, SyncStateListener {
-      @Override
-      public void syncStateChanged() {
-        listener.run();
-      }
+    return syncState.watchers().add(Optional.empty(), listener);
+  }
 
-      @Override
-      public void changed(CommitEvent change) {
-        listener.run();
-      }
-
-      @Override
-      public void problem(Problem problem) {
-        listener.run();
-      }
-    }
-    return listen(new SummaryObserver());
+  /** Works like {@link #watch(Runnable)}, but only for the database with a common scope. */
+  public Subscription watch(ScopeId commonScope, Runnable listener) {
+    return syncState.watchers().add(Optional.of(commonScope), listener);
   }
 
   /**

@@ -21,12 +21,14 @@ import dev.pleach.dag.sync.internal.session.Outbox;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Runs the head exchange protocol for scopes and documents over one connection to an authenticated
@@ -290,13 +292,26 @@ public final class PeerSession {
     runPendingWork();
   }
 
-  /** Works like {@link #scopesChanged}, but examines only the one scope that was joined or left. */
-  public void scopeChanged(ScopeId scope, long nowNanos) {
+  /**
+   * Works like {@link #scopesChanged(long)}, but examines only the given scopes.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void scopesChanged(Collection<ScopeId> changed, long nowNanos) {
     context.setNow(nowNanos);
     if (hasPeerHello) {
-      scopeExchanges.scopeChanged(scope);
+      scopeExchanges.scopesChanged(changed);
     }
     runPendingWork();
+  }
+
+  /**
+   * Works like {@link #scopesChanged(long)}, but examines only the one scope that was joined or
+   * left.
+   */
+  public void scopeChanged(ScopeId scope, long nowNanos) {
+    scopesChanged(List.of(scope), nowNanos);
   }
 
   /**
@@ -379,8 +394,18 @@ public final class PeerSession {
    * scope that is equal, either immediately or after its differences have been synced.
    */
   public void compare(long nowNanos) {
+    compare(any -> true, nowNanos);
+  }
+
+  /**
+   * Works like {@link #compare(long)}, but only for the shared scopes that match.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void compare(Predicate<ScopeId> selected, long nowNanos) {
     context.setNow(nowNanos);
-    scopeExchanges.compare();
+    scopeExchanges.compare(selected);
     runPendingWork();
   }
 
@@ -472,6 +497,16 @@ public final class PeerSession {
   /** Returns a live view of {@link #sharedScopes} instead of a copy. */
   public Set<ScopeId> sharedScopesView() {
     return scopes.liveIds();
+  }
+
+  /**
+   * Returns the scopes that have begun or ceased to be shared since the last call.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public List<ScopeId> takeSharingChanges() {
+    return scopes.takeSharingChanges();
   }
 
   /** Returns true if the peer has sent a claim for a shared scope since both sides joined it. */

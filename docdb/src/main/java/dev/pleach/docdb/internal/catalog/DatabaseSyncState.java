@@ -139,7 +139,12 @@ public final class DatabaseSyncState {
   /** Reports the current state and each change, until the result is closed. */
   public Watch watch(Executor listenerExecutor, Consumer<SyncState> listener, Runnable onClose) {
     Watcher watcher = new Watcher(listenerExecutor, listener);
-    Subscription subscription = replica.syncStates().watch(() -> watcher.refreshAfter(WATCH_DELAY));
+    Subscription subscription =
+        replica
+            .syncStates()
+            .watch(
+                JoinedDatabase.commonScopeOf(database.id()),
+                () -> watcher.refreshAfter(WATCH_DELAY));
     replica.scheduler().run(() -> watcher.refreshAfter(Duration.ZERO));
     return () -> {
       if (watcher.isClosed.compareAndSet(false, true)) {

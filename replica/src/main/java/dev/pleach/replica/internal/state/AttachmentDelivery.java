@@ -24,7 +24,6 @@ import dev.pleach.replica.internal.kernel.event.MemberLogListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.SharedScopeState;
@@ -431,7 +430,7 @@ public final class AttachmentDelivery
     } else {
       local().confirm(answer.peer(), scope, List.of(id));
     }
-    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    events.notifySyncStateChanged(scope);
     return true;
   }
 
@@ -440,7 +439,7 @@ public final class AttachmentDelivery
     local().postpone(scope, id);
     if (answer.has(Flag.SHARES) && local().withdraw(answer.peer(), scope, List.of(id))) {
       agreementWithdrawn(answer.peer(), scope);
-      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+      events.notifySyncStateChanged(scope);
     }
   }
 

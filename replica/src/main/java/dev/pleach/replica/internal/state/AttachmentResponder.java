@@ -12,7 +12,6 @@ import dev.pleach.replica.internal.feature.attachment.hosting.AttachmentHosts;
 import dev.pleach.replica.internal.feature.question.ScopeReport;
 import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +64,7 @@ final class AttachmentResponder {
     LocalAttachments attachments = gc.localAttachments();
     if (mustKeep && gc.copies().tryAccept(peer, scope, attachment, question.referrer())) {
       events.notifyAttachmentListeners(listener -> listener.attachmentAccepted(peer, scope));
-      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+      events.notifySyncStateChanged(scope);
       return Set.of(Flag.HAS_ATTACHMENT, Flag.KEEP);
     }
     if (!mustKeep && gc.copies().tryConfirm(scope, attachment)) {

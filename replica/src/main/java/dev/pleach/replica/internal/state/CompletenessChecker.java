@@ -9,7 +9,6 @@ import dev.pleach.replica.internal.feature.question.Questions;
 import dev.pleach.replica.internal.feature.question.ScopeReport;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
@@ -97,7 +96,7 @@ final class CompletenessChecker implements ScopeListener, SyncProgressListener {
                 if (answer.has(ScopeReport.Flag.COMPLETE)
                     || (answer.isInSync() && completeness.isComplete(scope))) {
                   Optional.ofNullable(created.remove(scope)).ifPresent(Inquiries.Inquiry::close);
-                  stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
+                  stored.events().notifySyncStateChanged(scope);
                 }
               }));
     }

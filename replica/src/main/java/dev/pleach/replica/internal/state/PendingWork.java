@@ -46,14 +46,15 @@ public final class PendingWork {
     var unused = ended.thenRun(() -> downloads.remove(ended));
   }
 
-  /** Adds work during which a scope counts as incomplete. */
-  public void addReevaluation(ScopeId scope, CompletionStage<?> work) {
+  /** Adds work during which a scope counts as incomplete, and a callback for the engine thread. */
+  public void addReevaluation(ScopeId scope, CompletionStage<?> work, Runnable onEnded) {
     reevaluations.merge(scope, 1, Integer::sum);
     addJoin(
         work.whenComplete(
-            (result, failure) ->
-                reevaluations.computeIfPresent(
-                    scope, (any, count) -> count == 1 ? null : count - 1)));
+            (result, failure) -> {
+              reevaluations.computeIfPresent(scope, (any, count) -> count == 1 ? null : count - 1);
+              scheduler.run(onEnded);
+            }));
   }
 
   boolean isReevaluating(ScopeId scope) {

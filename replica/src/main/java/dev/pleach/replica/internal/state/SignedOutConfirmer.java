@@ -6,7 +6,6 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.feature.question.DocumentEntries;
 import dev.pleach.replica.internal.feature.question.Questions;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
@@ -90,7 +89,7 @@ final class SignedOutConfirmer implements SyncRequestListener {
             hasAll -> {
               if (hasAll && stored.scope(scope).isPresent() && !stored.isInDoubt()) {
                 stored.recordSync(peer, scope, upTo, true);
-                stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
+                stored.events().notifySyncStateChanged(scope);
               }
             });
   }

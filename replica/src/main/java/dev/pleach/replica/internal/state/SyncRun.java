@@ -132,7 +132,7 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
                       stored.events().removeObserver(this);
                       peers.values().forEach(PeerSync::close);
                     }));
-    updater.compareAll();
+    updater.compareAll(target);
     stored.events().notifySyncRequestListeners(SyncRequestListener::syncRequested);
     check();
   }

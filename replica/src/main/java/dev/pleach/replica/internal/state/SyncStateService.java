@@ -78,6 +78,7 @@ public final class SyncStateService {
   private final AttachmentReceipts receipts;
   private final StorageDelivery storages;
   private final InactiveScopes inactive;
+  private final SyncStateWatchers watchers;
 
   /**
    * Creates the components, and registers their listeners.
@@ -144,6 +145,7 @@ public final class SyncStateService {
     inactive = newInactiveScopes(directory);
     diagnosis = newDiagnosis(reporter, waitingScopes, directory::commonScopeOf);
     departures = newDepartureDetector();
+    watchers = new SyncStateWatchers(local, scopes, directory::commonScopeOf);
     var responder = newResponder(notices, reporter, collector, directory);
     ReplicaEvents events = stored.events();
     events.addObserver(
@@ -243,6 +245,7 @@ public final class SyncStateService {
     events.addObserver(departures);
     events.addObserver(attachmentHosts);
     events.addObserver(inactive);
+    events.addObserver(watchers);
     events.addObserver(
         new ConfirmationChecker(executor, stored, links, questions, inquiries, departures));
     events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, attachments.uploader());
@@ -298,6 +301,10 @@ public final class SyncStateService {
   /** Returns true if this device can ask a connected peer to keep a scope. */
   public boolean hasPeerFor(ScopeId scope) {
     return !links.peersSharing(logs.scopeForRequests(scope)).isEmpty();
+  }
+
+  public SyncStateWatchers watchers() {
+    return watchers;
   }
 
   public InSyncWaits waits() {

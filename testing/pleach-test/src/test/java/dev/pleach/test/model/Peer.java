@@ -33,6 +33,7 @@ final class Peer {
 
   final Map<String, FeedCopy> feedCopies = new TreeMap<>();
   final List<Watch> conflictHandlers = new ArrayList<>();
+  Optional<StatusBar> statusBar = Optional.empty();
   Optional<UndoManager> undo = Optional.empty();
   Optional<DeviceSnapshot> snapshot = Optional.empty();
   Optional<byte[]> backup = Optional.empty();
@@ -73,6 +74,7 @@ final class Peer {
         pleach -> {
           replica = Optional.of(pleach.replica());
           liveQueries.clear();
+          statusBar = Optional.empty();
           textWatches.clear();
           conflictHandlers.clear();
           undo = Optional.empty();
@@ -94,6 +96,7 @@ final class Peer {
     undo = Optional.empty();
     clearUndoSteps();
     liveQueries.clear();
+    statusBar = Optional.empty();
   }
 
   void addUndoStep(List<Edit> edits) {

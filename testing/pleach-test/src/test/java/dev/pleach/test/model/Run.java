@@ -457,6 +457,9 @@ final class Run {
     List<Peer> settled = peers.stream().filter(peer -> peer.device.isRunning()).toList();
     for (Peer peer : peers) {
       attempt(() -> QueryChecks.check(this, peer));
+      if (scenario.hasStatusBars() && !peer.isDiskFull) {
+        attempt(() -> checkStatusBar(peer));
+      }
       if (mayPurge()) {
         attempt(() -> twin.checkIfChanged(peer));
       }
@@ -464,6 +467,12 @@ final class Run {
         attempt(() -> checkRevocations(peer));
       }
     }
+  }
+
+  private void checkStatusBar(Peer peer) {
+    StatusBar bar = peer.statusBar.orElseGet(() -> new StatusBar(peer));
+    peer.statusBar = Optional.of(bar);
+    bar.check(this);
   }
 
   private void checkRevocations(Peer peer) {

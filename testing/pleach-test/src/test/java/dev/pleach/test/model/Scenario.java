@@ -33,6 +33,9 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw {@link Feature#THEFT}. */
   static final int FIRST_SEED_WITH_THEFT = 21_000;
 
+  /** Lower seeds never watch the sync state, because a listener makes a device ask its peers. */
+  static final int FIRST_SEED_WITH_STATUS_BARS = 24_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
   private static final double JOINS_SHARE = 0.2;
   private static final double STORAGE_SHARE = 0.2;
@@ -60,6 +63,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
    */
   static Scenario draw(long seed) {
     return draw(seed, featuresOf(seed));
+  }
+
+  /** Returns true if the devices have a {@link StatusBar}. */
+  boolean hasStatusBars() {
+    return seed >= FIRST_SEED_WITH_STATUS_BARS && seed % 2 == 0;
   }
 
   static Set<Feature> featuresOf(long seed) {

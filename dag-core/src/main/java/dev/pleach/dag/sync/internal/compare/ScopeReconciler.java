@@ -15,11 +15,13 @@ import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides when and how shared scopes are compared, and handles comparisons by list. The class
@@ -107,13 +109,16 @@ public final class ScopeReconciler {
     compareAfterHello(newlyShared);
   }
 
-  /** Updates the shared scopes after one scope was joined or left locally. */
-  public void scopeChanged(ScopeId id) {
-    List<ScopeView> joined = context.replica().scope(id).stream().toList();
-    if (joined.isEmpty()) {
-      scopes.remove(id);
+  /** Updates the shared scopes after some scopes may have been joined or left locally. */
+  public void scopesChanged(Collection<ScopeId> ids) {
+    List<ScopeView> joined = new ArrayList<>();
+    for (ScopeId id : ids) {
+      context.replica().scope(id).ifPresentOrElse(joined::add, () -> scopes.remove(id));
+    }
+    if (joined.size() < ids.size()) {
       dropUnshared();
-    } else {
+    }
+    if (!joined.isEmpty()) {
       List<SharedScope> newlyShared = scopes.updateShared(joined);
       scopes.sendNewClaims(joined);
       compareAfterHello(newlyShared);
@@ -445,10 +450,10 @@ public final class ScopeReconciler {
     }
   }
 
-  /** Sends the digests of the scopes that are not known to be equal. */
-  public void compare() {
+  /** Sends the digests of the selected scopes that are not known to be equal. */
+  public void compare(Predicate<ScopeId> selected) {
     for (SharedScope scope : scopes.shared()) {
-      if (!reportIfEqual(scope)) {
+      if (selected.test(scope.id()) && !reportIfEqual(scope)) {
         scopes.sendClaims(List.of(scope));
       }
     }

@@ -71,6 +71,7 @@ public final class SharedScopes {
   private final Map<Sum128, Message.ScopeClaim> claims = new LinkedHashMap<>();
   private final Map<ScopeId, SharedScope> shared = new LinkedHashMap<>();
   private Optional<Set<ScopeId>> sharedIds = Optional.empty();
+  private final Set<ScopeId> sharingChanges = new LinkedHashSet<>();
   private int lastNotifiedCount;
   private final Map<Long, SharedScope> byTheirTag8 = new HashMap<>();
 
@@ -123,6 +124,16 @@ public final class SharedScopes {
       sharedIds = Optional.of(Set.copyOf(shared.keySet()));
     }
     return sharedIds.orElseThrow();
+  }
+
+  /** Returns the scopes that have begun or ceased to be shared since the last call. */
+  public List<ScopeId> takeSharingChanges() {
+    if (sharingChanges.isEmpty()) {
+      return List.of();
+    }
+    List<ScopeId> taken = List.copyOf(sharingChanges);
+    sharingChanges.clear();
+    return taken;
   }
 
   /** Returns a live view of the ids of the shared scopes. */
@@ -455,6 +466,7 @@ public final class SharedScopes {
     if (scope != null) {
       byTheirTag8.remove(scope.peerClaim().tag().high());
       sharedIds = Optional.empty();
+      sharingChanges.add(id);
       notifyShared();
     }
   }
@@ -513,6 +525,7 @@ public final class SharedScopes {
     Optional.ofNullable(sentDigests.remove(view.id())).ifPresent(scope::setSentDigest);
     shared.put(view.id(), scope);
     sharedIds = Optional.empty();
+    sharingChanges.add(view.id());
     maybeActive.add(scope); // the scope may have been compared while it was expected
     unclaimed.remove(claim.tag().high());
     byTheirTag8.put(claim.tag().high(), scope);

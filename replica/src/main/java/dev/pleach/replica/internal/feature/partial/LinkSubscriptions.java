@@ -8,6 +8,7 @@ import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.internal.kernel.scope.SelectedReplica;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +74,11 @@ public final class LinkSubscriptions implements SelectedReplica.DocumentLimits {
   /** Applies a change of the peer's rights. */
   public void updateAll() {
     List.copyOf(negotiations.values()).forEach(ScopeNegotiation::update);
+  }
+
+  /** Returns a live view of the scopes in which either side has or had subscriptions. */
+  public Set<ScopeId> negotiatedScopes() {
+    return Collections.unmodifiableSet(negotiations.keySet());
   }
 
   /**

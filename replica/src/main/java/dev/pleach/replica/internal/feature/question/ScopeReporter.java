@@ -12,7 +12,6 @@ import dev.pleach.replica.internal.kernel.event.AcknowledgementListener;
 import dev.pleach.replica.internal.kernel.event.DeliveryFailureListener;
 import dev.pleach.replica.internal.kernel.event.NoticeKind;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.PeerNotices;
@@ -146,7 +145,7 @@ public final class ScopeReporter
     }
     boolean hasAll = state.listsAll() && (isEqual || state.flow().sends());
     stored.recordSync(peer, scope, sequence, hasAll && state.flow().sends());
-    stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    stored.events().notifySyncStateChanged(scope);
     return new Answer(peer, theirs.flags(), OptionalLong.of(sequence), hasAll);
   }
 
@@ -159,7 +158,7 @@ public final class ScopeReporter
 
   private void recordRefusal(PeerId peer, ScopeId scope, SyncReason reason) {
     if (refusals.computeIfAbsent(peer, any -> new HashMap<>()).put(scope, reason) != reason) {
-      stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
+      stored.events().notifySyncStateChanged(scope);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.kernel.event;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,6 +127,12 @@ public final class ReplicaEvents {
 
   public void notifySyncStateListeners(Consumer<SyncStateListener> event) {
     dispatch(SyncStateListener.class, event);
+  }
+
+  /** Reports that the sync state of one scope may have changed. */
+  public void notifySyncStateChanged(ScopeId scope) {
+    List<ScopeId> scopes = List.of(scope);
+    notifySyncStateListeners(listener -> listener.scopeStatesChanged(scopes));
   }
 
   public void notifySyncRequestListeners(Consumer<SyncRequestListener> event) {

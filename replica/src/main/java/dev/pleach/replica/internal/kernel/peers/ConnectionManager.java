@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.kernel.peers;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
@@ -23,6 +24,7 @@ import dev.pleach.replica.internal.kernel.scheduling.TimeSliceResult;
 import dev.pleach.replica.internal.kernel.scope.Selection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,11 +215,6 @@ public final class ConnectionManager implements ReplicatorListener {
     }
   }
 
-  private void onLinkStateChanged(PeerId peer) {
-    pools.onLinkStateChanged(peer);
-    notifyStateChanged();
-  }
-
   private void onLinkEnded(PeerLink link, String reason) {
     if (link.isOpen() && link.statistics().reportLoss(replicators.relayInterruptions())) {
       LOG.warn("{}: {}", link.peer(), SyncReason.RELAY_LIMIT.remedy());
@@ -259,7 +256,9 @@ public final class ConnectionManager implements ReplicatorListener {
         isHandshakeDone = true;
         requests.onHandshake(link.peer());
       }
-      onLinkStateChanged(link.peer());
+      pools.onLinkStateChanged(link.peer());
+      Set<ScopeId> changed = link.state().takeChangedScopes();
+      events.notifySyncStateListeners(listener -> listener.scopeStatesChanged(changed));
     }
 
     @Override

@@ -9,7 +9,7 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.pool.PoolManager;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scheduling.FairScheduler;
@@ -17,6 +17,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Passes local changes and requests to the links that they concern. Blocks that become durable here
@@ -59,9 +62,10 @@ public final class LinkUpdater implements CommitListener {
    * changed.
    */
   public void readvertise(Collection<ScopeId> scopes) {
-    List<PeerLink> affected = advertiser.linksFor(scopes);
-    affected.forEach(PeerLink::scopesChanged);
-    affected.forEach(PeerLink::compare);
+    SortedSet<ScopeId> sorted = new TreeSet<>(scopes);
+    advertiser.linksFor(scopes).forEach(link -> link.scopesChanged(sorted));
+    compare(scopes);
+    events.notifySyncStateListeners(listener -> listener.scopeStatesChanged(scopes));
   }
 
   /** Updates the links after a scope was joined or left. */
@@ -69,18 +73,19 @@ public final class LinkUpdater implements CommitListener {
     advertiser.joined(scope);
     advertiser.linksFor(List.of(scope)).forEach(link -> link.scopeChanged(scope));
     advertiser.keepWithinBudget();
-    notifyStateChanged();
+    events.notifySyncStateChanged(scope);
   }
 
-  /** Starts a comparison with each peer that may have one of these scopes. */
+  /** Compares some scopes with each peer that shares them. */
   public void compare(Collection<ScopeId> scopes) {
-    advertiser.linksFor(scopes).forEach(PeerLink::compare);
+    Set<ScopeId> selected = Set.copyOf(scopes);
+    advertiser.linksFor(scopes).forEach(link -> link.compare(selected::contains));
   }
 
-  /** Compares all scopes at the request of the application, which also ends a backoff. */
-  public void compareAll() {
+  /** Compares the scopes of a target at the request of the application, and ends a backoff. */
+  public void compareAll(SyncTarget target) {
     links.all().forEach(PeerLink::retryRefused);
-    links.all().forEach(PeerLink::compare);
+    links.all().forEach(link -> link.compare(target::contains));
   }
 
   /**
@@ -119,7 +124,7 @@ public final class LinkUpdater implements CommitListener {
     isRecheckQueued = false;
     if (!closed) {
       links.all().forEach(link -> pools.onLinkStateChanged(link.peer()));
-      notifyStateChanged();
+      events.notifySyncStateListeners(listener -> listener.scopeStatesChanged(List.of()));
     }
   }
 
@@ -149,10 +154,6 @@ public final class LinkUpdater implements CommitListener {
             throw e;
           });
     }
-  }
-
-  private void notifyStateChanged() {
-    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
   }
 
   void close() {

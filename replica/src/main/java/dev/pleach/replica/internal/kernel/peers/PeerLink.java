@@ -30,7 +30,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -386,6 +388,14 @@ final class PeerLink {
     state.afterScopesChanged(sharedBefore);
   }
 
+  /** Works like {@link #scopesChanged()}, if only some scopes may be offered differently. */
+  void scopesChanged(SortedSet<ScopeId> scopes) {
+    subscriptions.updateAll();
+    List<ScopeId> sharedBefore = scopes.stream().filter(state::shares).toList();
+    step(() -> session.scopesChanged(scopes, now()));
+    state.afterScopesChanged(sharedBefore);
+  }
+
   void scopeChanged(ScopeId scope) {
     state.beforeScopeChanged(scope);
     step(() -> session.scopeChanged(scope, now()));
@@ -396,8 +406,9 @@ final class PeerLink {
     step(() -> session.wish(document, now()));
   }
 
-  void compare() {
-    step(() -> session.compare(now()));
+  /** Compares the shared scopes that match. */
+  void compare(Predicate<ScopeId> scopes) {
+    step(() -> session.compare(scopes, now()));
   }
 
   void retryRefused() {

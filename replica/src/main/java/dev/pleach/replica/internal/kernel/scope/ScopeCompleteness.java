@@ -5,7 +5,6 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +87,7 @@ public final class ScopeCompleteness {
     store.commit(Batch.ofStates(List.of(record(scope, state))));
     states.put(scope, state);
     events.notifySyncProgressListeners(listener -> listener.completenessChanged(scope));
-    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    events.notifySyncStateChanged(scope);
   }
 
   /** Records that a complete source has delivered a scope. Writes nothing for a complete scope. */

@@ -26,7 +26,6 @@ import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.CorruptionListener;
 import dev.pleach.replica.internal.kernel.event.ListenerOrder;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.store.ChangeLog;
 import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.CorruptionTracker;
@@ -293,7 +292,7 @@ public final class StoredReplica implements ReplicaView {
     }
     agreements.withdraw(peer.key(), scope);
     events.notifyAcknowledgementListeners(any -> any.agreementWithdrawn(peer, scope));
-    events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    events.notifySyncStateChanged(scope);
     commitWithAgreements(Stream.empty());
   }
 
@@ -312,7 +311,7 @@ public final class StoredReplica implements ReplicaView {
     if (joined.containsKey(scope)) {
       agreements.recordUpload(scope, sequence, clock.millis());
       events.notifyAcknowledgementListeners(any -> any.scopeUploaded(scope, sequence));
-      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+      events.notifySyncStateChanged(scope);
     }
   }
 
@@ -322,7 +321,7 @@ public final class StoredReplica implements ReplicaView {
       inLocalFolder.merge(scope, sequence, Math::max);
       agreements.recordUnconfirmedUpload(scope, clock.millis());
       events.notifyAcknowledgementListeners(any -> any.scopeWrittenToLocalFolder(scope, sequence));
-      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+      events.notifySyncStateChanged(scope);
     }
   }
 

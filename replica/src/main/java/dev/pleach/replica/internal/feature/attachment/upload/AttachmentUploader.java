@@ -27,7 +27,6 @@ import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.SyncProgressListener;
-import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scheduling.RetryDelays;
@@ -412,7 +411,9 @@ public final class AttachmentUploader
       target.retry = Optional.of(scheduler.runAfter(target.retryDelay, () -> start(target)));
       target.retryDelay = RetryDelays.next(target.retryDelay, RETRY_DELAY_MAX);
     }
-    stored.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    stored
+        .events()
+        .notifySyncStateChanged(ScopeMembership.memberLog(target.key.database()).scopeId());
   }
 
   private void remove(Target target) {
