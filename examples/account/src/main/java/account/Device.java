@@ -1,0 +1,48 @@
+package account;
+
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.NotHostedException;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.TransportException;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The node, the host and the key pair that an account uses on this device. */
+record Device(
+    Pleach pleach,
+    String host,
+    String token,
+    LinkCipher cipher,
+    Entropy entropy,
+    Supplier<Instant> clock) {
+
+  PeerId peerId() {
+    return pleach.replica().peerId();
+  }
+
+  String encrypt(String publicKey, String link) {
+    return cipher.encrypt(publicKey, link, entropy);
+  }
+
+  /** Joins one of the user's own databases. A recovery link lacks the address of the host. */
+  Database joinAtHost(Invite invite) {
+    var addresses = List.of(new PeerAddress(host));
+    return pleach.join(
+        new Invite(invite.database(), addresses).withSecret(invite.secret().orElseThrow()));
+  }
+
+  /** Asks the host to store a database. Returns false if the host is unreachable or refuses. */
+  boolean tryToHost(Database database) {
+    try {
+      database.hostAt(host, token);
+      return true;
+    } catch (TransportException | NotHostedException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package account;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.TypedCollection;
+import dev.pleach.docdb.Update;
+import java.time.Instant;
+
+/**
+ * The collections of the home database, a private database whose only member is the user. Its
+ * member list is the list of the user's devices.
+ */
+record Home(Database database) {
+  /** The id of the recipient that stands for the paper. */
+  static final String PAPER = "paper";
+
+  /**
+   * A database of the user.
+   *
+   * @param id the address of the database
+   * @param member the user's member id; empty until the database is hosted or joined, and after the
+   *     user's removal
+   * @param recovery the recovery link, encrypted for the paper; empty in another user's database
+   */
+  record Entry(String id, String name, String member, String recovery) {
+    DatabaseId databaseId() {
+      return DatabaseId.parse(id);
+    }
+
+    boolean isOwned() {
+      return !recovery.isEmpty();
+    }
+  }
+
+  /** The public key of the paper, or of the device whose peer id is the id. */
+  record Recipient(String id, String key) {}
+
+  /** An unused sign-in link. The id is the public key that is derived from the link. */
+  record SignInLink(String id, Instant expires) {}
+
+  /** A device invite that is encrypted for a key. The id is the id in the member list. */
+  record SpareLink(String id, String database, String member, String key, String ciphertext) {}
+
+  TypedCollection<Entry> entries() {
+    return collection("databases", Entry.class);
+  }
+
+  TypedCollection<Recipient> recipients() {
+    return collection("recipients", Recipient.class);
+  }
+
+  TypedCollection<SignInLink> signInLinks() {
+    return collection("signInLinks", SignInLink.class);
+  }
+
+  TypedCollection<SpareLink> spareLinks() {
+    return collection("spareLinks", SpareLink.class);
+  }
+
+  /** Stores a public key, and writes nothing if the key is stored already. */
+  void publishKey(String id, String key) {
+    if (recipients().findById(id).isEmpty()) {
+      recipients().insertOne(new Recipient(id, key));
+    } else {
+      recipients().updateOne(Filter.eq("_id", id), Update.set("key", key));
+    }
+  }
+
+  void setMember(Entry entry, String member) {
+    entries().updateOne(Filter.eq("_id", entry.id()), Update.set("member", member));
+  }
+
+  private <T> TypedCollection<T> collection(String name, Class<T> type) {
+    database.createCollection(name);
+    return database.collection(name, type);
+  }
+}
