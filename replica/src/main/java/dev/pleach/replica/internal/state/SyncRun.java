@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.feature.remote.StorageWorker;
@@ -83,7 +84,10 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
   private final Map<StorageWorker, CompletableFuture<StorageStatus>> storageRuns =
       new LinkedHashMap<>();
 
-  /** The scopes with local commits that the peers may have confirmed too early. */
+  /**
+   * The scopes with local commits that the peers may have confirmed too early. A commit without
+   * blocks, such as a release, counts too, because the change log lists its documents again.
+   */
   private final Set<ScopeId> written = new TreeSet<>();
 
   private CompletableFuture<Void> workRound = CompletableFuture.completedFuture(null);
@@ -174,7 +178,7 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
       repeat(change.scope());
     } else if (workRounds < WORK_ROUNDS_MAX) {
       isWorkDue = true;
-      if (!change.added().isEmpty() && change.from().isEmpty()) {
+      if (change.from().isEmpty() && change.cause() != ChangeCause.DISCARDED) {
         written.add(change.scope());
       }
     }

@@ -87,8 +87,12 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
   private final Inquiries inquiries;
   private final Map<ScopeId, Tracked> scopes = new HashMap<>();
 
-  /** The scopes without a local commit since a peer has confirmed the whole scope. */
-  private final Set<ScopeId> confirmed = new HashSet<>();
+  /**
+   * The scopes without a local edit since a peer or a remote storage has confirmed the whole scope,
+   * each with the first such confirmed commit. The change log alone does not show these scopes,
+   * because a received block, a release or a reevaluation also lists a document again.
+   */
+  private final Map<ScopeId, Long> confirmed = new HashMap<>();
 
   UnsentDocuments(
       JobRunner jobs,
@@ -157,6 +161,22 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
   }
 
   private Position firstUnconfirmed(ScopeId scope, Optional<Long> sentUpTo) {
+    if (isConfirmed(scope, sentUpTo)) {
+      return ChangeLog.positionAfter(currentCommit());
+    }
+    return firstAfterRecord(scope, sentUpTo);
+  }
+
+  /** Returns true if a confirmation that still counts covers all local edits of a scope. */
+  private boolean isConfirmed(ScopeId scope, Optional<Long> sentUpTo) {
+    return sentUpTo.orElse(-1L) >= confirmed.getOrDefault(scope, Long.MAX_VALUE);
+  }
+
+  private long currentCommit() {
+    return CommitSequence.read(local.store().indexes()).current();
+  }
+
+  private Position firstAfterRecord(ScopeId scope, Optional<Long> sentUpTo) {
     Optional<ByteBuffer> record =
         local.store().states().get(RECORD + scope.hex()).map(ByteBuffer::wrap);
     return sentUpTo
@@ -179,15 +199,15 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
     try {
       ChangeLog log = new ChangeLog(local.store().indexes());
       List<StateRecord> records = new ArrayList<>();
-      for (ScopeId scope : new TreeSet<>(confirmed)) {
+      for (ScopeId scope : new TreeSet<>(confirmed.keySet())) {
         Optional<Long> sent = stored.sentUpTo(scope);
-        if (sent.isPresent()
-            && !log.changes(scope, firstUnconfirmed(scope, sent), 1).documents().isEmpty()) {
-          long now = CommitSequence.read(local.store().indexes()).current();
+        if (isConfirmed(scope, sent)
+            && !log.changes(scope, firstAfterRecord(scope, sent), 1).documents().isEmpty()) {
+          long now = currentCommit();
           records.add(
               StateRecord.put(
                   RECORD + scope.hex(),
-                  ByteBuffer.allocate(2 * Long.BYTES).putLong(sent.get()).putLong(now).array()));
+                  ByteBuffer.allocate(2 * Long.BYTES).putLong(sent.orElseThrow()).putLong(now).array()));
         }
       }
       if (!records.isEmpty() && !stored.isInDoubt()) {
@@ -262,7 +282,14 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
 
   @Override
   public void peerAcknowledged(PeerId peer, ScopeId scope) {
-    confirmed.add(scope);
+    confirmed.computeIfAbsent(scope, any -> currentCommit());
+  }
+
+  @Override
+  public void scopeUploaded(ScopeId scope, long commitSequence) {
+    if (commitSequence == currentCommit()) {
+      confirmed.putIfAbsent(scope, commitSequence);
+    }
   }
 
   @Override
