@@ -140,11 +140,7 @@ public final class DatabaseSyncState {
   public Watch watch(Executor listenerExecutor, Consumer<SyncState> listener, Runnable onClose) {
     Watcher watcher = new Watcher(listenerExecutor, listener);
     Subscription subscription =
-        replica
-            .syncStates()
-            .watch(
-                JoinedDatabase.commonScopeOf(database.id()),
-                () -> watcher.refreshAfter(WATCH_DELAY));
+        replica.syncStates().watch(database.commonScope(), () -> watcher.refreshAfter(WATCH_DELAY));
     replica.scheduler().run(() -> watcher.refreshAfter(Duration.ZERO));
     return () -> {
       if (watcher.isClosed.compareAndSet(false, true)) {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JoinedDatabase {
   private final DatabaseId id;
+  private final ScopeId commonScope;
   private final Optional<MembersHandle> members;
   private final Replica replica;
   private final EngineInvoker executor;
@@ -52,6 +53,7 @@ public final class JoinedDatabase {
   private JoinedDatabase(
       DatabaseId id, Optional<MembersHandle> members, Replica replica, EngineInvoker executor) {
     this.id = id;
+    this.commonScope = commonScopeOf(id);
     this.members = members;
     this.replica = replica;
     this.executor = executor;
@@ -227,9 +229,7 @@ public final class JoinedDatabase {
 
   /** Returns the scope that every peer of the database has joined. */
   public ScopeId commonScope() {
-    return members.isPresent()
-        ? ScopeMembership.memberLog(id).scopeId()
-        : requireCollections().catalogue().scope();
+    return commonScope;
   }
 
   /** Returns the scopes of the member log and of the readable catalogue. */

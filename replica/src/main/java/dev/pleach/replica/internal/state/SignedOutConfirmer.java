@@ -2,7 +2,6 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.feature.question.DocumentEntries;
 import dev.pleach.replica.internal.feature.question.Questions;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
@@ -51,10 +50,10 @@ final class SignedOutConfirmer implements SyncRequestListener {
 
   @Override
   public void syncFinishing(SyncTarget target, Consumer<CompletionStage<?>> work) {
-    for (ScopeMembership log : List.copyOf(scopes.all().values())) {
-      List<PeerId> peers = log.isMemberLog() ? links.peersSharing(log.scopeId()) : List.of();
-      if (!peers.isEmpty() && target.contains(log.scopeId()) && logs.hasSignedOut(log.scopeId())) {
-        for (ScopeId scope : scopes.scopesOf(log.closedDatabase().orElseThrow())) {
+    for (ScopeId log : scopes.scopesOf(target)) {
+      List<PeerId> peers = stored.isMemberLog(log) ? links.peersSharing(log) : List.of();
+      if (!peers.isEmpty() && logs.hasSignedOut(log)) {
+        for (ScopeId scope : scopes.scopesOf(scopes.logOf(log).orElseThrow().database())) {
           if (!stored.isMemberLog(scope)) {
             work.accept(confirmWithAny(peers, scope));
           }

@@ -222,7 +222,7 @@ public final class SyncDiagnosis {
   }
 
   private List<ScopeId> joinedScopes(SyncTarget target) {
-    return scopes.all().keySet().stream().filter(target::contains).toList();
+    return scopes.scopesOf(target);
   }
 
   private List<ScopeId> sharedScopes(SyncTarget target) {
@@ -340,7 +340,10 @@ public final class SyncDiagnosis {
   private Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {
     boolean lacksPeer =
         all.stream()
-            .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded));
+            .allMatch(
+                scope ->
+                    links.peersSharing(scope).stream()
+                        .noneMatch(peer -> stored.areBothMembers(scope, peer.key())));
     if (lacksPeer && hasStorage && all.stream().anyMatch(this::isMissingInStorage)) {
       return Optional.of(SyncReason.NO_ROUTE);
     }
@@ -596,12 +599,7 @@ public final class SyncDiagnosis {
   }
 
   ScopeId commonScopeOf(ScopeId scope) {
-    // The directory no longer knows a database that is leaving.
-    return scopes
-        .find(scope)
-        .flatMap(commonScopes)
-        .or(() -> scopes.logOf(scope).map(log -> log.name().scope()))
-        .orElse(scope);
+    return scopes.commonScopeOf(scope, commonScopes).orElse(scope);
   }
 
   /** A database that only this device has ever had is no gap either. */

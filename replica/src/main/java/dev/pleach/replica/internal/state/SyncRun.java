@@ -136,7 +136,7 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
                       stored.events().removeObserver(this);
                       peers.values().forEach(PeerSync::close);
                     }));
-    updater.compareAll(target);
+    updater.compareOnRequest(scopes.scopesOf(target));
     stored.events().notifySyncRequestListeners(SyncRequestListener::syncRequested);
     check();
   }
@@ -242,15 +242,15 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
 
   /** Returns the joined scopes of the target, or empty for all scopes. */
   private Optional<List<ScopeId>> targetScopes() {
-    return target
-        .database()
-        .map(any -> scopes.all().keySet().stream().filter(target::contains).toList());
+    return target.database().map(any -> scopes.scopesOf(target));
   }
 
   private Set<ScopeId> sharedScopes(PeerStatus status) {
     return target.isAll()
         ? status.shared()
-        : status.shared().stream().filter(target::contains).collect(Collectors.toSet());
+        : scopes.scopesOf(target).stream()
+            .filter(status.shared()::contains)
+            .collect(Collectors.toSet());
   }
 
   private void updatePeers() {

@@ -83,19 +83,10 @@ public final class SyncStateWatchers
       return;
     }
     listFor(Optional.empty()).forEach(Runnable::run);
-    scopes
-        .find(scope)
-        .map(this::commonScopeOf)
-        .map(common -> common.isPresent() ? listFor(common) : listAll())
-        .ifPresent(found -> found.forEach(Runnable::run));
-  }
-
-  /** The directory does not know a database that is being created or left. */
-  private Optional<ScopeId> commonScopeOf(ScopeMembership scope) {
-    return scopes
-        .logOf(scope.scopeId())
-        .map(log -> log.name().scope())
-        .or(() -> commonScopes.apply(scope));
+    if (scopes.find(scope).isPresent()) {
+      Optional<ScopeId> common = scopes.commonScopeOf(scope, commonScopes);
+      (common.isPresent() ? listFor(common) : listAll()).forEach(Runnable::run);
+    }
   }
 
   @Override

@@ -36,7 +36,8 @@ class ShortScenariosTest {
         draw(3, "PRIVATE_HOST+HOST_LOSS+ATTACHMENTS"),
         draw(3, "LONG_PAUSES+DELAYED_JOINS+FOLDER_JOINS"),
         draw(1, "ATTACHMENTS+STORAGE_LIMITS+SELECTIONS"),
-        draw(2, "THEFT+PRIVATE_HOST"));
+        draw(2, "THEFT+PRIVATE_HOST"),
+        draw(Scenario.FIRST_SEED_WITH_STATUS_BARS, "ONLINE+MEMBERS+ATTACHMENTS"));
   }
 
   private static Scenario draw(long seed, String features) {

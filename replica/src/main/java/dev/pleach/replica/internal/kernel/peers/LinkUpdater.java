@@ -9,7 +9,6 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
-import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.pool.PoolManager;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scheduling.FairScheduler;
@@ -82,10 +81,10 @@ public final class LinkUpdater implements CommitListener {
     advertiser.linksFor(scopes).forEach(link -> link.compare(selected::contains));
   }
 
-  /** Compares the scopes of a target at the request of the application, and ends a backoff. */
-  public void compareAll(SyncTarget target) {
+  /** Compares some scopes at the request of the application, which also ends a backoff. */
+  public void compareOnRequest(Collection<ScopeId> scopes) {
     links.all().forEach(PeerLink::retryRefused);
-    links.all().forEach(link -> link.compare(target::contains));
+    compare(scopes);
   }
 
   /**

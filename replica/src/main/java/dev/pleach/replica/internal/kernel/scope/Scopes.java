@@ -14,6 +14,7 @@ import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.MemberLogs;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
+import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +142,26 @@ public final class Scopes {
    */
   public Optional<LocalMemberLog> logOf(ScopeId scope) {
     return find(scope).flatMap(ScopeMembership::closedDatabase).map(id -> logs().log(id));
+  }
+
+  /**
+   * Returns the scope that all devices of a joined scope's database share.
+   *
+   * @param directory answers for public databases, unless they are being created or left
+   */
+  public Optional<ScopeId> commonScopeOf(
+      ScopeId scope, Function<ScopeMembership, Optional<ScopeId>> directory) {
+    return logOf(scope).map(log -> log.name().scope()).or(() -> find(scope).flatMap(directory));
+  }
+
+  /** Returns the joined scopes of a target in ascending order. */
+  public List<ScopeId> scopesOf(SyncTarget target) {
+    return target
+        .database()
+        .flatMap(this::logOf)
+        .map(log -> scopesOf(log.database()).stream().sorted())
+        .orElseGet(() -> memberships.keySet().stream().filter(target::contains))
+        .toList();
   }
 
   /** Returns the member logs of private databases. */
