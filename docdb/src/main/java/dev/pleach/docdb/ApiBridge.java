@@ -36,6 +36,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Coverage;
+import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.Thresholds;
 import java.io.IOException;
 import java.time.Duration;
@@ -327,6 +328,10 @@ public final class ApiBridge {
   }
 
   // ---------------------------------------------------------------- calls of web pages
+
+  public static CompletionStage<SyncResult> sync(Database database, Duration timeout) {
+    return database.syncAsync(timeout);
+  }
 
   public static CompletionStage<HostedUser> hostAt(
       Database database, String node, String token, Executor steps) {

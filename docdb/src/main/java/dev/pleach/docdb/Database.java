@@ -201,6 +201,9 @@ public final class Database implements JsonConvertible {
    * HostedUser#isFull exhausted}. It is safe to call the method again, for example to learn how
    * much of the quota is left.
    *
+   * <p>A call that fails is not repeated automatically. Until the call is repeated with success, or
+   * another device has the database, no {@linkplain Pleach#sync sync} counts as delivered.
+   *
    * <p>The hosting node can read and write a public database, and fetches its attachments only with
    * the option {@code keepsAttachments}. In a private database, the node becomes a relay, which
    * cannot read the data; adding the relay requires admin rights.
@@ -432,14 +435,22 @@ public final class Database implements JsonConvertible {
   /**
    * Works like {@link Pleach#sync}, but waits only for this database, and the result describes only
    * this database. A problem of another database, such as a removal or an expired invite, has no
-   * effect on the call. See docs/how-to/monitor-sync.md.
+   * effect on the call. A database that no other device has is never {@linkplain
+   * SyncResult#isDelivered delivered}. See docs/how-to/monitor-sync.md.
    *
-   * @throws UnknownDatabaseException if this device has left or deleted the database
+   * @throws UnknownDatabaseException if this device has left or deleted the database; {@link
+   *     Pleach#sync} delivers the unsent changes of such a database
    */
   public SyncResult sync(Duration timeout) {
     executor.writes().awaitEarlierWrites();
-    ScopeId common = database().commonScope();
-    return executor.await(() -> replica.syncOnce(common, timeout, timeout));
+    return executor.await(() -> syncAsync(timeout));
+  }
+
+  CompletionStage<SyncResult> syncAsync(Duration timeout) {
+    if (!databases.contains(id)) {
+      throw ApiBridge.newUnknownDatabaseException();
+    }
+    return replica.syncOnce(database().commonScope(), timeout, timeout);
   }
 
   /** Returns what this device has not sent or received, and why. Does not wait for peers. */

@@ -1002,6 +1002,9 @@ public final class Pleach implements AutoCloseable {
    * has been in sync with each peer once. The method also waits for the attachments that either
    * side prefetches. The background sync continues afterwards. See docs/how-to/monitor-sync.md.
    *
+   * <p>A problem of one database makes the result incomplete. Use {@link Database#sync} to learn
+   * about one database.
+   *
    * <p>The sync and its timeout start after the earlier writes of the calling thread.
    *
    * @return the reason why the sync ended, and what is still missing

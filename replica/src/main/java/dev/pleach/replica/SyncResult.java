@@ -12,15 +12,17 @@ import java.util.TreeMap;
  *
  * @param outcome the reason why the sync ended
  * @param synced the peers that were in sync in every shared scope
- * @param unfinished the other peers that share a scope, including peers that have disconnected
+ * @param unfinished the other peers that share a scope, including peers that have disconnected or
+ *     refuse blocks
  * @param unreachable the address of each silent peer, and of each replicator and remote storage
  *     that has not synced, with the reason; also {@code scope} and the id of each scope that stays
  *     incomplete, has changes that no peer accepts, or excludes this device
  * @param waiting the documents that wait for data, up to {@value #WAITING_MAX}
  * @param isDelivered whether the sync has finished with every peer and remote storage that it
  *     needs, and other holders have all documents, attachments and decisions of this device. The
- *     value does not depend on what this device has received. A database that no other device has
- *     ever had does not count.
+ *     value does not depend on what this device has received. A sync of all databases ignores a
+ *     database that no other device has ever had, unless the database has had an invite, or the
+ *     application has called {@code hostAt}.
  * @param isCurrent whether the sync has finished with every peer and remote storage that it needs,
  *     and this device shows all their changes of the selected documents. The value does not depend
  *     on unsent attachments, or on changes that no peer accepts.
@@ -50,7 +52,10 @@ public record SyncResult(
      * synced.
      */
     PARTIAL,
-    /** No remote storage, and no peer that shares a scope, was reached within the time limit. */
+    /**
+     * No remote storage, and no peer that shares a scope, was reached within the time limit, or no
+     * such peer can be expected.
+     */
     NO_PEER,
     /** The time limit expired during the sync. */
     TIMED_OUT

@@ -220,6 +220,17 @@ public final class SyncStates {
         () -> !storages.isEmpty() || syncState.mayReachPeers(commonScope, hasRelay));
   }
 
+  /**
+   * Records durably whether a database is meant to have a host. A sync of all databases then does
+   * not count as delivered while only this device has the database.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> setHostingRequested(ScopeId commonScope, boolean isRequested) {
+    return run(() -> syncState.sharedDatabases().setHostingRequested(commonScope, isRequested));
+  }
+
   /** Sets the completeness of a scope durably. */
   public CompletionStage<Void> setComplete(ScopeId scope, boolean isComplete) {
     return run(() -> completeness().set(scope, isComplete ? State.COMPLETE : State.INCOMPLETE));

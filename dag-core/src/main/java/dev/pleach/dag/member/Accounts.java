@@ -6,6 +6,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.SigningKey;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -371,6 +372,13 @@ public final class Accounts {
                     && Objects.requireNonNull(state.memberRecords().get(row.member()))
                         .role()
                         .isPresent());
+  }
+
+  /** Returns true if a member has ever created an invite, other than the invite of an archive. */
+  public boolean hasInvited() {
+    List<DeviceRecord> invites = new ArrayList<>();
+    state.invites().forEach(invites::add);
+    return invites.stream().anyMatch(invite -> !invite.isReusable());
   }
 
   /** Returns true if an invite was created for an archive. */

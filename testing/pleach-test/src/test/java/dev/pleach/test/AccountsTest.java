@@ -12,7 +12,6 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
-import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.PeerId;
@@ -162,13 +161,12 @@ class AccountsTest extends MemberFixture {
   @Test
   void signOut_documentedRecipe_deliversWritesAndRemoval() {
     TestDevice tablet = add("bob", Role.WRITE);
-    Pleach pleach = tablet.pleach();
     Database database = database(tablet);
     insert(tablet, "last");
 
     RevocationResult result = database.members().signOutAfterSync(Members.SYNC_TIMEOUT);
     result.warnings().forEach(this::showToUser); // Names the remedy if the sync was incomplete.
-    pleach.sync(Duration.ofMinutes(1)); // Complete once a peer has received the sign-out.
+    database.sync(Duration.ofMinutes(1)); // Complete once a peer has received the sign-out.
     tablet.stop();
     network.settle();
 

@@ -14,6 +14,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.MissingData;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.simulator.SimulatedNetwork;
 import java.time.Duration;
@@ -103,7 +104,8 @@ class OneTimeSyncTest {
 
       SyncResult result = bob.pleach().sync(TIMEOUT);
 
-      assertThat(result.outcome()).isEqualTo(SyncResult.Outcome.TIMED_OUT);
+      assertThat(result.outcome()).isEqualTo(SyncResult.Outcome.PARTIAL);
+      assertThat(result.unreachable()).containsValue(SyncReason.QUOTA.remedy());
       assertThat(result.unfinished().get(0).scopes())
           .contains(team.database(bob).scope("till").scopeId());
     }

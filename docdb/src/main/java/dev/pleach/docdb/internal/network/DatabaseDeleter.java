@@ -286,6 +286,9 @@ public final class DatabaseDeleter {
                             .thenAccept(removed -> {})))
         .thenCompose(done -> replica.purges().removeRetentions(MetadataRecords.retentionOwners(id)))
         .thenCompose(done -> removeReplicators(id, scopes.keySet()))
+        .thenCompose(
+            done ->
+                replica.syncStates().setHostingRequested(JoinedDatabase.commonScopeOf(id), false))
         .thenCompose(done -> deleteSettings(id))
         .thenCompose(done -> deleteRecords(id));
   }

@@ -56,6 +56,8 @@ public record HostRequest(String token, Invite invite) {
           "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
     }
 
+    ScopeId common = JoinedDatabase.commonScopeOf(database.id());
+    executor.await(() -> replica.syncStates().setHostingRequested(common, true));
     DatabaseHosts hosts = new DatabaseHosts(replica, database.id());
     return waiter
         .waitFor(replica.connect(node))
@@ -73,7 +75,6 @@ public record HostRequest(String token, Invite invite) {
               return ask.get()
                   .thenCompose(
                       accepted -> {
-                        ScopeId common = JoinedDatabase.commonScopeOf(database.id());
                         executor.await(
                             () -> replica.syncStates().addReplicator(node, common, false));
                         executor.await(() -> hosts.add(peer, node));

@@ -15,6 +15,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
@@ -112,6 +113,11 @@ final class MemberLogStatus
     return asLog(scope)
         .filter(log -> new Accounts(log.state()).removalRequests().contains(log.self()))
         .isPresent();
+  }
+
+  /** Returns the reason why the members refuse this device's join, if a scope is a member log. */
+  Optional<SyncReason> refusalOfJoin(ScopeId scope) {
+    return asLog(scope).flatMap(log -> log.join().lateJoin());
   }
 
   /** Returns true if this device may decide about the members of a scope's database. */

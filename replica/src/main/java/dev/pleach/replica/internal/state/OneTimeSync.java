@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -33,6 +34,9 @@ final class OneTimeSync implements SyncRun.Goal {
    * rest then, but a peer may still report that the rest is lost, which makes the document visible.
    */
   private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(5);
+
+  private static final String DECLINED =
+      "the peer has none of the databases; if the peer is a host, call hostAt again";
 
   private final EngineExecutor executor;
   private final PeerLinks links;
@@ -118,16 +122,34 @@ final class OneTimeSync implements SyncRun.Goal {
 
   @Override
   public boolean isReached() {
-    return (hasReachedAny() || isAnswerOverdue)
+    return (hasReachedAny() || isAnswerOverdue || hasNothingToReach())
         && missing.apply(SyncResult.WAITING_MAX).stream()
             .allMatch(one -> one.ancestors().isEmpty());
   }
 
+  /** A remote storage that has failed may still recover. */
+  private boolean hasNothingToReach() {
+    probeIdleReplicators();
+    return run.storageRuns().isEmpty() && routes.areExhausted();
+  }
+
+  private void probeIdleReplicators() {
+    unsyncedReplicators()
+        .filter(one -> one.isConnected() && !one.peer().map(this::isSyncing).orElse(true))
+        .forEach(one -> routes.probe(one, run::syncStateChanged));
+  }
+
+  private boolean isSyncing(PeerId peer) {
+    PeerSync sync = run.peers().get(peer);
+    return links.hasHandshakeWith(peer::equals) || (sync != null && !sync.isFinished());
+  }
+
   @Override
   public void onFinished() {
+    probeIdleReplicators();
     if (!isAnswerOverdue
         && (links.hasHandshakeWith(routes::mayHaveTarget)
-            || unsyncedReplicators().anyMatch(one -> one.lastError().isEmpty()))) {
+            || unsyncedReplicators().anyMatch(one -> failureOf(one).isEmpty()))) {
       return;
     }
     // The rest of a transaction may be in a file that a cloud drive has not downloaded yet.
@@ -172,6 +194,10 @@ final class OneTimeSync implements SyncRun.Goal {
         .filter(one -> reached.stream().noneMatch(peer -> SyncRoutes.leadsTo(one, peer)));
   }
 
+  private Optional<String> failureOf(Replicator replicator) {
+    return routes.hasDeclined(replicator) ? Optional.of(DECLINED) : replicator.lastError();
+  }
+
   private boolean anyPeer(Predicate<PeerSync> condition) {
     return run.peers().values().stream().anyMatch(condition);
   }
@@ -209,7 +235,7 @@ final class OneTimeSync implements SyncRun.Goal {
     unsyncedReplicators()
         .filter(one -> diagnosis.isNeeded(one, target, this::hasSynced))
         .forEach(
-            one -> unreachable.put(one.address().text(), one.lastError().orElse("no answer yet")));
+            one -> unreachable.put(one.address().text(), failureOf(one).orElse("no answer yet")));
     run.storageRuns()
         .forEach(
             (storage, sync) -> {
@@ -239,7 +265,7 @@ final class OneTimeSync implements SyncRun.Goal {
     Map<String, String> refusals = new HashMap<>();
     for (PeerId id : reachedPeers()) {
       PeerSync peer = Objects.requireNonNull(run.peers().get(id));
-      if (!peer.isFinished()) {
+      if (!peer.isFinished() || !peer.refusedScopes().isEmpty()) {
         unfinished.add(peer.toUnfinished());
       } else if (!links.isExcluded(id, target::contains) || diagnosis.hasSignedOutAt(id, target)) {
         synced.add(id);
@@ -248,9 +274,16 @@ final class OneTimeSync implements SyncRun.Goal {
     }
     Map<String, String> unreachable = findUnreachable();
     boolean hasSyncedWithAll =
-        isFinished && unreachable.isEmpty() && (!synced.isEmpty() || hasReachedStorage());
+        isFinished
+            && unreachable.isEmpty()
+            && !anyPeer(peer -> !peer.refusedScopes().isEmpty())
+            && (!synced.isEmpty() || hasReachedStorage());
     unreachable.putAll(refusals);
-    gaps.reasons().forEach((scope, reason) -> unreachable.put("scope " + scope.hex(), reason));
+    Map<ScopeId, String> reasons = new HashMap<>(gaps.reasons());
+    run.peers()
+        .values()
+        .forEach(peer -> peer.refusedScopes().forEach((id, one) -> reasons.put(id, one.remedy())));
+    reasons.forEach((scope, reason) -> unreachable.put("scope " + scope.hex(), reason));
     SyncResult.Outcome outcome;
     if (!hasReachedAny()) {
       outcome = SyncResult.Outcome.NO_PEER;

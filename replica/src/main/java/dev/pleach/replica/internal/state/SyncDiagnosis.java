@@ -46,6 +46,10 @@ public final class SyncDiagnosis {
       "only an absent device has the rest of a transaction: connect that device, or remove the"
           + " device if the device is lost";
 
+  private static final String ONLY_COPY =
+      "no other device has the database: call hostAt until the call succeeds, or let an invited"
+          + " device connect";
+
   private final Scopes scopes;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -62,6 +66,7 @@ public final class SyncDiagnosis {
   private final InactiveScopes inactive;
   private final StorageDelivery storages;
   private final ConnectedSources sources;
+  private final SharedDatabases databases;
   private final Supplier<Set<ScopeId>> waitingScopes;
   private final Function<ScopeMembership, Optional<ScopeId>> commonScopes;
 
@@ -82,11 +87,13 @@ public final class SyncDiagnosis {
       InactiveScopes inactive,
       StorageDelivery storages,
       ConnectedSources sources,
+      SharedDatabases databases,
       Supplier<Set<ScopeId>> waitingScopes,
       Function<ScopeMembership, Optional<ScopeId>> commonScopes) {
     this.inactive = inactive;
     this.storages = storages;
     this.sources = sources;
+    this.databases = databases;
     this.waitingScopes = waitingScopes;
     this.completeness = completeness;
     this.logs = logs;
@@ -226,7 +233,7 @@ public final class SyncDiagnosis {
   }
 
   private List<ScopeId> sharedScopes(SyncTarget target) {
-    return joinedScopes(target).stream().filter(this::wasEverShared).toList();
+    return joinedScopes(target).stream().filter(scope -> isShared(target, scope)).toList();
   }
 
   /** An inactive scope has to deliver its data, but need not be complete or current. */
@@ -452,8 +459,8 @@ public final class SyncDiagnosis {
    * Returns false if a one-time sync is complete without the peer of a replicator. A database no
    * longer needs a removed peer, and needs no peer after this device has signed out. An admin needs
    * a relay even if only an invite has named the relay, because a decision revokes the writes that
-   * only the relay has. The sync of one database needs no other replicator of the application,
-   * because such a replicator may serve only other databases.
+   * only the relay has. The sync of one database needs a replicator of the application only if the
+   * replicator names the database or has synced the database.
    */
   boolean isNeeded(Replicator replicator, SyncTarget target, Predicate<ScopeId> hasSynced) {
     Predicate<ScopeId> hasSyncedOrLeft =
@@ -466,7 +473,7 @@ public final class SyncDiagnosis {
                 ? currentRelaysOfAdmin(target)
                 : owners.stream().flatMap(logs::relaysOfAdmin))
             .anyMatch(relay -> SyncRoutes.leadsTo(replicator, relay));
-    if (owners.isEmpty() && !target.isAll()) {
+    if (owners.isEmpty() && !mayBeMeantFor(replicator, target)) {
       return isRelayOfAdmin;
     }
     return (isRelayOfAdmin || !replicators.isHintFor(replicator.address(), hasSyncedOrLeft))
@@ -480,6 +487,19 @@ public final class SyncDiagnosis {
                                     .peer()
                                     .filter(peer -> logs.isRemoved(peer, log))
                                     .isPresent())));
+  }
+
+  private boolean mayBeMeantFor(Replicator replicator, SyncTarget target) {
+    return target
+        .database()
+        .map(
+            common ->
+                replicator.scopes().stream().anyMatch(target::contains)
+                    || replicator
+                        .peer()
+                        .flatMap(peer -> stored.lastSyncTime(peer, common))
+                        .isPresent())
+        .orElse(true);
   }
 
   /** Omits the former hosts, which keep their role. */
@@ -499,7 +519,7 @@ public final class SyncDiagnosis {
    *
    * @param reasons the scopes that are left without data or without a receiver, each with the
    *     reason
-   * @param isDelivered true if other holders have all work in the databases that were ever shared
+   * @param isDelivered true if other holders have all work in the shared databases
    */
   record Gaps(Map<ScopeId, String> reasons, boolean isDelivered) {}
 
@@ -536,11 +556,8 @@ public final class SyncDiagnosis {
                     && !logs.hasSignedOut(scope)) {
                   gaps.putIfAbsent(scope, "attachments are unsent, and no host has been reached");
                 }
-                if (hasSynced.test(scope)) {
-                  exclusion.ifPresent(reason -> gaps.put(scope, reason.remedy()));
-                }
                 isDelivered &=
-                    !wasEverShared(scope)
+                    !isShared(target, scope)
                         || (exclusion.isEmpty()
                             && attachments.reportedUnsent(scope).isEmpty()
                             && !logs.owesEntries(scope));
@@ -556,8 +573,27 @@ public final class SyncDiagnosis {
                       scope, "no peer has accepted the changes of " + documents + " document(s)");
                 }
               }
+              for (ScopeId scope : sharedScopes(target)) {
+                findDatabaseProblem(scope, reached, hasStorage, hasSynced)
+                    .ifPresent(problem -> gaps.put(scope, problem));
+              }
               return new Gaps(gaps, isDelivered);
             });
+  }
+
+  /** Returns the reason why a whole database does not sync, if a scope is its common scope. */
+  private Optional<String> findDatabaseProblem(
+      ScopeId scope, List<PeerId> reached, boolean hasStorage, Predicate<ScopeId> hasSynced) {
+    if (!hasStorage && scope.equals(commonScopeOf(scope)) && !databases.wasEverSynced(scope)) {
+      return Optional.of(ONLY_COPY);
+    }
+    return membershipReason(scope)
+        .filter(any -> !logs.hasSignedOut(scope))
+        .filter(
+            any ->
+                hasSynced.test(scope)
+                    || reached.stream().anyMatch(peer -> links.shares(peer, scope)))
+        .map(SyncReason::remedy);
   }
 
   /** Returns the scopes that lack data after a one-time sync, each with the reason. */
@@ -602,12 +638,9 @@ public final class SyncDiagnosis {
     return scopes.commonScopeOf(scope, commonScopes).orElse(scope);
   }
 
-  /** A database that only this device has ever had is no gap either. */
-  private boolean wasEverShared(ScopeId scope) {
-    ScopeId commonScope = commonScopeOf(scope);
-    return !stored.completeness().isComplete(commonScope)
-        || stored.sentUpTo(commonScope).isPresent()
-        || stored.lastSyncTime(commonScope).isPresent();
+  /** A local database is no gap either, unless the sync is for that database. */
+  private boolean isShared(SyncTarget target, ScopeId scope) {
+    return !target.isAll() || databases.isShared(commonScopeOf(scope));
   }
 
   /** Describes the given peers, and all peers that have synced one of the scopes of a database. */

@@ -4,14 +4,23 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Device;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replicator;
+import dev.pleach.replica.internal.feature.question.Answer;
+import dev.pleach.replica.internal.feature.question.Questions;
+import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.pool.PoolManager;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,18 +29,33 @@ import java.util.stream.Stream;
  * thread.
  */
 final class SyncRoutes {
+  /** Replaces the scope in a question to a peer that may not learn the ids of the scopes. */
+  private static final ScopeId NO_SCOPE = ScopeId.of(new byte[32]);
+
   private final SyncTarget target;
   private final Scopes scopes;
   private final PeerLinks links;
   private final PoolManager pools;
   private final Replicators replicators;
+  private final Questions questions;
+  private final SharedDatabases databases;
+  private final UnaryOperator<ScopeId> commonScopes;
+
+  /** The question to each connected peer that shares no scope of the target. */
+  private final Map<PeerId, CompletableFuture<Answer>> probes = new HashMap<>();
 
   SyncRoutes(
       SyncTarget target,
       Scopes scopes,
       PeerLinks links,
       PoolManager pools,
-      Replicators replicators) {
+      Replicators replicators,
+      Questions questions,
+      SharedDatabases databases,
+      UnaryOperator<ScopeId> commonScopes) {
+    this.questions = questions;
+    this.databases = databases;
+    this.commonScopes = commonScopes;
     this.target = target;
     this.scopes = scopes;
     this.links = links;
@@ -71,6 +95,55 @@ final class SyncRoutes {
     return replicator.peer().map(this::mayHaveTarget).orElse(true)
         && (replicator.scopes().isEmpty()
             || replicator.scopes().stream().anyMatch(target::contains));
+  }
+
+  /**
+   * Asks the connected peer of a replicator, which shares no scope of the target, whether the peer
+   * is about to share a scope. The peer answers after its pending joins.
+   */
+  void probe(Replicator replicator, Runnable onAnswer) {
+    PeerId peer = replicator.peer().filter(links::sendsReports).orElse(null);
+    if (peer != null && !probes.containsKey(peer)) {
+      ScopeId scope = owners(replicator).min(Comparator.naturalOrder()).orElse(NO_SCOPE);
+      CompletableFuture<Answer> probe = questions.askAboutUnshared(peer, scope, Set.of(Flag.WAIT));
+      probes.put(peer, probe);
+      var unused =
+          probe.thenAccept(
+              answer -> {
+                if (answer.flags().isEmpty()) {
+                  probes.remove(peer); // The connection has ended.
+                }
+                onAnswer.run();
+              });
+    }
+  }
+
+  /** Returns true if the peer of a replicator has answered that it has nothing to share. */
+  boolean hasDeclined(Replicator replicator) {
+    return replicator
+        .peer()
+        .map(probes::get)
+        .filter(probe -> probe.isDone() && probe.join().has(Flag.DECLINES))
+        .isPresent();
+  }
+
+  /**
+   * Returns true if waiting for a first peer is useless: each database of the target has no
+   * possible peer, or its inviter or host has answered that it lacks the database.
+   */
+  boolean areExhausted() {
+    Set<ScopeId> declined =
+        replicators().filter(this::hasDeclined).flatMap(this::owners).collect(Collectors.toSet());
+    Stream<ScopeId> all =
+        target.isAll()
+            ? scopes.all().keySet().stream().map(commonScopes)
+            : target.database().stream();
+    return !scopes.all().isEmpty()
+        && all.allMatch(common -> declined.contains(common) || databases.hasNoPossiblePeer(common));
+  }
+
+  private Stream<ScopeId> owners(Replicator replicator) {
+    return replicators.ownersOf(replicator.address()).stream().filter(target::contains);
   }
 
   private Stream<PeerId> members() {

@@ -71,6 +71,8 @@ public final class SyncStateService {
   private final UnsentDocuments unsent;
   private final MemberLogStatus logs;
   private final CompletenessChecker completeness;
+  private final SharedDatabases sharedDatabases;
+  private final Supplier<RefusalDetector> refusalDetectors;
   private final SyncDiagnosis diagnosis;
   private final DepartureDetector departures;
   private final LocalStore local;
@@ -134,7 +136,7 @@ public final class SyncStateService {
             ports,
             stored,
             links,
-            (goal, result) -> newRun(SyncTarget.ALL, List.of(), goal, result),
+            (goal, result) -> newRun(SyncTarget.ALL, List.of(), Optional::empty, goal, result),
             waitingScopes);
     logs = new MemberLogStatus(jobs, local, scopes, author);
     unsent = new UnsentDocuments(jobs, local, stored, links, policy, inquiries);
@@ -143,6 +145,8 @@ public final class SyncStateService {
         new AttachmentReceipts(
             stored, links, questions, policy, logs, attachmentHosts, uploader, collector);
     inactive = newInactiveScopes(directory);
+    sharedDatabases = new SharedDatabases(local.store(), scopes, stored);
+    refusalDetectors = () -> new RefusalDetector(links, quotas, logs);
     diagnosis = newDiagnosis(reporter, waitingScopes, directory::commonScopeOf);
     departures = newDepartureDetector();
     watchers = new SyncStateWatchers(local, scopes, directory::commonScopeOf);
@@ -236,6 +240,7 @@ public final class SyncStateService {
         inactive,
         storages,
         sources,
+        sharedDatabases,
         waitingScopes,
         commonScopes);
   }
@@ -365,6 +370,10 @@ public final class SyncStateService {
             listener);
   }
 
+  public SharedDatabases sharedDatabases() {
+    return sharedDatabases;
+  }
+
   /** Returns the target for a one-time sync of the database with a common scope. */
   public SyncTarget targetOf(ScopeId commonScope) {
     return SyncTarget.ofDatabase(commonScope, diagnosis::commonScopeOf);
@@ -380,7 +389,15 @@ public final class SyncStateService {
   }
 
   private SyncRoutes routesOf(SyncTarget target) {
-    return new SyncRoutes(target, scopes, links, pools, replicators);
+    return new SyncRoutes(
+        target,
+        scopes,
+        links,
+        pools,
+        replicators,
+        questions,
+        sharedDatabases,
+        diagnosis::commonScopeOf);
   }
 
   /** Dials the absent peers, and completes the result when the sync ends. */
@@ -399,7 +416,8 @@ public final class SyncStateService {
             routesOf(target),
             diagnosis,
             max -> missing.apply(target, max),
-            goal -> newRun(target, storages, goal, result),
+            goal ->
+                newRun(target, storages, () -> Optional.of(refusalDetectors.get()), goal, result),
             result)
         .start(answerTimeout, timeout);
   }
@@ -407,6 +425,7 @@ public final class SyncStateService {
   private SyncRun newRun(
       SyncTarget target,
       List<StorageWorker> storages,
+      Supplier<Optional<RefusalDetector>> refusals,
       SyncRun.Goal goal,
       CompletableFuture<?> result) {
     return new SyncRun(
@@ -418,7 +437,16 @@ public final class SyncStateService {
         updater,
         work,
         (peer, onProgress) ->
-            new PeerSync(peer, target, links, questions, inquiries, attachments, logs, onProgress),
+            new PeerSync(
+                peer,
+                target,
+                links,
+                questions,
+                inquiries,
+                attachments,
+                logs,
+                refusals.get(),
+                onProgress),
         storages,
         target,
         goal,

@@ -149,6 +149,24 @@ public final class LocalJoin {
     return Optional.empty();
   }
 
+  /**
+   * Returns the reason why a member would refuse the unconfirmed join of this device, unless that
+   * member has admitted the join earlier.
+   */
+  public Optional<SyncReason> lateJoin() {
+    Optional<OpenJoin> late =
+        isJoined
+            ? refusedSignIn()
+            : log.receipts().openJoinsOf(self()).stream()
+                .filter(join -> join.isLate(log.millis()))
+                .findFirst();
+    return late.map(LocalJoin::refusalReason);
+  }
+
+  private static SyncReason refusalReason(OpenJoin join) {
+    return join.isUsedElsewhere() ? SyncReason.INVITE_USED : SyncReason.INVITE_EXPIRED;
+  }
+
   private static String refusalMessage(OpenJoin join) {
     return (join.isUsedElsewhere()
             ? "another device has used the invite of a sign-in on this device"
@@ -282,8 +300,7 @@ public final class LocalJoin {
    */
   public Optional<SyncReason> exclusion() {
     if (isJoined) {
-      return refusedSignIn()
-          .map(join -> join.isUsedElsewhere() ? SyncReason.INVITE_USED : SyncReason.INVITE_EXPIRED);
+      return refusedSignIn().map(LocalJoin::refusalReason);
     }
     if (log.log().heads().isEmpty()) {
       return Optional.empty();

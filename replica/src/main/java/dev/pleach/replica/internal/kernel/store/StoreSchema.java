@@ -172,6 +172,9 @@ public final class StoreSchema {
     /** The hosts of each member log for which the replicators were last updated. */
     public static final String APPLIED_HOSTS = "hosts/";
 
+    /** The databases for which the application has requested a host, even without success. */
+    public static final String HOSTING_REQUESTS = "hosting-requested/";
+
     /** The addresses of the hosts of each database that this device has left. */
     public static final String REDIRECTS = "redirect/";
 
