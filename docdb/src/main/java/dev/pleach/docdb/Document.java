@@ -230,14 +230,12 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   }
 
   /**
-   * Returns the integer at a path, or empty if the value is missing or is not an integer that fits
-   * into 64 bits.
+   * Returns the integer at a path, or empty if the value is missing or is not a whole number that
+   * fits into 64 bits. A decimal without a fraction, such as 400.00, is a whole number.
    */
   public OptionalLong int64(String path) {
-    Optional<Value> found = get(path);
-    return found.isPresent() && found.get() instanceof Value.Int integer && integer.isInt64()
-        ? OptionalLong.of(integer.int64())
-        : OptionalLong.empty();
+    Optional<Long> found = get(path).flatMap(TypedValue::exactLong);
+    return found.isPresent() ? OptionalLong.of(found.get()) : OptionalLong.empty();
   }
 
   /**

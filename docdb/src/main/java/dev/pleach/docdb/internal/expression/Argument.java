@@ -32,7 +32,7 @@ record Argument(String operator, String name, Value value, Evaluation evaluation
   }
 
   long int64() {
-    return Numbers.exactLong(value).orElseThrow(() -> invalid("an integer"));
+    return TypedValue.exactLong(value).orElseThrow(() -> invalid("an integer"));
   }
 
   int int32() {

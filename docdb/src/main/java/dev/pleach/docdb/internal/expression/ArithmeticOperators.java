@@ -145,7 +145,7 @@ final class ArithmeticOperators {
   }
 
   private static Value power(Value base, Value exponent) {
-    long whole = Numbers.exactLong(exponent).orElse(Long.MAX_VALUE);
+    long whole = TypedValue.exactLong(exponent).orElse(Long.MAX_VALUE);
     if (Numbers.isDecimal(base) || Numbers.isDecimal(exponent)) {
       if (whole >= -EXACT_EXPONENT_MAX && whole <= EXACT_EXPONENT_MAX) {
         BigDecimal power = Numbers.toDecimal(base).pow((int) whole, MathContext.DECIMAL128);

@@ -37,16 +37,6 @@ public final class Numbers {
     return isDecimal(number) ? exact(number).signum() : (int) Math.signum(toDouble(number));
   }
 
-  /** Returns the value as a long, or empty if the value is not a whole number of 64 bits. */
-  static Optional<Long> exactLong(Value value) {
-    if (value instanceof Value.Int integer && integer.isInt64()) {
-      return Optional.of(integer.int64());
-    }
-    return TypedValue.number(value)
-        .filter(number -> BigDecimal.valueOf(number.longValue()).compareTo(number) == 0)
-        .map(BigDecimal::longValue);
-  }
-
   public static double toDouble(Value number) {
     if (number instanceof Value.Float64 real) {
       return real.value();

@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.List;
 import java.util.Optional;
 
@@ -121,7 +122,7 @@ public record Operand(String subject, Value value) {
   }
 
   public long integer() {
-    return Numbers.exactLong(value).orElseThrow(() -> invalid("an integer"));
+    return TypedValue.exactLong(value).orElseThrow(() -> invalid("an integer"));
   }
 
   /** Returns an integer that is limited to the range of an int, for use as an offset in a list. */

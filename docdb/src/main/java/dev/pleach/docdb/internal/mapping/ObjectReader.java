@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,10 @@ public final class ObjectReader {
     scalar(String.class, v -> v instanceof Value.Text text ? text.value() : null);
     scalar(Boolean.class, v -> v instanceof Value.Bool bool ? bool.value() : null);
     scalar(Character.class, ObjectReader::character);
-    scalar(Byte.class, v -> isIntegerOfBits(v, 8) ? int64(v).byteValue() : null);
-    scalar(Short.class, v -> isIntegerOfBits(v, 16) ? int64(v).shortValue() : null);
-    scalar(Integer.class, v -> isIntegerOfBits(v, 32) ? int64(v).intValue() : null);
-    scalar(Long.class, v -> isIntegerOfBits(v, 64) ? int64(v) : null);
+    wholeNumber(Byte.class, Long::byteValue);
+    wholeNumber(Short.class, Long::shortValue);
+    wholeNumber(Integer.class, Long::intValue);
+    SCALARS.put(Long.class, TypedValue::exactLong);
     SCALARS.put(Double.class, v -> TypedValue.number(v).map(BigDecimal::doubleValue));
     SCALARS.put(Float.class, v -> TypedValue.number(v).map(BigDecimal::floatValue));
     SCALARS.put(BigDecimal.class, TypedValue::printedNumber);
@@ -124,8 +125,8 @@ public final class ObjectReader {
           .forEach((name, item) -> map.put(MapKeys.unescape(name), plainObject(item)));
       return map;
     }
-    return isIntegerOfBits(value, 32)
-        ? Integer.valueOf(int64(value).intValue())
+    return value instanceof Value.Int integer && integer.big().bitLength() < Integer.SIZE
+        ? Integer.valueOf((int) integer.int64())
         : JavaMaps.toObject(value);
   }
 
@@ -141,12 +142,10 @@ public final class ObjectReader {
     SCALARS.put(type, value -> Optional.ofNullable(reader.apply(value)));
   }
 
-  private static boolean isIntegerOfBits(Value value, int bits) {
-    return value instanceof Value.Int integer && integer.big().bitLength() < bits;
-  }
-
-  private static Long int64(Value value) {
-    return ((Value.Int) value).int64();
+  /** Registers a type that reads each whole number which its narrowing conversion preserves. */
+  private static void wholeNumber(Class<?> type, Function<Long, Number> narrow) {
+    Predicate<Long> fits = whole -> narrow.apply(whole).longValue() == whole;
+    SCALARS.put(type, value -> TypedValue.exactLong(value).filter(fits).map(narrow));
   }
 
   private static @Nullable Object character(Value value) {

@@ -211,6 +211,19 @@ public final class TypedValue {
         : number(value);
   }
 
+  /**
+   * Returns an integer, a float or a decimal as a long, or empty if the value is not a whole number
+   * of 64 bits.
+   */
+  public static Optional<Long> exactLong(Value value) {
+    if (value instanceof Value.Int integer && integer.isInt64()) {
+      return Optional.of(integer.int64());
+    }
+    return number(value)
+        .filter(number -> BigDecimal.valueOf(number.longValue()).compareTo(number) == 0)
+        .map(BigDecimal::longValue);
+  }
+
   // ---------------------------------------------------------------- UUIDs, ObjectIds
 
   public static Value uuid(UUID uuid) {
