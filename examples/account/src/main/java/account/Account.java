@@ -82,6 +82,7 @@ public final class Account {
     Database home = pleach.privateDatabase(UNFINISHED_HOME, options);
     String link = links.get(links.size() - 1);
     new Home(home).publishKey(Home.PAPER, cipherOf(Invite.parse(link)).publicKey());
+    new Home(home).createCollections();
     paper.accept(link);
     home.setName(HOME);
   }

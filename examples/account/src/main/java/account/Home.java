@@ -58,6 +58,17 @@ record Home(Database database) {
     return collection("spareLinks", SpareLink.class);
   }
 
+  /**
+   * Creates all collections before the first sync. A collection that a later call created could be
+   * unsaved when its device is lost, and would then stay incomplete on the other devices.
+   */
+  void createCollections() {
+    entries();
+    recipients();
+    signInLinks();
+    spareLinks();
+  }
+
   /** Stores a public key, and writes nothing if the key is stored already. */
   void publishKey(String id, String key) {
     if (recipients().findById(id).isEmpty()) {
