@@ -1273,7 +1273,7 @@ public final class Replica implements AutoCloseable {
 
   /** Starts a comparison of all shared scopes with every connected peer. */
   public CompletionStage<Void> compareNow() {
-    return run(() -> engine.network().updater().compareAll());
+    return run(() -> engine.network().updater().compareOnRequest(engine.scopes().all().keySet()));
   }
 
   /**
