@@ -35,6 +35,9 @@ public final class Account {
   /** The time for which a sign-in link is valid. */
   public static final Duration LINK_LIFETIME = Duration.ofDays(1);
 
+  /** Distinguishes a sign-in link from an invite to another database. */
+  static final String LINK_PREFIX = "sign-in:";
+
   private static final String HOME = "account";
   private static final String UNFINISHED_HOME = "account (unfinished)";
 
@@ -74,12 +77,14 @@ public final class Account {
     if (pleach.findDatabase(HOME).isPresent()) {
       return;
     }
-    pleach
-        .findDatabase(UNFINISHED_HOME)
-        .ifPresent(unfinished -> pleach.deleteDatabase(unfinished.id(), UnsentChanges.DISCARD));
     List<String> links = new ArrayList<>();
     var options = DatabaseOptions.defaults().withMemberName(userName).withRecoveryLink(links::add);
     Database home = pleach.privateDatabase(UNFINISHED_HOME, options);
+    if (links.isEmpty()) {
+      // An interrupted call has created the database, and its recovery link is lost.
+      pleach.deleteDatabase(home.id(), UnsentChanges.DISCARD);
+      home = pleach.privateDatabase(UNFINISHED_HOME, options);
+    }
     String link = links.get(links.size() - 1);
     new Home(home).publishKey(Home.PAPER, cipherOf(Invite.parse(link)).publicKey());
     new Home(home).createCollections();
@@ -94,7 +99,7 @@ public final class Account {
     Invite invite = home().members().inviteOwnDevice(Optional.of(LINK_LIFETIME));
     Instant expires = device.clock().get().plus(LINK_LIFETIME);
     new Home(home()).signInLinks().insertOne(new SignInLink(cipherOf(invite).publicKey(), expires));
-    return invite.link();
+    return LINK_PREFIX + invite.link();
   }
 
   /**
@@ -104,19 +109,21 @@ public final class Account {
    * @throws IllegalArgumentException if the text is no such link, or belongs to another account
    */
   public Report signIn(String linkOrPaper, Duration timeout) {
-    Invite invite = Invite.parse(linkOrPaper);
-    LinkCipher cipher = cipherOf(invite);
+    Invite invite = Invite.parse(linkOrPaper.replace(LINK_PREFIX, ""));
+    boolean isPaper = secretOf(invite).kind() == InviteSecret.Kind.RECOVERY;
+    if (!isPaper && !linkOrPaper.contains(LINK_PREFIX)) {
+      throw new IllegalArgumentException("the link is an invite to a database, not to an account");
+    }
     if (pleach.findDatabase(HOME).filter(own -> !own.id().equals(invite.database())).isPresent()) {
       throw new IllegalArgumentException("this device has another account");
     }
     device.joinAtHost(invite).setName(HOME);
-    boolean isPaper = invite.secret().orElseThrow().kind() == InviteSecret.Kind.RECOVERY;
-    return newSync(timeout).signIn(cipher, isPaper);
+    return newSync(timeout).signIn(cipherOf(invite), isPaper);
   }
 
   /** Returns true if this device has signed up or in, and has not learned of its own removal. */
   public boolean isSignedIn() {
-    return pleach.findDatabase(HOME).flatMap(AccountSync::activeMember).isPresent();
+    return pleach.findDatabase(HOME).flatMap(Users::activeMember).isPresent();
   }
 
   /**
@@ -140,7 +147,7 @@ public final class Account {
         };
     byte[] localName = new byte[16];
     device.entropy().fill(localName);
-    String userName = home().members().self().orElseThrow().name();
+    String userName = home.user().name();
     return pleach.privateDatabase(
         HexFormat.of().formatHex(localName),
         DatabaseOptions.defaults().withMemberName(userName).withRecoveryLink(list));
@@ -149,8 +156,8 @@ public final class Account {
   /** Joins another user's private database, also offline. {@link #sync} completes the join. */
   public Database join(String inviteLink, String name) {
     Invite invite = Invite.parse(inviteLink);
-    if (invite.secret().isEmpty()) {
-      throw new IllegalArgumentException("the link is no invite to a private database");
+    if (secretOf(invite).kind() == InviteSecret.Kind.RECOVERY || inviteLink.contains(LINK_PREFIX)) {
+      throw new IllegalArgumentException("the link is no invite to another user's database");
     }
     var entries = new Home(home()).entries();
     if (entries.findById(invite.database().address()).isEmpty()) {
@@ -166,10 +173,9 @@ public final class Account {
    * @throws dev.pleach.replica.NotAllowedException if the user is the last owner
    */
   public void leave(DatabaseId id) {
-    for (Database database : pleach.databases()) {
-      if (database.id().equals(id)) {
-        AccountSync.activeMember(database).map(Member::id).ifPresent(database.members()::revoke);
-      }
+    Database database = device.databases().get(id.address());
+    if (database != null) {
+      Users.activeMember(database).map(Member::id).ifPresent(database.members()::revoke);
     }
     Home home = new Home(home());
     home.spareLinks().deleteMany(Filter.eq("database", id.address()));
@@ -179,10 +185,10 @@ public final class Account {
   /** Returns the user's databases on this device, with their names. */
   public Map<Database, String> databases() {
     Map<Database, String> found = new LinkedHashMap<>();
-    Map<String, Database> stored = AccountSync.storedDatabases(pleach);
+    Map<String, Database> stored = device.databases();
     for (Entry entry : new Home(home()).entries().find().toList()) {
       Database database = stored.get(entry.id());
-      if (database != null && AccountSync.activeMember(database).isPresent()) {
+      if (database != null && Users.activeMember(database).isPresent()) {
         found.put(database, entry.name());
       }
     }
@@ -198,6 +204,8 @@ public final class Account {
    * the user's own databases, sign in with the paper first. Show the warnings of the report.
    *
    * @throws IllegalArgumentException if the device is this device, or was never signed in
+   * @throws dev.pleach.replica.NotAllowedException if the lost device has used the paper more
+   *     recently than this device; sign in with the paper first
    */
   public Report removeDevice(PeerId lost, Duration timeout) {
     return newSync(timeout).removeDevice(lost);
@@ -213,10 +221,12 @@ public final class Account {
   }
 
   private static LinkCipher cipherOf(Invite invite) {
-    return new LinkCipher(
-        invite
-            .secret()
-            .orElseThrow(() -> new IllegalArgumentException("the link has no secret"))
-            .bytes());
+    return new LinkCipher(secretOf(invite).bytes());
+  }
+
+  private static InviteSecret secretOf(Invite invite) {
+    return invite
+        .secret()
+        .orElseThrow(() -> new IllegalArgumentException("the link has no secret"));
   }
 }

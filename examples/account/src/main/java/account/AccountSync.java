@@ -8,24 +8,23 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
-import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
- * Makes the user's databases agree with the home database, for one call of {@link Account}. Each
+ * Makes the user's databases agree with the home database, during one call of {@link Account}. Each
  * step follows from stored data, so any device of the user can continue after a crash.
  */
 final class AccountSync {
@@ -36,6 +35,8 @@ final class AccountSync {
   private final Duration timeout;
   private final List<LinkCipher> ciphers = new ArrayList<>();
   private final Set<String> triedLinks = new HashSet<>();
+  private final Set<DatabaseId> hosted = new HashSet<>();
+  private final Set<DatabaseId> failed = new HashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private final List<DatabaseId> pending = new ArrayList<>();
 
@@ -49,55 +50,59 @@ final class AccountSync {
   /** Syncs and updates the databases until a round changes nothing. */
   Report run() {
     for (int round = 0; round < ROUNDS_MAX && receive(); round++) {
-      Map<Entry, Database> databases = listedDatabases();
-      Map<Entry, Optional<Member>> users = new HashMap<>();
-      databases.forEach((entry, database) -> users.put(entry, database.members().self()));
-      // A new device joins the home database first, so the list below has each device seen above.
-      if (!syncHome()) {
+      Map<String, Member> users = new HashMap<>();
+      Map<String, Database> stored = device.databases();
+      for (Entry entry : home.entries().find().toList()) {
+        Optional.ofNullable(stored.get(entry.id()))
+            .flatMap(database -> database.members().self())
+            .ifPresent(user -> users.put(entry.id(), user));
+      }
+      // A new device joins the home database first, so it is known after another sync.
+      Set<String> known = home.devices();
+      if (!users.values().stream().map(Users::activeDevices).allMatch(known::containsAll)
+          && !syncHome()) {
         break;
       }
-      if (!updateAll(databases, users)) {
-        return new Report(true, pending, List.copyOf(warnings));
+      if (!updateAll(stored, users)) {
+        return report(true);
       }
     }
-    return incomplete();
+    return report(false);
   }
 
   Report signIn(LinkCipher cipher, boolean isPaper) {
     ciphers.add(0, cipher);
-    if (!syncHome()) {
-      return incomplete();
-    }
-    if (isPaper) {
+    if (isPaper && syncHome()) {
       home.publishKey(Home.PAPER, cipher.publicKey());
       for (Entry entry : home.entries().find(Filter.ne("member", "")).toList()) {
         cipher.decrypt(entry.recovery()).map(Invite::parse).ifPresent(device::joinAtHost);
       }
+    } else if (isPaper) {
+      return report(false);
     }
-    if (!receive()) {
-      return incomplete();
-    }
-    home.signInLinks().deleteById(cipher.publicKey());
-    return run();
+    Report report = run();
+    // The next round revokes the spare links that this device has not needed.
+    return report.isHomeSynced() && home.deleteSignInLink(cipher.publicKey()) ? run() : report;
   }
 
   Report removeDevice(PeerId lost) {
-    // Without a sync, the removal would revoke the saved writes of the lost device.
+    // Without a sync, the removal would revoke saved writes of the lost device.
     if (!receive()) {
-      return incomplete();
+      return report(false);
     }
-    Members members = home.database().members();
-    if (lost.equals(device.peerId()) || !hasHad(members.self().orElseThrow(), lost)) {
+    if (lost.equals(device.peerId()) || !Users.hasHad(home.user(), lost)) {
       throw new IllegalArgumentException(lost + " is no other device of this account");
     }
     home.signInLinks().deleteMany(Filter.all());
-    remove("the account", members, Set.of(lost.toString()));
-    listedDatabases()
-        .forEach(
-            (entry, database) ->
-                activeMember(database)
-                    .map(user -> hasHad(user, lost) ? Set.of(lost.toString()) : Set.<String>of())
-                    .ifPresent(peers -> remove(entry.name(), database.members(), peers)));
+    remove("account", home.database(), Set.of(lost.toString()));
+    Map<String, Database> stored = device.databases();
+    for (Entry entry : home.entries().find().toList()) {
+      Database database = stored.get(entry.id());
+      Optional.ofNullable(database)
+          .flatMap(Users::activeMember)
+          .map(user -> Users.hasHad(user, lost) ? Set.of(lost.toString()) : Set.<String>of())
+          .ifPresent(peers -> attempt(entry, () -> remove(entry.name(), database, peers)));
+    }
     return run();
   }
 
@@ -108,41 +113,35 @@ final class AccountSync {
     }
     home.publishKey(device.peerId().toString(), device.cipher().publicKey());
     do {
+      // One call for all databases waits only once for absent peers. Its result is not used,
+      // because a single dead database makes the result incomplete.
       device.pleach().sync(timeout);
     } while (joinMissingDatabases());
-    return true;
+    return isSynced(home.database()) && Users.activeMember(home.database()).isPresent();
   }
 
   private boolean syncHome() {
     Database database = home.database();
-    // Only the device that has signed up can have a home database without a relay.
-    if (activeMember(database).isPresent()
-        && database.members().list().size() == 1
-        && !device.tryToHost(database)) {
-      return false;
-    }
-    device.pleach().sync(timeout);
-    return activeMember(database).isPresent() && isSynced(database);
+    // The host becomes the second member.
+    boolean isNew =
+        Users.activeMember(database).isPresent() && database.members().list().size() == 1;
+    return (!isNew || device.tryToHost(database))
+        && sync(database)
+        && Users.activeMember(database).isPresent();
   }
 
   /** Tries one further link for each missing database. Returns true if there was such a link. */
   private boolean joinMissingDatabases() {
-    Map<String, Database> stored = storedDatabases(device.pleach());
+    Map<String, Database> stored = device.databases();
     Set<String> joining = new HashSet<>();
     for (LinkCipher cipher : ciphers) {
       for (SpareLink link : home.spareLinks().find(Filter.eq("key", cipher.publicKey())).toList()) {
-        boolean isMissing =
-            !joining.contains(link.database())
-                && Optional.ofNullable(stored.get(link.database()))
-                    .flatMap(AccountSync::activeMember)
-                    .isEmpty();
-        if (isMissing && triedLinks.add(link.id())) {
+        Optional<Database> database = Optional.ofNullable(stored.get(link.database()));
+        if (!joining.contains(link.database())
+            && database.flatMap(Users::activeMember).isEmpty()
+            && triedLinks.add(link.id())) {
           joining.add(link.database());
-          try {
-            cipher.decrypt(link.ciphertext()).ifPresent(device.pleach()::join);
-          } catch (NotAllowedException e) {
-            // The database stays pending, unless another link works.
-          }
+          cipher.decrypt(link.ciphertext()).ifPresent(device::tryToJoin);
         }
       }
     }
@@ -150,33 +149,30 @@ final class AccountSync {
   }
 
   /** Updates each database, and records the pending databases. Returns true after a change. */
-  private boolean updateAll(Map<Entry, Database> databases, Map<Entry, Optional<Member>> users) {
-    Set<String> devices = activeDevices(home.database().members().self().orElseThrow());
-    SpareLinks spareLinks = new SpareLinks(device, home, devices);
+  private boolean updateAll(Map<String, Database> stored, Map<String, Member> users) {
+    SpareLinks spareLinks = new SpareLinks(device, home);
+    Set<String> devices = home.devices();
     boolean hasChanged = false;
     pending.clear();
     for (Entry entry : home.entries().find().toList()) {
-      Database database = databases.get(entry);
-      Member user = users.getOrDefault(entry, Optional.empty()).orElse(null);
+      Database database = stored.get(entry.id());
+      Member user = users.get(entry.id());
       if (user != null && user.role().isEmpty()) {
-        hasChanged |= recordLostMembership(entry, user);
-      } else if (user == null || !isReady(entry, database)) {
-        if (database != null || !entry.member().isEmpty()) {
-          pending.add(entry.databaseId());
-        }
-      } else {
-        if (entry.member().isEmpty()) {
-          home.setMember(entry, user.id());
-          hasChanged = true;
-        }
-        Set<String> unknown = activeDevices(user);
+        hasChanged |= home.forgetMember(entry, user.id());
+      } else if (user != null && isReady(entry, database)) {
+        Set<String> unknown = Users.activeDevices(user);
         unknown.removeAll(devices);
-        if (unknown.isEmpty()) {
-          hasChanged |= spareLinks.update(entry, database.members(), user);
-        } else {
-          remove(entry.name(), database.members(), unknown);
-          hasChanged = true;
-        }
+        // Other devices wait for a database with a member id, so its links must be saved first.
+        hasChanged |=
+            attempt(
+                entry,
+                () ->
+                    unknown.isEmpty()
+                        ? spareLinks.update(entry, database.members(), user)
+                            || home.recordMember(entry, user.id())
+                        : remove(entry.name(), database, unknown));
+      } else if (database != null || !entry.member().isEmpty()) {
+        pending.add(entry.databaseId());
       }
     }
     return hasChanged;
@@ -184,73 +180,51 @@ final class AccountSync {
 
   /** Hosts a new database of the user. Returns true if the database is joined and synced. */
   private boolean isReady(Entry entry, Database database) {
-    if (entry.isOwned() && entry.member().isEmpty()) {
-      return device.tryToHost(database);
+    if (entry.isOwned() && entry.member().isEmpty() && hosted.add(database.id())) {
+      if (!device.tryToHost(database)) {
+        failed.add(database.id());
+      }
     }
-    return database.members().joinFailure().isEmpty() && isSynced(database);
+    return !failed.contains(database.id())
+        && database.members().joinFailure().isEmpty()
+        && isSynced(database);
   }
 
-  /** Tells new devices not to wait for a database from which an admin has removed the user. */
-  private boolean recordLostMembership(Entry entry, Member user) {
-    if (!entry.member().equals(user.id())) {
-      return false;
+  /** Runs a change of one database. If the change is not allowed, the database stays pending. */
+  private boolean attempt(Entry entry, BooleanSupplier change) {
+    try {
+      return change.getAsBoolean();
+    } catch (NotAllowedException e) {
+      warnings.add(entry.name() + ": " + e.getMessage());
+      failed.add(entry.databaseId());
+      return true;
     }
-    home.spareLinks().deleteMany(Filter.eq("member", user.id()));
-    home.setMember(entry, "");
-    return true;
   }
 
-  /** Revokes all device invites of the user, because a lost device may know any of the links. */
-  private void remove(String name, Members members, Set<String> peers) {
-    members.self().orElseThrow().invites().forEach(members::revoke);
+  /** Revokes all device invites of the user first, because a lost device may know any link. */
+  private boolean remove(String name, Database database, Set<String> peers) {
+    Members members = database.members();
+    members.self().ifPresent(user -> user.invites().forEach(members::revoke));
     for (String peer : peers) {
       for (String warning : members.removeDevice(PeerId.parse(peer), timeout).warnings()) {
         warnings.add(name + ": " + warning);
       }
     }
+    return true;
   }
 
-  private Report incomplete() {
-    return new Report(false, pending, List.copyOf(warnings));
-  }
-
-  private Map<Entry, Database> listedDatabases() {
-    Map<String, Database> stored = storedDatabases(device.pleach());
-    Map<Entry, Database> listed = new LinkedHashMap<>();
-    for (Entry entry : home.entries().find().toList()) {
-      Optional.ofNullable(stored.get(entry.id())).ifPresent(found -> listed.put(entry, found));
-    }
-    return listed;
-  }
-
-  private static boolean isSynced(Database database) {
+  /** Gives an unfinished database a sync of its own, unless the database is known not to sync. */
+  private boolean isSynced(Database database) {
     SyncState state = database.syncState();
-    return state.isSaved() && state.isCurrent();
+    return (state.isSaved() && state.isCurrent()) || (state.reason().isEmpty() && sync(database));
   }
 
-  private static boolean hasHad(Member user, PeerId peer) {
-    return user.devices().stream().anyMatch(one -> one.peer().equals(peer));
+  private boolean sync(Database database) {
+    SyncResult result = database.sync(timeout);
+    return result.isDelivered() && result.isCurrent();
   }
 
-  /** Returns the databases on a device by address. */
-  static Map<String, Database> storedDatabases(Pleach pleach) {
-    Map<String, Database> stored = new HashMap<>();
-    pleach.databases().forEach(database -> stored.put(database.address(), database));
-    return stored;
-  }
-
-  /** Returns the member of this device, or empty unless the device has joined and has a role. */
-  static Optional<Member> activeMember(Database database) {
-    Members members = database.members();
-    return members.self().filter(own -> own.role().isPresent() && members.joinFailure().isEmpty());
-  }
-
-  /** Returns the peer ids of the devices of a member, without the removed devices. */
-  static Set<String> activeDevices(Member member) {
-    Set<String> peers = new TreeSet<>();
-    member.devices().stream()
-        .filter(one -> !one.isOut())
-        .forEach(one -> peers.add(one.peer().toString()));
-    return peers;
+  private Report report(boolean isHomeSynced) {
+    return new Report(isHomeSynced, pending, List.copyOf(warnings));
   }
 }

@@ -1,5 +1,7 @@
 package account;
 
+import static java.util.stream.Collectors.toMap;
+
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotHostedException;
@@ -8,8 +10,10 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
+import dev.pleach.replica.NotAllowedException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** The node, the host and the key pair that an account uses on this device. */
@@ -27,6 +31,20 @@ record Device(
 
   String encrypt(String publicKey, String link) {
     return cipher.encrypt(publicKey, link, entropy);
+  }
+
+  /** Returns the databases on this device by address. */
+  Map<String, Database> databases() {
+    return pleach.databases().stream().collect(toMap(Database::address, database -> database));
+  }
+
+  /** Joins with a spare link. A refused link leaves the database pending. */
+  void tryToJoin(String link) {
+    try {
+      pleach.join(link);
+    } catch (NotAllowedException e) {
+      // The device belongs to another member of the database.
+    }
   }
 
   /** Joins one of the user's own databases. A recovery link lacks the address of the host. */

@@ -3,9 +3,11 @@ package account;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Member;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.Update;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * The collections of the home database, a private database whose only member is the user. Its
@@ -19,7 +21,7 @@ record Home(Database database) {
    * A database of the user.
    *
    * @param id the address of the database
-   * @param member the user's member id; empty until the database is hosted or joined, and after the
+   * @param member the user's member id; empty until the other devices can join, and after the
    *     user's removal
    * @param recovery the recovery link, encrypted for the paper; empty in another user's database
    */
@@ -41,6 +43,15 @@ record Home(Database database) {
 
   /** A device invite that is encrypted for a key. The id is the id in the member list. */
   record SpareLink(String id, String database, String member, String key, String ciphertext) {}
+
+  Member user() {
+    return database.members().self().orElseThrow(() -> new IllegalStateException("not signed in"));
+  }
+
+  /** Returns the peer ids of the devices that are signed in. */
+  Set<String> devices() {
+    return Users.activeDevices(user());
+  }
 
   TypedCollection<Entry> entries() {
     return collection("databases", Entry.class);
@@ -78,8 +89,27 @@ record Home(Database database) {
     }
   }
 
-  void setMember(Entry entry, String member) {
-    entries().updateOne(Filter.eq("_id", entry.id()), Update.set("member", member));
+  /** Returns true if the link was still listed. */
+  boolean deleteSignInLink(String key) {
+    return signInLinks().deleteById(key).deletedCount() > 0;
+  }
+
+  /** Records that the user is a member of a database. Returns true after a change. */
+  boolean recordMember(Entry entry, String member) {
+    return replaceMember(entry, "", member);
+  }
+
+  /** Records that a member was removed, so that no device waits. Returns true after a change. */
+  boolean forgetMember(Entry entry, String member) {
+    spareLinks().deleteMany(Filter.eq("member", member));
+    return replaceMember(entry, member, "");
+  }
+
+  private boolean replaceMember(Entry entry, String expected, String member) {
+    if (entry.member().equals(expected)) {
+      entries().updateOne(Filter.eq("_id", entry.id()), Update.set("member", member));
+    }
+    return entry.member().equals(expected);
   }
 
   private <T> TypedCollection<T> collection(String name, Class<T> type) {

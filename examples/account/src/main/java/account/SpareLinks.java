@@ -8,6 +8,7 @@ import account.Home.SignInLink;
 import account.Home.SpareLink;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
+import dev.pleach.port.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +29,10 @@ final class SpareLinks {
   private final Set<String> signInKeys = new TreeSet<>();
   private final Map<String, List<SpareLink>> linksByDatabase;
 
-  /** Reads the home database, given the peer ids of the user's devices. */
-  SpareLinks(Device device, Home home, Set<String> devices) {
+  SpareLinks(Device device, Home home) {
     this.device = device;
     this.home = home;
-    this.devices = devices;
+    devices = home.devices();
     recipients = home.recipients().find().toList();
     linksByDatabase =
         home.spareLinks().find().toList().stream().collect(groupingBy(SpareLink::database));
@@ -66,11 +66,13 @@ final class SpareLinks {
 
   private Set<String> keysWithoutAccess(Entry entry, Member user) {
     Set<String> keys = new TreeSet<>(signInKeys);
-    Set<String> joined = AccountSync.activeDevices(user);
     for (Recipient recipient : recipients) {
       String id = recipient.id();
       // The paper opens the user's own databases with their recovery links.
-      if (id.equals(Home.PAPER) ? !entry.isOwned() : devices.contains(id) && !joined.contains(id)) {
+      // A device that an admin has removed gets no link, because the device may be stolen.
+      if (id.equals(Home.PAPER)
+          ? !entry.isOwned()
+          : devices.contains(id) && !Users.hasHad(user, PeerId.parse(id))) {
         keys.add(recipient.key());
       }
     }

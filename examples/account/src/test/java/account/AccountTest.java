@@ -1,46 +1,166 @@
 package account;
 
+import static account.Phones.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import account.Phones.Phone;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.simulator.CrashPoint;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests single uses of an account. Bob owns a diary, and writes in Ann's club. */
-class AccountTest {
-  private final Phones phones = new Phones(1);
-  private final Phone ann = phones.signUp("ann");
-  private final Phone bob = phones.signUp("bob");
-  private final DatabaseId club = ann.account.create("club").id();
-  private final DatabaseId diary = bob.account.create("diary").id();
-
-  @BeforeEach
-  void joinClub() {
-    ann.write(club, "before");
-    bob.write(diary, "before");
-    ann.sync();
-    bob.account.join(ann.invite(club, "bob"), "club");
-    ann.sync();
+/** Tests the calls of an account, except for removals. */
+class AccountTest extends ClubFixture {
+  @Test
+  void signIn_withLinkOrPaper_bringsEarlierAndLaterDatabases() {
+    List<Phone> others = List.of(phones.link(bob), phones.recover("bob"));
+    DatabaseId later = bob.account.create("later").id();
+    bob.write(later, "before");
+    assertFalse(bob.account.sync(TIMEOUT).isComplete(), "the phone is offline");
     bob.sync();
-  }
 
-  @AfterEach
-  void close() {
-    phones.close();
+    for (Phone phone : others) {
+      phone.sync();
+      assertEquals(Set.of("club", "diary", "later"), names(phone));
+      List.of(club, diary, later).forEach(id -> assertEquals(Set.of("before"), phone.read(id)));
+    }
   }
 
   @Test
-  void signIn_withLinkOrPaper_bringsAllDatabases() {
-    Phone second = phones.link(bob);
-    Phone recovered = phones.recover("bob");
-    System.out.println(recovered.remove(bob));
-    System.out.println(recovered.remove(second));
-    for (Phone phone : new Phone[] {second, recovered, phones.recover("bob")}) {
-      assertEquals(Set.of("before"), phone.read(club));
-      assertEquals(Set.of("before"), phone.read(diary));
+  void signIn_expiredLink_failsAndItsSpareLinksAreRevoked() {
+    String link = bob.account.link();
+    bob.sync();
+    assertEquals(1, openInvites(diary));
+    phones.network.pass(Account.LINK_LIFETIME.plusHours(1));
+    Phone late = phones.new Phone("bob");
+
+    assertFalse(late.online(() -> late.account.signIn(link, TIMEOUT)).isComplete());
+    assertFalse(late.account.isSignedIn());
+    bob.sync();
+    assertEquals(0, openInvites(diary));
+
+    String second = bob.account.link();
+    bob.sync();
+    assertEquals(Set.of("club", "diary"), names(late.signIn(second)));
+  }
+
+  @Test
+  void signInAndJoin_wrongKindOfLink_throwsAndJoinsNothing() {
+    Phone fresh = phones.new Phone("bob");
+    for (String link : List.of(ann.invite(club, "cy"), club.address(), "no link")) {
+      assertThrows(IllegalArgumentException.class, () -> fresh.account.signIn(link, TIMEOUT));
     }
+    for (String link : List.of(ann.account.link(), phones.papers.get("ann"))) {
+      assertThrows(IllegalArgumentException.class, () -> bob.account.signIn(link, TIMEOUT));
+      assertThrows(IllegalArgumentException.class, () -> bob.account.join(link, "wrong"));
+    }
+    assertEquals(0, fresh.device.pleach().databases().size());
+    assertEquals(3, bob.device.pleach().databases().size());
+  }
+
+  @Test
+  void sync_withoutChanges_writesNoMoreThanTheNode() {
+    long start = bob.device.writeCount();
+    bob.syncNode();
+    long writesOfNode = bob.device.writeCount() - start;
+    bob.sync();
+    assertEquals(2 * writesOfNode, bob.device.writeCount() - start);
+  }
+
+  @Test
+  void sync_expiredInvite_leavesOnlyThatDatabasePending() {
+    DatabaseId dead = ann.account.create("dead").id();
+    ann.sync();
+    String link = ann.invite(dead, "bob");
+    ann.sync();
+    phones.network.pass(Duration.ofDays(8));
+    bob.account.join(link, "dead");
+    bob.account.create("later");
+
+    Report report = bob.online(() -> bob.account.sync(TIMEOUT));
+
+    assertEquals(new Report(true, List.of(dead), List.of()), report);
+    assertEquals(Set.of("club", "diary", "later"), names(phones.recover("bob")));
+    bob.account.leave(dead);
+    bob.sync();
+  }
+
+  @Test
+  void sync_afterAnAdminHasRemovedTheUser_doesNotWaitAndAcceptsANewInvite() {
+    Phone second = phones.link(bob);
+    ann.sync();
+    ann.database(club).members().revoke("bob");
+    ann.sync();
+
+    bob.sync();
+    assertEquals(Set.of("diary"), names(bob));
+    Phone recovered = phones.recover("bob");
+    assertEquals(Set.of("diary"), names(recovered));
+
+    recovered.account.join(ann.invite(club, "bob"), "club");
+    ann.sync();
+    phones.alwaysOnline.add(ann); // Only an admin can admit a device of a removed member.
+    for (Phone phone : List.of(recovered, bob, second)) {
+      phone.sync();
+      assertEquals(Set.of("club", "diary"), names(phone), phone::toString);
+    }
+  }
+
+  @Test
+  void leave_onOnePhone_endsTheMembershipOfAllPhones() {
+    Phone second = phones.link(bob);
+    bob.sync();
+    bob.account.leave(club);
+    bob.sync();
+    ann.sync();
+    ann.write(club, "later");
+    ann.sync();
+    second.sync();
+
+    assertEquals(Set.of("diary"), names(second));
+    assertEquals(Set.of("before"), second.read(club));
+  }
+
+  @Test
+  void offlineCalls_killedAtEachWrite_canBeRepeated() {
+    for (int write = 1; ; write++) {
+      String user = "user" + write + "-";
+      Phone phone = phones.new Phone(user);
+      String invite = ann.invite(club, user);
+      ann.sync();
+      List<Consumer<Account>> calls =
+          List.of(
+              account -> account.signUp(user, paper -> phones.papers.put(user, paper)),
+              account -> account.create("diary"),
+              account -> account.join(invite, "club"),
+              Account::link);
+      boolean wasKilled = false;
+      for (Consumer<Account> call : calls) {
+        if (phone.kill(write, CrashPoint.AFTER_COMMIT, () -> call.accept(phone.account))) {
+          wasKilled = true;
+          call.accept(phone.account);
+        }
+      }
+      phone.sync();
+      assertEquals(Set.of("club", "diary"), names(phones.recover(user)), "write " + write);
+      if (!wasKilled) {
+        assertTrue(write > 1);
+        return;
+      }
+    }
+  }
+
+  private int openInvites(DatabaseId id) {
+    return bob.database(id).members().self().orElseThrow().invites().size();
+  }
+
+  private static Set<String> names(Phone phone) {
+    return Set.copyOf(phone.account.databases().values());
   }
 }

@@ -7,8 +7,10 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.simulator.CrashPoint;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
 import java.time.Duration;
@@ -65,6 +67,14 @@ final class Phones implements AutoCloseable {
     return new Phone(user).signIn(papers.get(user));
   }
 
+  static Invite inviteOf(String link) {
+    return Invite.parse(link.replace(Account.LINK_PREFIX, ""));
+  }
+
+  static LinkCipher cipherOf(String link) {
+    return new LinkCipher(inviteOf(link).secret().orElseThrow().bytes());
+  }
+
   @Override
   public void close() {
     network.close();
@@ -107,6 +117,24 @@ final class Phones implements AutoCloseable {
       }
     }
 
+    /** Runs a call with a power failure at a write. Returns false if the call has ended first. */
+    boolean kill(int write, CrashPoint point, Runnable call) {
+      device.crashAtWrite(write, point);
+      try {
+        call.run();
+      } catch (RuntimeException e) {
+        if (device.isRunning()) {
+          throw e;
+        }
+      }
+      if (device.isRunning()) {
+        device.crashAtWrite(Integer.MAX_VALUE / 2, point);
+        return false;
+      }
+      device.start();
+      return true;
+    }
+
     Report complete(Supplier<Report> call) {
       Report report = online(call);
       assertTrue(report.isComplete(), () -> this + " has the incomplete result " + report);
@@ -120,6 +148,18 @@ final class Phones implements AutoCloseable {
     /** Syncs without the account, as a thief would. */
     void syncNode() {
       online(() -> device.pleach().sync(TIMEOUT));
+    }
+
+    /** Joins with a link and without the account, as a thief would. */
+    void tryLink(String link) {
+      Invite invite = inviteOf(link);
+      var atHost = new Invite(invite.database(), List.of(host.address()));
+      try {
+        device.pleach().join(atHost.withSecret(invite.secret().orElseThrow()));
+        network.pass(Duration.ofSeconds(2));
+      } catch (NotAllowedException e) {
+        // The phone itself refuses the link.
+      }
     }
 
     Phone signIn(String link) {
