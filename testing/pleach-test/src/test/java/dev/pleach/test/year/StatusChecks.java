@@ -115,6 +115,11 @@ final class StatusChecks<A extends App> {
    * @return true if the sync is complete
    */
   boolean sync(Device<A> device, String situation) {
+    return completeSync(device, situation).isPresent();
+  }
+
+  /** Makes a {@linkplain #sync sync}, and returns its result if the sync is complete. */
+  Optional<SyncResult> completeSync(Device<A> device, String situation) {
     List<SyncResult> results = new ArrayList<>();
     devices.withoutCrash(
         () -> {
@@ -129,7 +134,7 @@ final class StatusChecks<A extends App> {
         .filter(result -> !result.isComplete() && !awaitsAbsentTransaction(device, result))
         .map(result -> result.outcome() + " " + situation + ": " + result)
         .forEach(detail -> findings.add(Symptom.SYNC_INCOMPLETE, device, detail));
-    return results.stream().anyMatch(SyncResult::isComplete);
+    return results.stream().filter(SyncResult::isComplete).findFirst();
   }
 
   /** An admin's sync must not be complete while an absent device has a part of a transaction. */
