@@ -100,6 +100,7 @@ async function checkPeers() {
   await POST('/v2/p2p/connect', { body: { address } });
   await POST('/v2/p2p/replicator/add', { body: { address } });
   await POST('/v2/sync', { body: { timeout: 2 } });
+  assert.ok((await POST('/v2/database/sync', { body: { database: shared.database, timeout: 2 } })).data?.outcome);
   assert.equal((await POST('/v2/status', { body: {} })).data?.replicators?.[0].address, address);
   assert.ok((await host.POST('/v2/status', { body: {} })).data?.pools?.length);
   await POST('/v2/p2p/peers', { body: {} });

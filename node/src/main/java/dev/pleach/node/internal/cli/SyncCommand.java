@@ -1,7 +1,11 @@
 package dev.pleach.node.internal.cli;
 
+import dev.pleach.docdb.Pleach;
 import dev.pleach.node.internal.http.SyncApi;
+import dev.pleach.node.internal.runtime.NamedDatabases;
+import dev.pleach.replica.SyncResult;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,10 +20,23 @@ public final class SyncCommand extends AbstractStartCommand {
   @Option(names = "--timeout", paramLabel = "SECONDS", description = SyncApi.TIMEOUT_HELP)
   private int seconds = SyncApi.DEFAULT_SECONDS;
 
+  @Option(
+      names = "--database",
+      paramLabel = "DATABASE",
+      description =
+          "Waits only for the database with this name or address. Default: all databases.")
+  private @Nullable String database;
+
   @Override
   public Integer call() {
     Duration timeout = SyncApi.timeout(seconds);
-    runOnce(node -> SyncApi.print(SyncApi.sync(node, timeout)));
+    runOnce(node -> SyncApi.print(SyncApi.toJson(node, sync(node.pleach(), timeout))));
     return 0;
+  }
+
+  private SyncResult sync(Pleach pleach, Duration timeout) {
+    return database == null
+        ? pleach.sync(timeout)
+        : NamedDatabases.find(pleach, database).sync(timeout);
   }
 }

@@ -90,7 +90,7 @@ public final class AdminApi {
     handlers.putAll(new SyncStateApi(node.pleach(), documents::database).handlers());
     handlers.put("status", (arguments, answer) -> answer.send(status(arguments)));
     handlers.put("diagnose", (arguments, answer) -> answer.send(diagnose(arguments)));
-    handlers.put("sync", (arguments, answer) -> answer.send(SyncApi.handle(node, arguments)));
+    handlers.putAll(SyncApi.handlers(node, documents::database));
     handlers.put("compact", (arguments, answer) -> answer.send(compact()));
     handlers.put("p2p/info", (arguments, answer) -> answer.send(info()));
     handlers.put(

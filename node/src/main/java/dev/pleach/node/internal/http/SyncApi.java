@@ -3,6 +3,7 @@ package dev.pleach.node.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Database;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -11,7 +12,9 @@ import dev.pleach.replica.MissingData;
 import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Runs a one-time sync for the commands and the HTTP endpoint. */
 public final class SyncApi {
@@ -33,13 +36,21 @@ public final class SyncApi {
     return Duration.ofSeconds(seconds);
   }
 
-  static ObjectNode handle(NodeRuntime node, JsonNode in) {
-    return sync(node, timeout(in.has("timeout") ? in.path("timeout").asLong() : DEFAULT_SECONDS));
+  static Map<String, AdminServer.Handler> handlers(
+      NodeRuntime node, Function<JsonNode, Database> databases) {
+    return Map.of(
+        "sync",
+        (in, out) -> out.send(toJson(node, node.pleach().sync(timeout(in)))),
+        "database/sync",
+        (in, out) -> out.send(toJson(node, databases.apply(in).sync(timeout(in)))));
   }
 
-  /** Syncs once, and returns the result as JSON. */
-  public static ObjectNode sync(NodeRuntime node, Duration timeout) {
-    SyncResult result = node.pleach().sync(timeout);
+  private static Duration timeout(JsonNode in) {
+    return timeout(in.has("timeout") ? in.path("timeout").asLong() : DEFAULT_SECONDS);
+  }
+
+  /** Returns the result of a sync as JSON. */
+  public static ObjectNode toJson(NodeRuntime node, SyncResult result) {
     DatabaseApi databases = new DatabaseApi(node);
     ObjectNode json =
         Json.node(
@@ -85,7 +96,8 @@ public final class SyncApi {
       throw new Failures.FailedException(
           "the sync is incomplete ("
               + outcome
-              + "): check that the peers are running, or raise --timeout");
+              + "): read the reasons in 'unreachable', check that the peers are running, or raise"
+              + " --timeout");
     }
   }
 }

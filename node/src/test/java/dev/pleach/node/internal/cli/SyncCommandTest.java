@@ -2,6 +2,7 @@ package dev.pleach.node.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
 import java.nio.file.Path;
@@ -42,5 +43,43 @@ class SyncCommandTest {
     assertThat(shared).isNotEmptyDirectory();
     assertThat(CommandRun.of("sync", "--timeout", "0", "--data", data.toString()).messages())
         .contains("got 0");
+  }
+
+  @Test
+  void databaseSync_anotherDatabaseHasNotArrived_answersForTheNamedDatabase() {
+    Path data = folder.resolve("alice");
+    Path shared = folder.resolve("shared");
+    assertThat(shared.toFile().mkdir()).isTrue();
+    String via = "folder:" + shared;
+    try (NodeProcess alice =
+        NodeProcess.start(data, folder.resolve("alice.log"), List.of("--via", via))) {
+      String http = alice.http();
+      String absent = DatabaseId.of(new byte[32]).address();
+      CommandRun.of("client", "--http", http, "database", "create", "notes");
+      CommandRun.of("client", "--http", http, "database", "join", absent);
+
+      CommandRun notes =
+          CommandRun.of("client", "--http", http, "--database", "notes", "database", "sync");
+      CommandRun other =
+          CommandRun.of("client", "--http", http, "--database", absent, "database", "sync");
+
+      assertThat(notes.exitCode()).as(notes.messages()).isZero();
+      assertThat(other.exitCode()).isOne();
+      assertThat(other.output()).contains("partial");
+      assertThat(CommandRun.of("client", "--http", http, "sync").exitCode()).isOne();
+    }
+    CommandRun once =
+        CommandRun.of(
+            "sync",
+            "--data",
+            data.toString(),
+            "--listen",
+            "/ip4/127.0.0.1/tcp/0",
+            "--via",
+            via,
+            "--database",
+            "notes");
+
+    assertThat(once.exitCode()).as(once.messages()).isZero();
   }
 }

@@ -129,7 +129,10 @@ public final class ClientCommand extends CommandGroup {
 
   @Command(
       name = "sync",
-      description = "Syncs now, and prints what is still missing. Fails if the sync is incomplete.")
+      description = {
+        "Syncs all databases now, and prints what is still missing. Fails if the sync is incomplete.",
+        "For one database, use 'pleach client database sync'."
+      })
   void sync(
       @Option(
               names = "--timeout",

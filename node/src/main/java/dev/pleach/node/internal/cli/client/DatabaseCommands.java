@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.cli.JoinCommand;
 import dev.pleach.node.internal.cli.console.Confirmation;
+import dev.pleach.node.internal.http.SyncApi;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.MemberFormatter;
@@ -309,6 +310,20 @@ final class DatabaseCommands extends CommandGroup {
     client().stream("database/devices", Json.node(), devices::add);
     SyncStateFormatter.formatDevices(devices, Instant.now(), ZoneId.systemDefault())
         .forEach(Json::print);
+  }
+
+  @Command(
+      name = "sync",
+      description =
+          "Syncs one database now, and prints what is still missing. Fails if the sync is incomplete.")
+  void sync(
+      @Option(
+              names = "--timeout",
+              paramLabel = "SECONDS",
+              defaultValue = "" + SyncApi.DEFAULT_SECONDS,
+              description = SyncApi.TIMEOUT_HELP)
+          int seconds) {
+    client().stream("database/sync", Json.node("timeout", seconds), SyncApi::print);
   }
 
   @Command(
