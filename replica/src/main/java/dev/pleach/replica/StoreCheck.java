@@ -261,7 +261,18 @@ public final class StoreCheck {
       signed.block().back().ifPresent(expectedTips::remove);
     }
     checkSignatures(blocksByCid);
+    checkAuthors(document, expectedTips.stream().map(blocksByCid::get).toList());
     checkRows(document, heads, blocksByCid.size(), expectedHeads, expectedTips);
+  }
+
+  private void checkAuthors(DocumentId document, List<SignedBlock> tips) {
+    rows.entry(document)
+        .map(entry -> entry.name().scope())
+        .filter(
+            scope -> !tips.stream().allMatch(tip -> store.authors().isListed(scope, tip.block())))
+        .ifPresent(
+            scope ->
+                addFinding("an author of document " + document + " is not listed in its scope"));
   }
 
   private void read(DocumentId document, Cid cid, Map<Cid, SignedBlock> blocksByCid) {

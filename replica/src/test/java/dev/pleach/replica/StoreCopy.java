@@ -25,6 +25,7 @@ public final class StoreCopy {
           "scope",
           "seq",
           "tip",
+          "scope-author",
           "out",
           "outback",
           "convicted",

@@ -169,12 +169,21 @@ final class ScopeDiscarder {
     removal.commit(true);
     if (page.size() < PAGE) {
       local.store().deleteLeftovers(scope);
+      deleteAuthors(scope);
       local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
       pending.remove(scope);
     } else {
       byte[] last = page.get(PAGE - 1).bytes();
       discard.from = Arrays.copyOf(last, last.length + 1);
       discard.released.clear();
+    }
+  }
+
+  private void deleteAuthors(ScopeId scope) {
+    try {
+      local.authors().deleteUnused(scope, local.rows());
+    } catch (CorruptDataException e) {
+      LOG.debug("the authors of a discarded scope remain on the disk", e);
     }
   }
 }

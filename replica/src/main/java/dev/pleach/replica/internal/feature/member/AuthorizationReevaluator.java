@@ -133,6 +133,18 @@ public final class AuthorizationReevaluator {
           || (isNewlyRetired(author) && !now.counting(author, scope).isAll());
     }
 
+    /**
+     * Returns true if the blocks of an author may have another effect now. Unlike {@link #differs},
+     * this method compares the contents of the listings, and so ignores the earlier decisions.
+     */
+    boolean mayChangeEffect(AuthorId author, ScopeId scope) {
+      return differs(author, scope)
+          && (!before(author, scope).toValue().equals(now.counting(author, scope).toValue())
+              || hasOtherRoles(author, scope)
+              || isNewlyRetired(author)
+              || !before.device(author).equals(now.device(author)));
+    }
+
     /** Returns the authors for whom {@link #differs} may be true. */
     Set<AuthorId> candidates() {
       return RightsDifference.findAuthors(isUpgrade ? log.log().at(List.of()) : before, now);
@@ -394,6 +406,9 @@ public final class AuthorizationReevaluator {
   }
 
   private Optional<byte[]> step(Run run, ScopeId id, byte[] from) {
+    if (from.length == 0 && !needsScan(run, id)) {
+      return Optional.empty();
+    }
     List<DocumentId> page = local.rows().pageOfScope(id, from, PAGE_SIZE);
     List<DocumentId> found =
         page.stream().flatMap(document -> affectedBy(run, id, document)).distinct().toList();
@@ -414,7 +429,29 @@ public final class AuthorizationReevaluator {
                   .names(block.cid()));
       reportRevokedLocalWrites(id, found);
     }
-    return RowKeys.afterPage(page, PAGE_SIZE);
+    Optional<byte[]> next = RowKeys.afterPage(page, PAGE_SIZE);
+    if (next.isEmpty()) {
+      prepareLaterScans(run.log(), id);
+    }
+    return next;
+  }
+
+  private boolean needsScan(Run run, ScopeId scope) {
+    return run.isUpgrade()
+        || run.missingKeys().scopesWithNewKeys().contains(scope)
+        || local.authors().mayHaveBlocks(scope, author -> run.mayChangeEffect(author, scope));
+  }
+
+  /**
+   * Caches the documents that an admin checks for revoked writes at each start, and stores the
+   * authors if an earlier release has left the authors unknown.
+   */
+  private void prepareLaterScans(LocalMemberLog log, ScopeId scope) {
+    if (log.role().filter(Role::mayInvite).isPresent() || local.authors().read(scope).isEmpty()) {
+      var unused =
+          jobs.run(
+              JobRunner.Policy.CONTINUOUS, new RevocationCandidates(local, scopes, log, scope));
+    }
   }
 
   /**

@@ -36,6 +36,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes removals and demotions, and lists the blocks that stay in effect. Must be used only on the
@@ -218,10 +219,35 @@ public final class RevocationWriter {
     decided.forEach(undecided::remove);
     Set<AuthorId> authors =
         devices.stream().flatMap(device -> device.authors().stream()).collect(Collectors.toSet());
+    if (hasNothingToList(log, authors)) {
+      boolean revokesWrites =
+          !Stream.concat(decided.stream(), undecided.stream()).allMatch(staysWritable);
+      return emptyListing(decided, undecided, revokesWrites);
+    }
     return cutoffs
         .get()
         .decide(
             log.state(), authors, joinedScopes(log), completeScopes(log), undecided, staysWritable);
+  }
+
+  private boolean hasNothingToList(LocalMemberLog log, Set<AuthorId> authors) {
+    return authors.stream().allMatch(one -> AwaitedParts.of(log.state(), one).seqs().isEmpty())
+        && joinedScopes(log).stream()
+            .noneMatch(scope -> local.authors().mayHaveBlocks(scope, authors::contains));
+  }
+
+  /** Returns the result of {@link TransactionCutoff#decide} for authors without any block. */
+  private ReceivedBlocks emptyListing(
+      List<ScopeId> decided, Set<ScopeId> undecided, boolean revokesWrites) {
+    Map<ScopeId, List<Cid>> tips = new TreeMap<>();
+    decided.forEach(scope -> tips.put(scope, List.of()));
+    // An erased document may have been a part of a transaction.
+    Set<ScopeId> searched =
+        decided.stream()
+            .filter(scope -> revokesWrites && !undecided.isEmpty())
+            .filter(scope -> local.tombstones().removals(scope).erasures() == 0)
+            .collect(Collectors.toSet());
+    return new ReceivedBlocks(tips, Optional.of(undecided), Map.of(), searched);
   }
 
   /**

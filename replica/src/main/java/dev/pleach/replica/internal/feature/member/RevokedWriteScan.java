@@ -163,16 +163,12 @@ public final class RevokedWriteScan {
             .flatMap(member -> member.devices().stream())
             .flatMap(device -> device.authors().stream())
             .toList();
-    Map<ScopeId, Boolean> isRestricted = new HashMap<>();
     return scan(
         collections,
         scope ->
-            isRestricted.computeIfAbsent(
-                    scope,
-                    any ->
-                        authors.stream()
-                            .map(author -> state.rights(author, scope))
-                            .anyMatch(rights -> !rights.writes().isAll() || rights.hasLostRole()))
+            authors.stream()
+                    .map(author -> state.rights(author, scope))
+                    .anyMatch(RevocationCandidates::isRestricted)
                 ? Optional.of(this::affectedDocument)
                 : Optional.empty());
   }
@@ -180,14 +176,16 @@ public final class RevokedWriteScan {
   /** Finds the writes of all members in some documents of a collection. */
   CompletionStage<Map<ScopeId, List<Finding>>> ofDocuments(
       ScopeId scope, Iterator<DocumentId> documents) {
-    return run(
-        () -> {
-          if (!documents.hasNext() || scopes.find(scope).isEmpty()) {
-            return false;
-          }
-          check(scope, this::affectedDocument, documents.next());
-          return true;
-        });
+    return run(() -> checkNext(scope, this::affectedDocument, documents));
+  }
+
+  /** Returns false if there is no further document to check. */
+  private boolean checkNext(ScopeId scope, Test test, Iterator<DocumentId> documents) {
+    if (!documents.hasNext() || scopes.find(scope).isEmpty()) {
+      return false;
+    }
+    check(scope, test, documents.next());
+    return true;
   }
 
   /**
@@ -253,19 +251,17 @@ public final class RevokedWriteScan {
 
   private CompletionStage<Map<ScopeId, List<Finding>>> scan(
       List<ScopeId> collections, Function<ScopeId, Optional<Test>> tests) {
-    List<BackgroundJob> parts =
+    return runAll(
         collections.stream()
-            .filter(scope -> !scope.equals(log.name().scope()))
-            .map(
-                scope ->
-                    BackgroundJob.scanning(
-                        from ->
-                            scopes
-                                .find(scope)
-                                .flatMap(any -> tests.apply(scope))
-                                .flatMap(test -> scanPage(scope, test, from))))
-            .toList();
-    return runAll(parts);
+            .filter(scope -> !scope.equals(log.name().scope()) && scopes.find(scope).isPresent())
+            .flatMap(scope -> tests.apply(scope).map(test -> checkCandidates(scope, test)).stream())
+            .toList());
+  }
+
+  private BackgroundJob checkCandidates(ScopeId scope, Test test) {
+    RevocationCandidates candidates = new RevocationCandidates(local, scopes, log, scope);
+    return BackgroundJob.inOrder(
+        List.of(candidates, () -> checkNext(scope, test, candidates.found())));
   }
 
   private CompletionStage<Map<ScopeId, List<Finding>>> runAll(List<BackgroundJob> parts) {

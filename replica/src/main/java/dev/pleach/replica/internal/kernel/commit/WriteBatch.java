@@ -27,6 +27,7 @@ import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PackAppend;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
+import dev.pleach.replica.internal.kernel.store.ScopeAuthors;
 import dev.pleach.replica.internal.kernel.store.SignatureChainFinder;
 import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
 import java.util.ArrayList;
@@ -631,6 +632,7 @@ public final class WriteBatch {
       }
       if (write.addedTips.contains(block.cid())) {
         target.add(DocumentRows.putTip(block.document(), block.tip(), ordinal));
+        ScopeAuthors.rowFor(write.name.scope(), block).ifPresent(target::add);
       }
     }
   }

@@ -12,6 +12,7 @@ import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Thresholds;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ final class BatchTranslator {
 
   private final SmallDocumentReader small;
   private final IdAliases aliases;
+  private final ScopeAuthors authors;
   private final SmallDocumentCodec codec;
   private final long sequence;
   private final Thresholds thresholds;
@@ -51,6 +53,7 @@ final class BatchTranslator {
   private final Set<Long> newIdPrefixes = new HashSet<>();
 
   private final Set<Digest> signatureBlocks = new HashSet<>();
+  private final Set<ByteBuffer> authorKeys = new HashSet<>();
   private final List<Result> results = new ArrayList<>();
   private final List<DocumentId> uncached = new ArrayList<>();
 
@@ -63,10 +66,15 @@ final class BatchTranslator {
 
   /** Creates a translator for a store whose current commit sequence number is given. */
   BatchTranslator(
-      SmallDocumentReader small, IdAliases aliases, long sequence, Thresholds thresholds) {
+      SmallDocumentReader small,
+      IdAliases aliases,
+      ScopeAuthors authors,
+      long sequence,
+      Thresholds thresholds) {
     this.thresholds = thresholds;
     this.small = small;
     this.aliases = aliases;
+    this.authors = authors;
     this.codec = new SmallDocumentCodec(aliases);
     this.sequence = sequence;
   }
@@ -126,6 +134,10 @@ final class BatchTranslator {
         changes.rows.add(row);
         changes.needsBody |= table.dependsOnBody();
         changes.hasOnlyViewKeys &= table == DocumentTable.VIEW_KEYS;
+      } else if (row.index().equals(ScopeAuthors.TABLE)) {
+        if (authorKeys.add(ByteBuffer.wrap(row.key()))) {
+          authors.translate(row).ifPresent(rows::add);
+        }
       } else {
         rows.add(row);
         if (row.index().equals(DocumentRows.SIGNATURE_BLOCKS)) {

@@ -8,27 +8,31 @@ import java.util.Optional;
 
 /**
  * The commit sequence number of a store, which increases with each batch that changes documents.
- * The table {@code time} has one row: the byte 00 → current (8 bytes), changeLogStart (8 bytes).
+ * The table {@code time} has one row: the byte 00 → current, changeLogStart and authorsStart (8
+ * bytes each).
  *
  * @param current the number of batches that have changed documents
  * @param changeLogStart the number from which {@link ChangeLog} contains all changes
+ * @param authorsStart the number from which {@link ScopeAuthors} contains the author of each block
  */
-public record CommitSequence(long current, long changeLogStart) {
+public record CommitSequence(long current, long changeLogStart, long authorsStart) {
   private static final String TABLE = StoreSchema.Tables.COMMIT_SEQUENCE;
   private static final byte[] ONLY_KEY = {0};
 
   /**
-   * Reads the sequence number. A value of only 8 bytes comes from an earlier release, which did not
-   * write the change log.
+   * Reads the sequence number. A shorter value comes from an earlier release, which did not write
+   * the authors, or not even the change log.
    */
   public static CommitSequence read(IndexStore index) {
     return index
         .get(TABLE, ONLY_KEY)
         .map(ByteBuffer::wrap)
-        .map(
-            in ->
-                new CommitSequence(in.getLong(), in.hasRemaining() ? in.getLong() : in.getLong(0)))
-        .orElse(new CommitSequence(0, 0));
+        .map(in -> new CommitSequence(in.getLong(), readStart(in), readStart(in)))
+        .orElse(new CommitSequence(0, 0, 0));
+  }
+
+  private static long readStart(ByteBuffer in) {
+    return in.hasRemaining() ? in.getLong() : in.getLong(0);
   }
 
   /** Returns the number that a batch stores, or empty if the batch leaves the number unchanged. */
@@ -43,13 +47,17 @@ public record CommitSequence(long current, long changeLogStart) {
 
   /** Returns the sequence number of the next batch. */
   public CommitSequence next() {
-    return new CommitSequence(current + 1, changeLogStart);
+    return new CommitSequence(current + 1, changeLogStart, authorsStart);
   }
 
   /** Returns the row that stores this sequence number. */
   public IndexRow row() {
     byte[] value =
-        ByteBuffer.allocate(2 * Long.BYTES).putLong(current).putLong(changeLogStart).array();
+        ByteBuffer.allocate(3 * Long.BYTES)
+            .putLong(current)
+            .putLong(changeLogStart)
+            .putLong(authorsStart)
+            .array();
     return IndexRow.put(TABLE, ONLY_KEY, value);
   }
 }

@@ -60,6 +60,10 @@ public final class LocalStore {
     return store.thresholds();
   }
 
+  public ScopeAuthors authors() {
+    return store.authors();
+  }
+
   public ArrivalTimes arrivals() {
     return arrivals;
   }

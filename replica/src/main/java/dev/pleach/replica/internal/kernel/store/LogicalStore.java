@@ -58,6 +58,7 @@ public final class LogicalStore implements ForwardingStore {
   private final IdAliases aliases;
   private final SmallDocumentReader small;
   private final LogicalIndexes indexes;
+  private final ScopeAuthors authors;
   private final ViewSizes viewSizes;
   private final ViewVersions viewVersions;
 
@@ -89,6 +90,7 @@ public final class LogicalStore implements ForwardingStore {
     this.aliases = new IdAliases(stored);
     this.small = new SmallDocumentReader(stored, aliases, onUnreadableHeader);
     this.indexes = new LogicalIndexes(stored, small, aliases);
+    this.authors = new ScopeAuthors(this);
     this.cachedSequence = CommitSequence.read(stored).current();
   }
 
@@ -129,6 +131,10 @@ public final class LogicalStore implements ForwardingStore {
    */
   public void resizeCacheFor(int documents) {
     small.cache().resizeFor(documents);
+  }
+
+  public ScopeAuthors authors() {
+    return authors;
   }
 
   public ViewSizes viewSizes() {
@@ -206,9 +212,10 @@ public final class LogicalStore implements ForwardingStore {
     long sequence = CommitSequence.read(indexes).current();
     if (sequence != cachedSequence) {
       small.invalidate();
+      authors.invalidate();
       cachedSequence = sequence;
     }
-    BatchTranslator translator = new BatchTranslator(small, aliases, sequence, thresholds);
+    BatchTranslator translator = new BatchTranslator(small, aliases, authors, sequence, thresholds);
     Optional<CommitResult> conflict = translator.add(batch, createsSmallDocuments);
     if (conflict.isPresent()) {
       return conflict.get();
@@ -221,6 +228,11 @@ public final class LogicalStore implements ForwardingStore {
       cachedSequence = CommitSequence.writtenBy(translated).orElse(sequence);
     }
     return result;
+  }
+
+  /** Writes rows that belong to no document. The next commit resolves a failed write first. */
+  void writeUntranslated(List<IndexRow> rows) {
+    var unused = write(new Batch(List.of(), List.of(), rows, List.of()));
   }
 
   private CommitResult write(Batch translated) {

@@ -28,6 +28,7 @@ final class SmallDocumentReader {
   private final SmallDocumentCache cache = new SmallDocumentCache();
   private StoredIdFilter filter;
   private volatile boolean isStale;
+  private boolean hasSkippedHeader;
 
   /** The scope alias that the last lookup found. Consecutive lookups are usually in one scope. */
   private Optional<byte[]> lastScope = Optional.empty();
@@ -249,13 +250,19 @@ final class SmallDocumentReader {
   }
 
   /** One corrupt header must not stop the other documents of its scope from syncing. */
-  private static Optional<SmallDocument> ifReadable(Supplier<Optional<SmallDocument>> read) {
+  private Optional<SmallDocument> ifReadable(Supplier<Optional<SmallDocument>> read) {
     try {
       return read.get();
     } catch (CorruptDataException e) {
       LOG.error("a document is skipped because {}; run verify", e.getMessage());
+      hasSkippedHeader = true;
       return Optional.empty();
     }
+  }
+
+  /** Returns true if any scan of this reader has omitted a document with an unreadable header. */
+  boolean hasSkippedHeader() {
+    return hasSkippedHeader;
   }
 
   /** Returns true if the locator row and the change row of a document exist. */

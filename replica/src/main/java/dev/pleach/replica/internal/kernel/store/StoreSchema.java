@@ -56,6 +56,9 @@ public final class StoreSchema {
     /** The tips of each document. */
     public static final String TIPS = "tip";
 
+    /** The authors of each private collection, and their documents that may have revoked writes. */
+    public static final String SCOPE_AUTHORS = "scope-author";
+
     /** Blocks that are stored only because their signature authenticates earlier blocks. */
     public static final String SIGNATURE_BLOCKS = "out";
 
