@@ -6,6 +6,7 @@ import java.util.function.Function;
 enum Application {
   NOTES(2, NotesYear::new),
   FIELD(1 + Rates.Field.TECHNICIANS, FieldYear::new),
+  FARM(1 + Rates.Farm.WORKERS, FarmYear::new),
   TILLS(3, TillYear::new),
   CLUB(5, ClubYear::new);
 

@@ -73,6 +73,24 @@ final class Rates {
     static final double SYNC_BUTTON_PROBABILITY = 0.05;
   }
 
+  /** The rates of the farm. The probabilities apply to a day or to a write. */
+  static final class Farm {
+    private Farm() {}
+
+    static final int WORKERS = 4;
+    static final int WRITES_PER_DAY_MAX = 2;
+    static final double BRIEF_SIGNAL_PROBABILITY = 0.2;
+    static final double EVENING_SYNC_PROBABILITY = 0.4;
+    static final double SYNC_CALL_PROBABILITY = 0.5;
+    static final double BACKGROUND_START_PROBABILITY = 0.2;
+    static final double UNDO_PROBABILITY = 0.1;
+
+    // The kinds of writes are drawn in this order. All other writes edit an animal.
+    static final double NEW_ANIMAL_PROBABILITY = 0.04;
+    static final double PLACE_PROBABILITY = 0.08;
+    static final double STOCK_PROBABILITY = 0.35;
+  }
+
   /** The rates of the tills. The probabilities apply to half a day. */
   static final class Tills {
     private Tills() {}

@@ -19,6 +19,7 @@ class YearTest {
           new Plan(Application.NOTES, 13, 42, FACTOR),
           new Plan(Application.NOTES, 14, 42, FACTOR),
           new Plan(Application.FIELD, 1, 35, FACTOR),
+          new Plan(Application.FARM, 1, 20, FACTOR),
           new Plan(Application.TILLS, 2, 35, FACTOR),
           new Plan(Application.CLUB, 9, 28, FACTOR),
           new Plan(Application.CLUB, 2, 14, FACTOR));
@@ -57,7 +58,9 @@ class YearTest {
             "borrowed tablets",
             "clock changes",
             "crashes",
+            "days with a device three versions behind",
             "evictions",
+            "farm undos",
             "full disks",
             "host outages",
             "kills",
@@ -68,6 +71,9 @@ class YearTest {
             "restores",
             "sign-outs",
             "staff changes",
-            "upgrades");
+            "upgrades",
+            "upgrades to version 2",
+            "upgrades to version 3",
+            "upgrades to version 4");
   }
 }
