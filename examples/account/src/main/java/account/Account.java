@@ -86,8 +86,8 @@ public final class Account {
       home = pleach.privateDatabase(UNFINISHED_HOME, options);
     }
     String link = links.get(links.size() - 1);
-    new Home(home).publishKey(Home.PAPER, cipherOf(Invite.parse(link)).publicKey());
     new Home(home).createCollections();
+    new Home(home).publishKey(Home.PAPER, cipherOf(Invite.parse(link)).publicKey());
     paper.accept(link);
     home.setName(HOME);
   }
@@ -121,9 +121,13 @@ public final class Account {
     return newSync(timeout).signIn(cipherOf(invite), isPaper);
   }
 
-  /** Returns true if this device has signed up or in, and has not learned of its own removal. */
+  /**
+   * Returns true if this device has signed up or in, and has not learned of its own removal. The
+   * calls that change the account require a device that is signed in.
+   */
   public boolean isSignedIn() {
-    return pleach.findDatabase(HOME).flatMap(Users::activeMember).isPresent();
+    Optional<Database> home = pleach.findDatabase(HOME);
+    return home.flatMap(Users::activeMember).isPresent() && new Home(home.get()).hasArrived();
   }
 
   /**
@@ -186,7 +190,8 @@ public final class Account {
   public Map<Database, String> databases() {
     Map<Database, String> found = new LinkedHashMap<>();
     Map<String, Database> stored = device.databases();
-    for (Entry entry : new Home(home()).entries().find().toList()) {
+    Home home = new Home(home());
+    for (Entry entry : home.hasArrived() ? home.entries().find().toList() : List.<Entry>of()) {
       Database database = stored.get(entry.id());
       if (database != null && Users.activeMember(database).isPresent()) {
         found.put(database, entry.name());

@@ -11,11 +11,11 @@ import dev.pleach.docdb.Members;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.SyncReason;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,16 +50,18 @@ final class AccountSync {
   /** Syncs and updates the databases until a round changes nothing. */
   Report run() {
     for (int round = 0; round < ROUNDS_MAX && receive(); round++) {
-      Map<String, Member> users = new HashMap<>();
+      Map<Entry, Optional<Member>> users = new LinkedHashMap<>();
       Map<String, Database> stored = device.databases();
       for (Entry entry : home.entries().find().toList()) {
-        Optional.ofNullable(stored.get(entry.id()))
-            .flatMap(database -> database.members().self())
-            .ifPresent(user -> users.put(entry.id(), user));
+        Optional<Database> database = Optional.ofNullable(stored.get(entry.id()));
+        users.put(entry, database.flatMap(found -> found.members().self()));
       }
       // A new device joins the home database first, so it is known after another sync.
       Set<String> known = home.devices();
-      if (!users.values().stream().map(Users::activeDevices).allMatch(known::containsAll)
+      if (!users.values().stream()
+              .flatMap(Optional::stream)
+              .map(Users::activeDevices)
+              .allMatch(known::containsAll)
           && !syncHome()) {
         break;
       }
@@ -117,7 +119,7 @@ final class AccountSync {
       // because a single dead database makes the result incomplete.
       device.pleach().sync(timeout);
     } while (joinMissingDatabases());
-    return isSynced(home.database()) && Users.activeMember(home.database()).isPresent();
+    return syncHome();
   }
 
   private boolean syncHome() {
@@ -126,8 +128,9 @@ final class AccountSync {
     boolean isNew =
         Users.activeMember(database).isPresent() && database.members().list().size() == 1;
     return (!isNew || device.tryToHost(database))
-        && sync(database)
-        && Users.activeMember(database).isPresent();
+        && database.sync(timeout).isDelivered()
+        && Users.activeMember(database).isPresent()
+        && home.isComplete();
   }
 
   /** Tries one further link for each missing database. Returns true if there was such a link. */
@@ -149,28 +152,18 @@ final class AccountSync {
   }
 
   /** Updates each database, and records the pending databases. Returns true after a change. */
-  private boolean updateAll(Map<String, Database> stored, Map<String, Member> users) {
+  private boolean updateAll(Map<String, Database> stored, Map<Entry, Optional<Member>> users) {
     SpareLinks spareLinks = new SpareLinks(device, home);
     Set<String> devices = home.devices();
     boolean hasChanged = false;
     pending.clear();
-    for (Entry entry : home.entries().find().toList()) {
+    for (Entry entry : users.keySet()) {
       Database database = stored.get(entry.id());
-      Member user = users.get(entry.id());
+      Member user = users.get(entry).orElse(null);
       if (user != null && user.role().isEmpty()) {
         hasChanged |= home.forgetMember(entry, user.id());
-      } else if (user != null && isReady(entry, database)) {
-        Set<String> unknown = Users.activeDevices(user);
-        unknown.removeAll(devices);
-        // Other devices wait for a database with a member id, so its links must be saved first.
-        hasChanged |=
-            attempt(
-                entry,
-                () ->
-                    unknown.isEmpty()
-                        ? spareLinks.update(entry, database.members(), user)
-                            || home.recordMember(entry, user.id())
-                        : remove(entry.name(), database, unknown));
+      } else if (user != null && isJoinedAndHosted(entry, database)) {
+        hasChanged |= attempt(entry, () -> update(entry, database, user, devices, spareLinks));
       } else if (database != null || !entry.member().isEmpty()) {
         pending.add(entry.databaseId());
       }
@@ -178,16 +171,37 @@ final class AccountSync {
     return hasChanged;
   }
 
-  /** Hosts a new database of the user. Returns true if the database is joined and synced. */
-  private boolean isReady(Entry entry, Database database) {
-    if (entry.isOwned() && entry.member().isEmpty() && hosted.add(database.id())) {
-      if (!device.tryToHost(database)) {
-        failed.add(database.id());
-      }
+  private boolean update(
+      Entry entry, Database database, Member user, Set<String> devices, SpareLinks spareLinks) {
+    SyncState state = database.syncState();
+    if (state.reason().isEmpty() && !(state.isSaved() && state.isCurrent())) {
+      // Another database may have used up the time of the sync of all databases.
+      database.sync(timeout);
+      state = database.syncState();
     }
-    return !failed.contains(database.id())
-        && database.members().joinFailure().isEmpty()
-        && isSynced(database);
+    if (!(state.isSaved() && state.isCurrent())) {
+      pending.add(database.id());
+    }
+    if (state.reason().equals(Optional.of(SyncReason.NO_ROUTE))) {
+      return false;
+    }
+    Set<String> unknown = Users.activeDevices(user);
+    unknown.removeAll(devices);
+    if (!unknown.isEmpty()) {
+      return remove(entry.name(), database, unknown);
+    }
+    // Other devices wait for a database with a member id, so its links must be saved first.
+    return spareLinks.update(entry, database.members(), user)
+        || (state.isSaved() && home.recordMember(entry, user.id()));
+  }
+
+  /** Hosts a new database of the user. Returns true if the database can be updated. */
+  private boolean isJoinedAndHosted(Entry entry, Database database) {
+    boolean isNew = entry.isOwned() && entry.member().isEmpty() && hosted.add(database.id());
+    if (isNew && !device.tryToHost(database)) {
+      failed.add(database.id());
+    }
+    return !failed.contains(database.id()) && database.members().joinFailure().isEmpty();
   }
 
   /** Runs a change of one database. If the change is not allowed, the database stays pending. */
@@ -211,17 +225,6 @@ final class AccountSync {
       }
     }
     return true;
-  }
-
-  /** Gives an unfinished database a sync of its own, unless the database is known not to sync. */
-  private boolean isSynced(Database database) {
-    SyncState state = database.syncState();
-    return (state.isSaved() && state.isCurrent()) || (state.reason().isEmpty() && sync(database));
-  }
-
-  private boolean sync(Database database) {
-    SyncResult result = database.sync(timeout);
-    return result.isDelivered() && result.isCurrent();
   }
 
   private Report report(boolean isHomeSynced) {

@@ -7,6 +7,8 @@ import dev.pleach.docdb.Member;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.Update;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -16,6 +18,9 @@ import java.util.Set;
 record Home(Database database) {
   /** The id of the recipient that stands for the paper. */
   static final String PAPER = "paper";
+
+  private static final List<String> COLLECTIONS =
+      List.of("databases", "recipients", "signInLinks", "spareLinks");
 
   /**
    * A database of the user.
@@ -54,19 +59,19 @@ record Home(Database database) {
   }
 
   TypedCollection<Entry> entries() {
-    return collection("databases", Entry.class);
+    return database.collection("databases", Entry.class);
   }
 
   TypedCollection<Recipient> recipients() {
-    return collection("recipients", Recipient.class);
+    return database.collection("recipients", Recipient.class);
   }
 
   TypedCollection<SignInLink> signInLinks() {
-    return collection("signInLinks", SignInLink.class);
+    return database.collection("signInLinks", SignInLink.class);
   }
 
   TypedCollection<SpareLink> spareLinks() {
-    return collection("spareLinks", SpareLink.class);
+    return database.collection("spareLinks", SpareLink.class);
   }
 
   /**
@@ -74,10 +79,18 @@ record Home(Database database) {
    * unsaved when its device is lost, and would then stay incomplete on the other devices.
    */
   void createCollections() {
-    entries();
-    recipients();
-    signInLinks();
-    spareLinks();
+    COLLECTIONS.forEach(database::createCollection);
+  }
+
+  boolean hasArrived() {
+    return database.collectionNames().containsAll(COLLECTIONS)
+        && recipients().findById(PAPER).isPresent();
+  }
+
+  /** Returns true if the account's collections are complete, whatever the application has added. */
+  boolean isComplete() {
+    return database.collectionNames().containsAll(COLLECTIONS)
+        && Collections.disjoint(database.syncState().incompleteCollections(), COLLECTIONS);
   }
 
   /** Stores a public key, and writes nothing if the key is stored already. */
@@ -110,10 +123,5 @@ record Home(Database database) {
       entries().updateOne(Filter.eq("_id", entry.id()), Update.set("member", member));
     }
     return entry.member().equals(expected);
-  }
-
-  private <T> TypedCollection<T> collection(String name, Class<T> type) {
-    database.createCollection(name);
-    return database.collection(name, type);
   }
 }

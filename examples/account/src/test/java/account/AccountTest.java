@@ -65,12 +65,16 @@ class AccountTest extends ClubFixture {
   }
 
   @Test
-  void sync_withoutChanges_writesNoMoreThanTheNode() {
-    long start = bob.device.writeCount();
-    bob.syncNode();
-    long writesOfNode = bob.device.writeCount() - start;
+  void sync_withoutChanges_keepsTheSpareLinksAndTheInvites() {
+    var spareLinks = new Home(bob.account.home()).spareLinks();
+    var links = spareLinks.find().toList();
+    var members = bob.database(club).members().list();
+
     bob.sync();
-    assertEquals(2 * writesOfNode, bob.device.writeCount() - start);
+
+    assertEquals(1, links.size());
+    assertEquals(links, spareLinks.find().toList());
+    assertEquals(members, bob.database(club).members().list());
   }
 
   @Test

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import account.Phones.Phone;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.Member;
 import dev.pleach.replica.NotAllowedException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,31 @@ class RemovalTest extends ClubFixture {
     assertEquals(5, thief.linksTried());
     assertFalse(lost.account.isSignedIn());
     assertEquals(Set.of("before", "later"), phones.recover("bob").read(club));
+  }
+
+  @Test
+  void removeDevice_phoneLostWhileSavingNewCollections_removesThePhoneEverywhere() {
+    Phone second = phones.link(bob);
+    bob.online(
+        () -> {
+          bob.account.sync(TIMEOUT);
+          bob.account.home().createCollection("settings");
+          bob.database(diary).createCollection("drafts");
+          // The host gets the names of the collections, but not yet their contents.
+          phones.network.pass(Duration.ofMillis(300));
+          return bob;
+        });
+
+    Report report = second.online(() -> second.account.removeDevice(bob.device.peerId(), TIMEOUT));
+
+    assertTrue(report.isHomeSynced());
+    assertEquals(List.of(diary), report.pending());
+    for (DatabaseId id : List.of(second.account.home().id(), diary, club)) {
+      Member user = second.database(id).members().self().orElseThrow();
+      assertEquals(Set.of(second.device.peerId().toString()), Users.activeDevices(user));
+    }
+    second.database(diary).declareComplete("drafts");
+    second.sync();
   }
 
   @Test
