@@ -85,6 +85,7 @@ export class Database {
     await this.#call('stopHostingAt', { ...options, address: addressOf(address), token })
   }
 
+  async sync (options) { return this.#call('sync', { timeoutMillis: optionsOf('sync', options, { timeout: NUMBER }).timeout }) }
   async syncState () { return syncStateOf(await this.#call('syncState')) }
   observeSyncState (next, failed) { return this.#observe('observeSyncState', {}, () => ([state]) => next(syncStateOf(state)), failed) }
 

@@ -652,6 +652,12 @@ export interface Database {
    */
   stopHostingAt (address: string, token: string, options?: { discardUnsent?: boolean }): Promise<void>
 
+  /**
+   * Dials the absent peers, and waits until this database has been in sync once with each peer, for at most `timeout`
+   * milliseconds (default 30,000). Other databases have no effect on the result. An incomplete sync does not fail, so
+   * check the result.
+   */
+  sync (options?: { timeout?: number }): Promise<SyncResult>
   /** Returns what this device has not sent or received, and why. Does not wait for peers. */
   syncState (): Promise<SyncState>
   /** Calls `next` with the sync state now, and about 100 ms after each change. */
@@ -723,6 +729,19 @@ export interface Database {
 export type SyncReason = 'removed' | 'invite_expired' | 'invite_used' | 'not_a_member' | 'writes_revoked' | 'offline' |
   'no_route' | 'quota' | 'older_peer' | 'not_accepted' | 'relay_needed' | 'store_failed' | 'missing_key' | 'no_source' |
   'storage_peer_needed' | 'relay_limit' | 'missing_attachments' | 'token_refused'
+
+/** The result of `database.sync`: see docs/how-to/monitor-sync.md of Pleach. */
+export interface SyncResult {
+  outcome: 'complete' | 'partial' | 'no_peer' | 'timed_out'
+  /** True if other devices have all documents, attachments and decisions of this device. */
+  isDelivered: boolean
+  /** True if this device shows all changes that its peers have made to the selected documents. */
+  isCurrent: boolean
+  /** The ids of the peers that were in sync. */
+  synced: string[]
+  /** The reason for each address or scope that has not synced, in English. */
+  unreachable: Record<string, string>
+}
 
 /** The sync state of a database on this device. */
 export interface SyncState {

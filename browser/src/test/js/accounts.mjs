@@ -231,6 +231,30 @@ async function addWriter (database, peer, name) {
   return joined
 }
 
+test('sync answers for one database, although the device was removed from another', OPTIONS, async t => {
+  const [alice, bob] = [await open({ memory: true, peers: [url] }), await open({ memory: true, peers: [url] })]
+  t.after(() => Promise.all([alice.close(), bob.close()]))
+  const share = async () => {
+    const database = await alice.createPrivateDatabase('Alice')
+    await database.createCollection('todos')
+    await database.hostAt(url, token)
+    return [database, await addWriter(database, bob, 'Bob')]
+  }
+  const [[healthy, healthyOfBob], [dead, deadOfBob]] = [await share(), await share()]
+  await dead.revoke('Bob')
+  await dead.sync()
+  await healthyOfBob.collection('todos').insertOne({ _id: 1 })
+
+  const { outcome, isDelivered, isCurrent, synced, unreachable } = await healthyOfBob.sync({ timeout: 30_000 })
+  assert.deepEqual([outcome, isDelivered, isCurrent, synced.length, unreachable], ['complete', true, true, 1, {}])
+  await healthy.sync()
+  assert.deepEqual(await healthy.collection('todos').find(), [{ _id: 1 }])
+  const removed = await deadOfBob.sync()
+  assert.deepEqual([removed.outcome, removed.isDelivered], ['partial', false])
+  assert.match(Object.values(removed.unreachable).join(), /was removed/)
+  await assert.rejects(healthy.sync({ timeout: 'soon' }), { kind: 'InvalidArgument' })
+})
+
 test('a removal keeps the write that only the host has, unless the sync is skipped', OPTIONS, async t => {
   const [alice, bob] = [await open({ memory: true, peers: [url] }), await open({ memory: true, peers: [url] })]
   t.after(() => Promise.all([alice.close(), bob.close()]))

@@ -18,6 +18,7 @@ import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -68,6 +69,8 @@ final class SyncCalls {
     return Map.of(
         "syncState",
         in -> databases.database(in).syncStateAsync().thenApply(SyncCalls::toValue),
+        "sync",
+        in -> ApiBridge.sync(databases.database(in), in.timeout()).thenApply(SyncCalls::toValue),
         "awaitInSync",
         this::awaitInSync,
         "awaitPeers",
@@ -178,6 +181,17 @@ final class SyncCalls {
             state.lastSync().<Value>map(time -> Value.of(time.toEpochMilli())).orElse(Value.NULL))
         .put("reason", state.reason().map(CallResults::nameOf).orElse(Value.NULL))
         .put("remedy", CallResults.stringOrNull(state.reason().map(SyncReason::remedy)))
+        .build()
+        .toValue();
+  }
+
+  private static Value toValue(SyncResult result) {
+    return Document.builder()
+        .put("outcome", CallResults.nameOf(result.outcome()))
+        .put("isDelivered", result.isDelivered())
+        .put("isCurrent", result.isCurrent())
+        .put("synced", result.synced().stream().map(PeerId::toString).toList())
+        .put("unreachable", result.unreachable())
         .build()
         .toValue();
   }
