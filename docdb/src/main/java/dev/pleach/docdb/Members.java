@@ -130,6 +130,11 @@ public final class Members {
 
   /** Returns the members and the pending invites, in the order in which they were added. */
   public List<Member> list() {
+    return list(false);
+  }
+
+  /** Decrypts the names of only the listed members. */
+  private List<Member> list(boolean isOnlySelf) {
     MemberState state = await(members::state);
     Map<ScopeId, String> collections = collectionNamesByScope();
     List<Member> found = new ArrayList<>();
@@ -144,12 +149,10 @@ public final class Members {
             .map(dev.pleach.dag.member.Member::id)
             .map(id -> all.stream().anyMatch(one -> one.id().equals(id)) ? id : accounts.idOf(id));
     for (dev.pleach.dag.member.Member member : all) {
-      found.add(
-          toApiMember(
-              member,
-              accounts.idOf(member.id()),
-              own.equals(Optional.of(member.id())),
-              collections));
+      boolean isSelf = own.equals(Optional.of(member.id()));
+      if (isSelf || !isOnlySelf) {
+        found.add(toApiMember(member, accounts.idOf(member.id()), isSelf, collections));
+      }
     }
     return found;
   }
@@ -218,7 +221,7 @@ public final class Members {
    * signed out or was removed. If the whole member was removed, the result has no role.
    */
   public Optional<Member> self() {
-    return list().stream().filter(Member::isSelf).findFirst();
+    return list(true).stream().findFirst();
   }
 
   /**
