@@ -8,7 +8,8 @@ enum Application {
   FIELD(1 + Rates.Field.TECHNICIANS, FieldYear::new),
   FARM(1 + Rates.Farm.WORKERS, FarmYear::new),
   TILLS(3, TillYear::new),
-  CLUB(5, ClubYear::new);
+  CLUB(5, ClubYear::new),
+  CHAT(Rates.Chat.MEMBERS, ChatYear::new);
 
   /** The usual number of devices, without a host. */
   final int devices;

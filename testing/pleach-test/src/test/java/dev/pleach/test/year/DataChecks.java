@@ -4,6 +4,7 @@ import dev.pleach.docdb.Attachment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +74,14 @@ final class DataChecks<A extends App> {
     return found;
   }
 
-  private boolean isFullCheckDue(Device<A> device) {
+  /** Compares some documents of one device. */
+  List<Finding> compare(Device<A> device, Collection<String> ids) {
+    List<Finding> found = new ArrayList<>();
+    ids.forEach(id -> compareDocument(device, id, screens.facts(device.app, id), found));
+    return found;
+  }
+
+  boolean isFullCheckDue(Device<A> device) {
     return world.day() >= world.plan.days()
         || !lastFullCheckDays.containsKey(device)
         || world.day() >= lastFullCheckDays.get(device) + FULL_CHECK_INTERVAL_DAYS;

@@ -6,13 +6,21 @@ import dev.pleach.docdb.Diagnosis.State;
 import dev.pleach.docdb.Diagnosis.Write;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Compares the report of {@code diagnose} with the ledger. */
 final class DiagnosisChecks<A extends App> {
   private final World world;
   private final Devices<A> devices;
+  private final BiPredicate<Device<A>, Write> isExplained;
 
-  DiagnosisChecks(World world, Devices<A> devices) {
+  /**
+   * Creates the checks.
+   *
+   * @param isExplained tells whether an event that only one application has explains a listed write
+   */
+  DiagnosisChecks(World world, Devices<A> devices, BiPredicate<Device<A>, Write> isExplained) {
+    this.isExplained = isExplained;
     this.world = world;
     this.devices = devices;
   }
@@ -51,7 +59,7 @@ final class DiagnosisChecks<A extends App> {
       }
     }
     report.writes().stream()
-        .filter(write -> !hasCause(write))
+        .filter(write -> !hasCause(write) && !isExplained.test(device, write))
         .findFirst()
         .ifPresent(write -> world.findings.add(Symptom.NEEDLESS_DIAGNOSIS, device, write));
   }

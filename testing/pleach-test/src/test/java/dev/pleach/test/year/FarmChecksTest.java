@@ -68,8 +68,12 @@ class FarmChecksTest {
               update(year, latest, Update.unset("treatments.0.vet"));
               update(year, latest, Update.unset("breed"));
               update(year, latest, Update.inc("weight", 1));
-              year.staff.office().app.movements.insertOne(
-                  new Movement("unknown", "item0", 1, year.staff.office().simulated.now()));
+              year.staff
+                  .office()
+                  .app
+                  .movements
+                  .insertOne(
+                      new Movement("unknown", "item0", 1, year.staff.office().simulated.now()));
             });
 
     assertReported(cases, Symptom.DOCUMENT_MISSING, "animal");
@@ -99,7 +103,8 @@ class FarmChecksTest {
             year -> {
               FarmApp old = year.devices.all().get(1).app;
               Mapping<Site> sites = Mapping.of(Site.class).withTree("places");
-              Mapping<Site> withoutPlaces = sites.withLift(one -> one.without("places"), one -> one);
+              Mapping<Site> withoutPlaces =
+                  sites.withLift(one -> one.without("places"), one -> one);
               Collection stored = old.database().collection("sites");
               old.sites = new FarmForm<>(stored, sites, withoutPlaces, site -> site);
               old.offeredVersion = 0;

@@ -1,6 +1,5 @@
 package dev.pleach.test.year;
 
-
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.InviteTerms;
 import java.time.Duration;
@@ -152,7 +151,9 @@ final class FarmStaff {
     join(
         old.user,
         devices.callUntilDone(
-            office, "inviteDevice", () -> office.members().inviteDevice(old.user, validity).link()));
+            office,
+            "inviteDevice",
+            () -> office.members().inviteDevice(old.user, validity).link()));
     return true;
   }
 

@@ -108,7 +108,9 @@ final class FarmVersions {
     return Document.of("version", version, "required", List.of("name", "weight"))
         .with(
             "properties",
-            version < 3 ? properties : properties.with("exactWeight", Document.of("type", "number")));
+            version < 3
+                ? properties
+                : properties.with("exactWeight", Document.of("type", "number")));
   }
 
   private static <T> Mapping<T> version2(Class<T> type) {

@@ -172,7 +172,8 @@ final class FarmWork {
 
   private Place newPlace(Device<FarmApp> device) {
     int number = world.nextSerial();
-    return new Place("place" + number, world.word(), device.app.version >= 2 ? number : 0, List.of());
+    return new Place(
+        "place" + number, world.word(), device.app.version >= 2 ? number : 0, List.of());
   }
 
   /** Adds, moves or edits a place below one of the two top-level places. */
@@ -213,7 +214,8 @@ final class FarmWork {
       Item changed = new Item(item.id(), item.count(), world.nextSerial());
       write(
           device,
-          new Operation("change a price").replace(item.id(), "price", item.price(), changed.price()),
+          new Operation("change a price")
+              .replace(item.id(), "price", item.price(), changed.price()),
           () -> device.app.stock.updateOne(item, changed));
       return;
     }

@@ -5,7 +5,7 @@ import dev.pleach.test.TestDevice;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A server that hosts a private database, and is sometimes down for a day. */
+/** A server that hosts private databases, and is sometimes down for a day. */
 final class Host {
   static final String TOKEN = "token";
   private static final HostTerms TERMS =
@@ -20,9 +20,14 @@ final class Host {
   final Copy copy = new Copy("host");
   private final World world;
 
+  /** Creates a host for one customer, who has the {@link #TOKEN}. */
   Host(World world) {
+    this(world, TERMS);
+  }
+
+  Host(World world, HostTerms terms) {
     this.world = world;
-    simulated = world.network.device("host").onStart(pleach -> pleach.hostFor(TERMS));
+    simulated = world.network.device("host").onStart(pleach -> pleach.hostFor(terms));
   }
 
   String address() {

@@ -93,6 +93,20 @@ final class Ledger {
     from.unsent.clear();
   }
 
+  /**
+   * Records that a copy has received one collection from another copy.
+   *
+   * @return the operations that are new to the receiver
+   */
+  List<Operation> transfer(Copy from, Copy to, String collection) {
+    BitSet added = (BitSet) operationsOf(collection).clone();
+    added.and(from.operations);
+    from.unsent.removeIf(operation -> added.get(operation.index));
+    added.andNot(to.operations);
+    to.operations.or(added);
+    return added.stream().mapToObj(operations::get).toList();
+  }
+
   void evict(Copy copy, String collection) {
     copy.evictedCollections.add(collection);
     copy.operations.andNot(operationsOf(collection));
@@ -117,6 +131,12 @@ final class Ledger {
   void revoke(Copy copy) {
     hasRevokedWrites = true;
     destroy(copy);
+  }
+
+  /** Records that a removal from one of several databases has revoked an operation. */
+  void revoke(Operation operation) {
+    hasRevokedWrites = true;
+    operation.state = operation.couldHaveLeft ? State.UNCERTAIN : State.VOID;
   }
 
   /** Returns true if a removal may have revoked writes, which an admin must be told. */

@@ -37,7 +37,7 @@ final class Operation {
   final List<Fact> facts = new ArrayList<>();
   final Map<String, Long> increments = new LinkedHashMap<>();
 
-  /** The collection, if devices can evict the collection. */
+  /** The collection, if devices can evict the collection, or sync the collection separately. */
   Optional<String> collection = Optional.empty();
 
   State state = State.ACKNOWLEDGED;
@@ -83,8 +83,8 @@ final class Operation {
     return this;
   }
 
-  Operation in(String evictableCollection) {
-    collection = Optional.of(evictableCollection);
+  Operation in(String name) {
+    collection = Optional.of(name);
     return this;
   }
 

@@ -118,4 +118,46 @@ final class Rates {
     static final int TREASURER_RECEIPTS_MAX = 60;
     static final int MEMBER_RECEIPTS_MAX = 15;
   }
+
+  /** The rates of the messenger. A session is one use of the application with a connection. */
+  static final class Chat {
+    private Chat() {}
+
+    static final int MEMBERS = 30;
+
+    /** An ordinary phone that is never restored, because a user recovers with the paper instead. */
+    static final OfDevice PHONE = new OfDevice(2, 50, 6, 0.15, 0.35, 0, 0.5);
+
+    // Every tenth member uses the messenger often, and the others once a week.
+    static final int MEMBERS_PER_FREQUENT_USER = 10;
+    static final double FREQUENT_SESSION_PROBABILITY_PER_DAY = 0.6;
+    static final double SESSION_PROBABILITY_PER_DAY = 0.14;
+    static final double OFFLINE_USE_PROBABILITY_PER_DAY = 0.04;
+    static final int WRITES_PER_USE_MAX = 4;
+    static final int DAYS_PER_DIAGNOSIS = 30;
+
+    // The shares of the sessions. In all other sessions, one phone syncs its whole account.
+    static final double INTERRUPTED_SHARE = 0.12;
+    static final double ONE_CHAT_SHARE = 0.15;
+    static final double TWO_PHONES_SHARE = 0.08;
+    static final double SYNC_BUTTON_PROBABILITY = 0.15;
+
+    // The shares of the writes. All other writes send a text.
+    static final double EDIT_SHARE = 0.08;
+    static final double DELETE_SHARE = 0.04;
+    static final double PHOTO_SHARE = 0.04;
+
+    // The events of all members together. The rate of new chats is raised at most fivefold.
+    static final double NEW_CHATS_PER_YEAR = 50;
+    static final double ADDITIONS_PER_YEAR = 15;
+    static final double DEPARTURES_PER_YEAR = 10;
+    static final double REMOVALS_PER_YEAR = 10;
+
+    static final double GROUP_PROBABILITY = 0.3;
+    static final double LATE_INVITE_PROBABILITY = 0.12;
+    static final double SECOND_INVITE_PROBABILITY = 0.6;
+
+    /** The probability that a session deletes a chat to which the phone has no access. */
+    static final double CLEANUP_PROBABILITY = 0.1;
+  }
 }

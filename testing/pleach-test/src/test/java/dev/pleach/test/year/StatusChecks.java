@@ -13,12 +13,11 @@ import java.util.Optional;
 
 /** Checks the status bar, the problems and the results of {@code sync} that a user sees. */
 final class StatusChecks<A extends App> {
-  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
   private static final int PROBLEMS_PER_FULL_DISK_MAX = 10;
 
   /** The parts of the sync state that the status bar displays. */
-  private record Displayed(
-      boolean isSaved, boolean isInFolder, boolean isComplete, Optional<?> reason) {
+  record Displayed(boolean isSaved, boolean isInFolder, boolean isComplete, Optional<?> reason) {
     static Displayed of(SyncState state) {
       return new Displayed(state.isSaved(), state.isInFolder(), state.isComplete(), state.reason());
     }

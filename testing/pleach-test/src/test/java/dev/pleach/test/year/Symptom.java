@@ -19,6 +19,8 @@ enum Symptom {
   FALSE_SAVED(Severity.FAULT, "\"saved\" without a second copy"),
   FALSE_COMPLETE(Severity.FAULT, "\"complete\" without the data"),
   STALE_STATUS(Severity.FAULT, "a watched status is outdated"),
+  WRONG_REASON(Severity.FAULT, "a device without access is not told why"),
+  READ_AFTER_REMOVAL(Severity.FAULT, "a removed member reads a later write"),
   REMOVAL_PENDING(Severity.FAULT, "a deletion stays pending"),
   WRITE_NOT_DIAGNOSED(Severity.FAULT, "the diagnosis omits an unsent write"),
 

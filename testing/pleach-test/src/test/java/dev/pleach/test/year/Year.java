@@ -1,5 +1,6 @@
 package dev.pleach.test.year;
 
+import dev.pleach.docdb.Diagnosis;
 import dev.pleach.replica.Problem;
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ abstract class Year<A extends App> implements Screens<A> {
     devices = new Devices<>(world, this::resolveInterruptedWrite, this::onProblem);
     data = new DataChecks<>(world, this);
     status = new StatusChecks<>(world, devices, data);
-    diagnoses = new DiagnosisChecks<>(world, devices);
+    diagnoses = new DiagnosisChecks<>(world, devices, this::explains);
     events = new DeviceEvents<>(world, this, devices);
   }
 
@@ -58,6 +59,16 @@ abstract class Year<A extends App> implements Screens<A> {
     return Expected.SYNCED;
   }
 
+  /** Returns the interval at which all users ask for a diagnosis. */
+  int daysPerDiagnosis() {
+    return DAYS_PER_DIAGNOSIS;
+  }
+
+  /** Returns true if an event of this application explains a hidden or refused write. */
+  boolean explains(Device<A> device, Diagnosis.Write write) {
+    return false;
+  }
+
   /** Runs before a device is reset or restored, while its data can still be inspected. */
   void beforeDataLoss(Device<A> device) {
     status.readProblems(device);
@@ -72,7 +83,7 @@ abstract class Year<A extends App> implements Screens<A> {
       devices.all().forEach(events::draw);
       spendDay();
       devices.all().forEach(status::readProblems);
-      if (day % DAYS_PER_DIAGNOSIS == 0) {
+      if (day % daysPerDiagnosis() == 0) {
         working(devices.all()).forEach(diagnoses::check);
       }
       devices.all().forEach(events::freeDisk);
@@ -83,7 +94,8 @@ abstract class Year<A extends App> implements Screens<A> {
     finish();
   }
 
-  private void onProblem(Device<A> device, Problem problem) {
+  /** Runs at the moment at which a device reports a problem. */
+  void onProblem(Device<A> device, Problem problem) {
     status.confirmSplit(device, problem);
   }
 

@@ -22,7 +22,8 @@ class YearTest {
           new Plan(Application.FARM, 1, 20, FACTOR),
           new Plan(Application.TILLS, 2, 35, FACTOR),
           new Plan(Application.CLUB, 9, 28, FACTOR),
-          new Plan(Application.CLUB, 2, 14, FACTOR));
+          new Plan(Application.CLUB, 2, 14, FACTOR),
+          new Plan(Application.CHAT, 1, 10, FACTOR));
 
   /** The plans do not meet these failures. The list of known faults names another run. */
   private static final EnumSet<KnownFailure> ONLY_IN_OTHER_RUNS =
@@ -57,18 +58,23 @@ class YearTest {
             "absences",
             "borrowed tablets",
             "clock changes",
+            "conversations",
             "crashes",
             "days with a device three versions behind",
+            "departures",
             "evictions",
+            "expired invites",
             "farm undos",
             "full disks",
             "host outages",
+            "interrupted sessions",
             "kills",
             "lost devices",
             "opened photos",
             "removals",
             "replaced devices",
             "restores",
+            "revoked writes",
             "sign-outs",
             "staff changes",
             "upgrades",
