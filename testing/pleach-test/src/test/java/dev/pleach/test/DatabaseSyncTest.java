@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a sync answers for each database, and waits only for what can happen. */
@@ -139,12 +140,7 @@ class DatabaseSyncTest {
     ann.stop();
     quota = 100_000;
     host.restart();
-    Random random = new Random(1);
-    for (int i = 0; i < 60; i++) {
-      byte[] photo = new byte[30_000];
-      random.nextBytes(photo);
-      database(bob, "dead").collection("messages").insertOne(Document.of("photo", photo));
-    }
+    writePhotos(database(bob, "dead"), 60);
 
     assertOnlyDeadDatabaseFails(SyncReason.QUOTA.remedy());
     assertThat(promptly(host.pleach()::sync).outcome()).isEqualTo(Outcome.PARTIAL);
@@ -152,6 +148,19 @@ class DatabaseSyncTest {
     quota = 10_000_000;
     host.restart();
     assertSynced(database(bob, "dead").sync(TIMEOUT));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "false, 20", "true, 1", "true, 20"})
+  void sync_fullDiskWasJustFreed_isComplete(boolean isReceiver, int photos) {
+    share(create("chat"));
+    ann.fillDisk();
+    writePhotos(database(bob, "chat"), photos);
+    network.pass(Duration.ofMinutes(5));
+    ann.freeDisk();
+
+    assertSynced(database(isReceiver ? ann : bob, "chat").sync(TIMEOUT));
+    assertThat(database(ann, "chat").collection("messages").countDocuments()).isEqualTo(photos + 1);
   }
 
   @Test
@@ -347,6 +356,15 @@ class DatabaseSyncTest {
 
   private static void write(Database database) {
     database.collection("messages").insertOne(Document.of("text", "hello"));
+  }
+
+  private static void writePhotos(Database database, int count) {
+    Random random = new Random(1);
+    for (int i = 0; i < count; i++) {
+      byte[] photo = new byte[30_000];
+      random.nextBytes(photo);
+      database.collection("messages").insertOne(Document.of("photo", photo));
+    }
   }
 
   private static Database database(TestDevice device, String name) {
