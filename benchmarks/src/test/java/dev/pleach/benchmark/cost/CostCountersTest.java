@@ -77,6 +77,13 @@ class CostCountersTest {
         .isEqualTo(expected);
   }
 
+  @Test
+  @Tag("soak")
+  void chats_fullSize_meetTheirGoals() throws Exception {
+    runJava(ChatScenarios.class.getName());
+    System.out.println(Files.readString(folder.resolve("output.log")));
+  }
+
   private void countLoadedClasses(Costs costs) throws Exception {
     runJava(
         "-Djava.io.tmpdir=" + folder,

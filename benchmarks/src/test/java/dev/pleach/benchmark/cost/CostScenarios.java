@@ -19,8 +19,6 @@ import dev.pleach.simulator.CaseReport;
 import dev.pleach.simulator.CollectionRuns;
 import dev.pleach.simulator.DocumentCase;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,10 +37,16 @@ final class CostScenarios {
 
   private CostScenarios() {}
 
-  /** Writes the costs to the file that the only argument names. */
+  /**
+   * Writes the costs to the file that the only argument names, and fails if a ratio of {@link
+   * ChatScenarios} exceeds its goal.
+   */
   public static void main(String[] arguments) throws IOException {
     new CostScenarios().warmUp();
-    Files.writeString(Path.of(arguments[0]), new CostScenarios().measureAll().format());
+    Costs costs = new CostScenarios().measureAll();
+    ChatScenarios.warmUp();
+    ChatScenarios.verifyGoals(new ChatScenarios(costs).measure(ChatScenarios.SMALL));
+    Files.writeString(Path.of(arguments[0]), costs.format());
   }
 
   /** Loads the classes, because the allocation of class loading depends on the class path. */
@@ -163,7 +167,7 @@ final class CostScenarios {
           device.start();
           update(device.collection(), document, Update.inc("edits", 1));
         };
-    add(Counter.STARTS, row, device.measure(startAndEdit));
+    costs.add(Counter.STARTS, row, device.measure(startAndEdit));
   }
 
   /** Measures a subscriber that has one document, and has written others before their eviction. */
@@ -246,25 +250,14 @@ final class CostScenarios {
   }
 
   private void measure(MeteredDevice device, String row, Runnable operation) {
-    add(Counter.OPERATIONS, row, device.measure(operation));
-  }
-
-  private void add(String table, String row, MeteredDevice.Work work) {
-    costs.add(table, row, "reads", work.reads());
-    costs.add(table, row, "written rows", work.writtenRows());
-    // Further digits differ between runs.
-    costs.add(
-        table,
-        row,
-        Counter.ALLOCATED,
-        new BigDecimal(work.allocatedBytes(), new MathContext(2)).longValue());
+    costs.add(Counter.OPERATIONS, row, device.measure(operation));
   }
 
   private static void update(Collection collection, Filter document, Update update) {
     verify(collection.updateOne(document, update).modifiedCount() == 1);
   }
 
-  private static String label(int count, String unit) {
+  static String label(int count, String unit) {
     return String.format(Locale.ROOT, "%,d %s", count, unit);
   }
 }

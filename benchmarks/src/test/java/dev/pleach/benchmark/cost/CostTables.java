@@ -33,7 +33,7 @@ final class CostTables {
             match -> Matcher.quoteReplacement(match.group(1) + format(match.group(2), costs)));
   }
 
-  private static String format(String table, Costs costs) {
+  static String format(String table, Costs costs) {
     List<Counter> counters =
         costs.values().keySet().stream().filter(counter -> counter.table().equals(table)).toList();
     List<String> columns = counters.stream().map(Counter::column).distinct().toList();

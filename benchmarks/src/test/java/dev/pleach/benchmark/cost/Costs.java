@@ -3,6 +3,8 @@ package dev.pleach.benchmark.cost;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -41,6 +43,17 @@ final class Costs {
   void add(String table, String row, String column, long value) {
     Counter counter = new Counter(table, row, column);
     checkArgument(values.put(counter, value) == null, "duplicate counter '%s'", counter);
+  }
+
+  void add(String table, String row, MeteredDevice.Work work) {
+    add(table, row, "reads", work.reads());
+    add(table, row, "written rows", work.writtenRows());
+    // Further digits differ between runs.
+    add(
+        table,
+        row,
+        Counter.ALLOCATED,
+        new BigDecimal(work.allocatedBytes(), new MathContext(2)).longValue());
   }
 
   Map<Counter, Long> values() {

@@ -5,6 +5,7 @@ record Counter(String table, String row, String column) {
   static final String STORED = "stored bytes";
   static final String OPERATIONS = "operation";
   static final String STARTS = "start and first edit";
+  static final String CHATS = "messenger";
   static final String SYNC = "sync";
   static final String IDLE = "idle hour";
   static final String CLASSES = "loaded classes";
@@ -19,7 +20,7 @@ record Counter(String table, String row, String column) {
 
   int tolerancePercent() {
     return switch (table) {
-      case STORED, OPERATIONS, STARTS -> column.equals(ALLOCATED) ? 20 : 5;
+      case STORED, OPERATIONS, STARTS, CHATS -> column.equals(ALLOCATED) ? 20 : 5;
       // Packs are compressed, and JDK builds use different implementations of zlib.
       case SYNC -> column.equals(PACK_BYTES) ? 5 : 0;
       case IDLE -> 10;

@@ -14,14 +14,16 @@ import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Store;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedKeys;
+import dev.pleach.simulator.SimulatedNetwork;
 import dev.pleach.simulator.SimulatedProcess;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** A device of a {@link MeteredNetwork}, whose store survives a restart. Not thread-safe. */
 final class MeteredDevice {
-  private static final String COLLECTION = "items";
+  static final String COLLECTION = "items";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -61,6 +63,10 @@ final class MeteredDevice {
     return pleach;
   }
 
+  String address() {
+    return SimulatedNetwork.addressOf(keys.peer()).toString();
+  }
+
   /** Creates a private database with one empty collection. */
   Database createDatabase() {
     Database database = pleach.createPrivateDatabase("owner");
@@ -75,23 +81,39 @@ final class MeteredDevice {
 
   /** Joins a database of another device, and waits for the documents of its collection. */
   void join(Database database) {
-    Database joined = pleach.join(database.members().invite(InviteTerms.of(Role.WRITE)));
+    var unused = join(database, InviteTerms.of(Role.WRITE));
+  }
+
+  Database join(Database database, InviteTerms terms) {
+    Database joined = pleach.join(database.members().invite(terms));
     joined.awaitCollection(COLLECTION, TIMEOUT);
     verify(joined.awaitInitialSync(COLLECTION, TIMEOUT), "the first sync has not completed");
+    return joined;
   }
 
   /** Measures an operation and the background work that follows, but no earlier work. */
   Work measure(Runnable operation) {
     network.settle();
-    long reads = meter.reads();
-    long writtenRows = meter.writtenRows();
-    long allocatedBytes = THREADS.getCurrentThreadAllocatedBytes();
+    return measure(List.of(this), operation, MeteredNetwork.SETTLING_TIME);
+  }
+
+  /** Adds up the work of several devices of one network, for an operation and a period after it. */
+  static Work measure(List<MeteredDevice> devices, Runnable operation, Duration period) {
+    Work before = totalOf(devices);
     operation.run();
-    network.settle();
+    devices.get(0).network.pass(period);
+    Work after = totalOf(devices);
     return new Work(
-        meter.reads() - reads,
-        meter.writtenRows() - writtenRows,
-        THREADS.getCurrentThreadAllocatedBytes() - allocatedBytes);
+        after.reads() - before.reads(),
+        after.writtenRows() - before.writtenRows(),
+        after.allocatedBytes() - before.allocatedBytes());
+  }
+
+  private static Work totalOf(List<MeteredDevice> devices) {
+    return new Work(
+        devices.stream().mapToLong(device -> device.meter.reads()).sum(),
+        devices.stream().mapToLong(device -> device.meter.writtenRows()).sum(),
+        THREADS.getCurrentThreadAllocatedBytes());
   }
 
   /** Returns the size of every table after the pending background work. */

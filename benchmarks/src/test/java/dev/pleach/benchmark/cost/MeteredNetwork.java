@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  */
 final class MeteredNetwork {
   /** A period that exceeds the delay of all background work that follows a write. */
-  private static final Duration SETTLING_TIME = Duration.ofMinutes(1);
+  static final Duration SETTLING_TIME = Duration.ofMinutes(1);
 
   private final SeededRandom random = SeededRandom.of(1);
   private final Timeline timeline = new Timeline();
