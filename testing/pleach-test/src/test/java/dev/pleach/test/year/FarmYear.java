@@ -1,5 +1,6 @@
 package dev.pleach.test.year;
 
+import dev.pleach.docdb.Diagnosis;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.replica.SyncResult;
@@ -7,9 +8,11 @@ import dev.pleach.test.year.FarmApp.Item;
 import dev.pleach.test.year.FarmVersions.Status;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * An office and four workers keep the records of a farm, with a host. The users work offline, and
@@ -19,11 +22,15 @@ import java.util.Map;
 class FarmYear extends Year<FarmApp> {
   private static final int SECONDS_TO_SYNC = 10;
   private static final int MEETING_INTERVAL_DAYS = 14;
+  private static final int DAYS_PER_DIAGNOSIS = 15;
   private static final Duration REPORT_PERIOD = Duration.ofDays(30);
 
   final FarmStaff staff;
   final FarmWork work = new FarmWork(this);
   private final Host host;
+
+  /** The devices whose last connection may have been too short for a sync. */
+  private final Set<Device<FarmApp>> withInterruptedSync = new HashSet<>();
 
   FarmYear(World world) {
     super(world);
@@ -77,6 +84,7 @@ class FarmYear extends Year<FarmApp> {
       devices.connect(List.of(phone), host.ifUp());
       devices.pass(Duration.ofMillis(world.between(0, 200)));
       work.act(phone);
+      withInterruptedSync.add(phone);
       devices.disconnectAll();
     }
     devices.passSeconds(1);
@@ -126,6 +134,7 @@ class FarmYear extends Year<FarmApp> {
   private void check(List<Device<FarmApp>> group) {
     // Every connection includes the host, so the host has all saved work.
     checkAfterSync(group, List.of(host.copy), true);
+    working(group).forEach(withInterruptedSync::remove);
     working(group).forEach(this::checkUpdateHint);
   }
 
@@ -168,6 +177,19 @@ class FarmYear extends Year<FarmApp> {
       findings.add(
           Symptom.WRONG_QUERY_RESULT, device + " " + query, shown + " instead of " + expected);
     }
+  }
+
+  @Override
+  int daysPerDiagnosis() {
+    return DAYS_PER_DIAGNOSIS;
+  }
+
+  /** A short connection can deliver the write of a new device before the device's entry. */
+  @Override
+  boolean explains(Device<FarmApp> device, Diagnosis.Write write) {
+    return withInterruptedSync.contains(device)
+        && write.reason().equals("refused_here")
+        && write.remedy().contains("a change of the members that has not arrived");
   }
 
   @Override

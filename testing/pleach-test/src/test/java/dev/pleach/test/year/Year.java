@@ -96,6 +96,10 @@ abstract class Year<A extends App> implements Screens<A> {
 
   /** Runs at the moment at which a device reports a problem. */
   void onProblem(Device<A> device, Problem problem) {
+    if (!device.simulated.isRunning() && problem.kind() == Problem.Kind.STORE_FAILED) {
+      // A simulated process finishes its current task after a power cut, but a real one does not.
+      device.app.problems.remove(problem);
+    }
     status.confirmSplit(device, problem);
   }
 
