@@ -55,7 +55,7 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Prints the exceptions of listeners, which Pleach logs. -->
+    <!-- Prints the log of Pleach. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
@@ -83,8 +83,12 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
+          <!-- The tests are too short for the optimizing compiler to pay off. -->
+          <argLine>-XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
+            <!-- Each simulated power failure would log a stack trace. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
+            <pleach.signatures.remembered>100000</pleach.signatures.remembered>
           </systemPropertyVariables>
         </configuration>
       </plugin>

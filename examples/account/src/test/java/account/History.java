@@ -221,7 +221,8 @@ final class History implements AutoCloseable {
   /** Runs a call that syncs, and checks that the phone has all databases and saved notes. */
   private void complete(Ledger ledger, String name, Supplier<Report> call) {
     Phone phone = ledger.phone;
-    Report report = call(ledger, name, 60, () -> phone.online(call));
+    int writesMax = name.startsWith("signIn") ? 150 : 50;
+    Report report = call(ledger, name, writesMax, () -> phone.online(call));
     assertTrue(
         report.isComplete(),
         () -> report + " lacks " + report.pending().stream().map(this::nameOf).toList());

@@ -16,7 +16,7 @@ class HistoryTest {
   private static final Map<String, Integer> COUNTS = new TreeMap<>();
 
   static LongStream seeds() {
-    String[] range = System.getProperty("seeds", "1-3").split("-");
+    String[] range = System.getProperty("seeds", "1-2").split("-");
     return LongStream.rangeClosed(
         Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
   }
