@@ -52,6 +52,9 @@ final class ChatMembers {
   /** The links that are not opened yet, and the failed joins that a phone still shows. */
   private final List<Invitation> invitations = new ArrayList<>();
 
+  /** The invites that the owner's phone does not know to be used, or to have expired. */
+  private final List<Invitation> openAtOwner = new ArrayList<>();
+
   private final Set<String> peersWithExpiredInvite = new HashSet<>();
 
   ChatMembers(ChatYear year) {
@@ -120,7 +123,9 @@ final class ChatMembers {
   private void invite(Device<ChatApp> phone, ChatRoom room, String guest) {
     String link =
         year.devices.callUntilDone(phone, "invite", () -> ChatYear.chat(phone, room).invite(guest));
-    invitations.add(new Invitation(room, guest, link, phone.simulated.now().plus(INVITE_VALIDITY)));
+    Invitation invitation = new Invitation(room, guest, link, phone.simulated.now().plus(INVITE_VALIDITY));
+    invitations.add(invitation);
+    openAtOwner.add(invitation);
   }
 
   /** Returns true if a user has a reason for a session today. */
@@ -174,8 +179,19 @@ final class ChatMembers {
     return peersWithExpiredInvite.contains(peerId);
   }
 
-  /** Records that a sync has completed the joins with valid links. */
+  /** An admin's phone records the expiry of an unused invite in the member log, also offline. */
+  boolean mayHaveUnsentExpiry(Device<ChatApp> phone, ChatRoom room) {
+    return room.owner.equals(phone.user)
+        && openAtOwner.stream()
+            .anyMatch(one -> one.room.equals(room) && timeLeft(one).compareTo(CLOCK_MARGIN) < 0);
+  }
+
+  /** Records that a sync has completed the joins with valid links, and has informed an owner. */
   void confirmJoins(Device<ChatApp> phone) {
+    openAtOwner.removeIf(
+        one ->
+            one.room.owner.equals(phone.user)
+                && (one.room.members.contains(one.guest) || timeLeft(one).plus(CLOCK_MARGIN).isNegative()));
     for (Invitation invitation : List.copyOf(invitations)) {
       if (invitation.guest.equals(phone.user)
           && invitation.isOpened

@@ -43,7 +43,9 @@ final class ChatStatusChecks {
       } else if (year.hasConfirmations(phone)
           && room.isHosted
           && room.unsent(phone.copy).isEmpty()) {
-        findings.add(Symptom.NOT_SAVED, phone + " " + room, "offline without a write: " + shown);
+        boolean hasExpiry = year.members.mayHaveUnsentExpiry(phone, room) && shown.filter(state -> state.unsentDocuments() == 0).isPresent();
+        Symptom symptom = hasExpiry ? Symptom.EXPIRY_UNSENT : Symptom.NOT_SAVED;
+        findings.add(symptom, phone + " " + room, "offline without a write: " + shown);
       }
       if (shown.filter(SyncState::isCurrent).isPresent()) {
         findings.add(Symptom.FALSE_COMPLETE, phone + " " + room, "current, but offline: " + shown);

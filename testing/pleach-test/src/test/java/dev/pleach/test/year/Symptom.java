@@ -35,6 +35,7 @@ enum Symptom {
   LATE(Severity.EXPECTED, "data or status is right only minutes later"),
   UNSAVED_WORK_LOST(Severity.EXPECTED, "unsaved work is lost with its device"),
   SIGN_OUT_POSTPONED(Severity.EXPECTED, "a sign-out waits for a second copy of a photo"),
+  EXPIRY_UNSENT(Severity.EXPECTED, "\"not saved\" offline after an invite has expired"),
   NO_START_ON_FULL_DISK(Severity.EXPECTED, "the application does not start on a full disk"),
   DOCUMENT_EVICTED(Severity.EXPECTED, "a document leaves a subscription while it is open");
 
