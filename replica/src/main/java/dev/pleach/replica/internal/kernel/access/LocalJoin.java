@@ -310,7 +310,9 @@ public final class LocalJoin {
       return Optional.of(SyncReason.INVITE_EXPIRED);
     }
     if (removalMessage().isPresent()) {
-      return Optional.of(SyncReason.REMOVED);
+      // A device that the members have never admitted was not removed.
+      boolean isFirstJoin = !confirmation.exists() && !log.signOut().exists();
+      return lateJoin().filter(any -> isFirstJoin).or(() -> Optional.of(SyncReason.REMOVED));
     }
     return Optional.of(isInviteRefused ? SyncReason.INVITE_USED : SyncReason.NOT_A_MEMBER);
   }
@@ -333,12 +335,14 @@ public final class LocalJoin {
 
   /**
    * Returns true if the first join of this device has ended before any member had confirmed the
-   * join: the device has signed out, or an admin has cancelled its invite.
+   * join: the device has signed out, or an admin has cancelled its invite. An admin can also
+   * cancel an expired invite by removing its member, which leaves the refused join in effect.
    */
   public boolean isAbandoned() {
     return log.role().isEmpty()
         && !confirmation.exists()
         && (log.signOut().exists()
+            || lateJoin().isPresent()
             || (accounts().joinOf(self()).isEmpty()
                 && !log.receipts().openJoinsOf(self()).isEmpty()));
   }
