@@ -233,7 +233,7 @@ final class OneTimeSync implements SyncRun.Goal {
       unreachable.put("this device", SyncReason.STORE_FAILED.remedy());
     }
     unsyncedReplicators()
-        .filter(one -> diagnosis.isNeeded(one, target, this::hasSynced))
+        .filter(one -> routes.isNeeded(one, this::hasSynced))
         .forEach(
             one -> unreachable.put(one.address().text(), failureOf(one).orElse("no answer yet")));
     run.storageRuns()

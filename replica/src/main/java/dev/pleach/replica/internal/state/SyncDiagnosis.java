@@ -3,13 +3,11 @@ package dev.pleach.replica.internal.state;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Hosts;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.RemovalReason;
-import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncStates;
@@ -38,7 +36,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Describes what has not synced, and why. Must be used only on the engine thread. */
 public final class SyncDiagnosis {
@@ -453,65 +450,6 @@ public final class SyncDiagnosis {
     return joinedScopes(target).stream()
         .filter(scope -> links.shares(peer, scope))
         .allMatch(logs::hasSignedOut);
-  }
-
-  /**
-   * Returns false if a one-time sync is complete without the peer of a replicator. A database no
-   * longer needs a removed peer, and needs no peer after this device has signed out. An admin needs
-   * a relay even if only an invite has named the relay, because a decision revokes the writes that
-   * only the relay has. The sync of one database needs a replicator of the application only if the
-   * replicator names the database or has synced the database.
-   */
-  boolean isNeeded(Replicator replicator, SyncTarget target, Predicate<ScopeId> hasSynced) {
-    Predicate<ScopeId> hasSyncedOrLeft =
-        hasSynced.or(logs::hasSignedOut).or(scope -> !target.contains(scope));
-    List<ScopeId> owners =
-        replicators.ownersOf(replicator.address()).stream().filter(target::contains).toList();
-    // The replicators of earlier releases have no owners.
-    boolean isRelayOfAdmin =
-        (owners.isEmpty()
-                ? currentRelaysOfAdmin(target)
-                : owners.stream().flatMap(logs::relaysOfAdmin))
-            .anyMatch(relay -> SyncRoutes.leadsTo(replicator, relay));
-    if (owners.isEmpty() && !mayBeMeantFor(replicator, target)) {
-      return isRelayOfAdmin;
-    }
-    return (isRelayOfAdmin || !replicators.isHintFor(replicator.address(), hasSyncedOrLeft))
-        && (owners.isEmpty()
-            || !owners.stream()
-                .allMatch(
-                    log ->
-                        logs.hasSignedOut(log)
-                            || (hasSynced.test(log)
-                                && replicator
-                                    .peer()
-                                    .filter(peer -> logs.isRemoved(peer, log))
-                                    .isPresent())));
-  }
-
-  private boolean mayBeMeantFor(Replicator replicator, SyncTarget target) {
-    return target
-        .database()
-        .map(
-            common ->
-                replicator.scopes().stream().anyMatch(target::contains)
-                    || replicator
-                        .peer()
-                        .flatMap(peer -> stored.lastSyncTime(peer, common))
-                        .isPresent())
-        .orElse(true);
-  }
-
-  /** Omits the former hosts, which keep their role. */
-  private Stream<PeerId> currentRelaysOfAdmin(SyncTarget target) {
-    return target
-        .database()
-        .map(common -> scopes.logOf(common).stream())
-        .orElseGet(() -> List.copyOf(scopes.logs().all()).stream())
-        .flatMap(
-            log ->
-                logs.relaysOfAdmin(log.name().scope())
-                    .filter(relay -> !new Hosts(log.state()).former().contains(relay.key())));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.Hosts;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.internal.feature.question.Answer;
@@ -13,12 +14,15 @@ import dev.pleach.replica.internal.kernel.event.SyncTarget;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.pool.PoolManager;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
+import dev.pleach.replica.internal.kernel.scope.StoredReplica;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +38,8 @@ final class SyncRoutes {
 
   private final SyncTarget target;
   private final Scopes scopes;
+  private final StoredReplica stored;
+  private final MemberLogStatus logs;
   private final PeerLinks links;
   private final PoolManager pools;
   private final Replicators replicators;
@@ -47,6 +53,8 @@ final class SyncRoutes {
   SyncRoutes(
       SyncTarget target,
       Scopes scopes,
+      StoredReplica stored,
+      MemberLogStatus logs,
       PeerLinks links,
       PoolManager pools,
       Replicators replicators,
@@ -58,6 +66,8 @@ final class SyncRoutes {
     this.commonScopes = commonScopes;
     this.target = target;
     this.scopes = scopes;
+    this.stored = stored;
+    this.logs = logs;
     this.links = links;
     this.pools = pools;
     this.replicators = replicators;
@@ -140,6 +150,62 @@ final class SyncRoutes {
             : target.database().stream();
     return !scopes.all().isEmpty()
         && all.allMatch(common -> declined.contains(common) || databases.hasNoPossiblePeer(common));
+  }
+
+  /**
+   * Returns false if a one-time sync is complete without the peer of a replicator. A database no
+   * longer needs a removed peer, and needs no peer after this device has signed out. An admin needs
+   * a relay even if only an invite has named the relay, because a decision revokes the writes that
+   * only the relay has. The sync of one database needs a replicator of the application only if the
+   * replicator names the database or has synced the database.
+   */
+  boolean isNeeded(Replicator replicator, Predicate<ScopeId> hasSynced) {
+    Predicate<ScopeId> hasSyncedOrLeft =
+        hasSynced.or(logs::hasSignedOut).or(scope -> !target.contains(scope));
+    List<ScopeId> owners = owners(replicator).toList();
+    // The replicators of earlier releases have no owners.
+    boolean isRelayOfAdmin =
+        (owners.isEmpty() ? currentRelaysOfAdmin() : owners.stream().flatMap(logs::relaysOfAdmin))
+            .anyMatch(relay -> leadsTo(replicator, relay));
+    if (owners.isEmpty() && !mayBeMeantForTarget(replicator)) {
+      return isRelayOfAdmin;
+    }
+    return (isRelayOfAdmin || !replicators.isHintFor(replicator.address(), hasSyncedOrLeft))
+        && (owners.isEmpty()
+            || !owners.stream()
+                .allMatch(
+                    log ->
+                        logs.hasSignedOut(log)
+                            || (hasSynced.test(log)
+                                && replicator
+                                    .peer()
+                                    .filter(peer -> logs.isRemoved(peer, log))
+                                    .isPresent())));
+  }
+
+  private boolean mayBeMeantForTarget(Replicator replicator) {
+    return target
+        .database()
+        .map(
+            common ->
+                replicator.scopes().stream().anyMatch(target::contains)
+                    || replicator
+                        .peer()
+                        .flatMap(peer -> stored.lastSyncTime(peer, common))
+                        .isPresent())
+        .orElse(true);
+  }
+
+  /** Omits the former hosts, which keep their role. */
+  private Stream<PeerId> currentRelaysOfAdmin() {
+    return target
+        .database()
+        .map(common -> scopes.logOf(common).stream())
+        .orElseGet(() -> List.copyOf(scopes.logs().all()).stream())
+        .flatMap(
+            log ->
+                logs.relaysOfAdmin(log.name().scope())
+                    .filter(relay -> !new Hosts(log.state()).former().contains(relay.key())));
   }
 
   private Stream<ScopeId> owners(Replicator replicator) {

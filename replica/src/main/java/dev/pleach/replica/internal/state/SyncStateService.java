@@ -128,7 +128,6 @@ public final class SyncStateService {
     var uploader =
         new AttachmentUploader(
             executor, jobs, scopes, stored, links, questions, requests, hosted, collector);
-
     attachments = newAttachmentDelivery(uploader, collector);
     storages = new StorageDelivery(stored.events(), attachments, collector);
     waits =
@@ -152,8 +151,6 @@ public final class SyncStateService {
     watchers = new SyncStateWatchers(local, scopes, directory::commonScopeOf);
     var responder = newResponder(notices, reporter, collector, directory);
     ReplicaEvents events = stored.events();
-    events.addObserver(
-        new SignedOutConfirmer(local, scopes, stored, links, questions, logs, unsent));
     events.addListener(ListenerOrder.HOSTING_REQUESTS, requests);
     events.addListener(ListenerOrder.SCOPE_REPORTER, reporter);
     events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
@@ -246,6 +243,8 @@ public final class SyncStateService {
   }
 
   private void addListeners(ReplicaEvents events, HostReplicators hosts) {
+    events.addObserver(
+        new SignedOutConfirmer(local, scopes, stored, links, questions, logs, unsent));
     events.addObserver(hosts);
     events.addObserver(departures);
     events.addObserver(attachmentHosts);
@@ -392,6 +391,8 @@ public final class SyncStateService {
     return new SyncRoutes(
         target,
         scopes,
+        stored,
+        logs,
         links,
         pools,
         replicators,

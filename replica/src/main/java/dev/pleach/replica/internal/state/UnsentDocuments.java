@@ -207,7 +207,10 @@ final class UnsentDocuments implements AcknowledgementListener, CommitListener, 
           records.add(
               StateRecord.put(
                   RECORD + scope.hex(),
-                  ByteBuffer.allocate(2 * Long.BYTES).putLong(sent.orElseThrow()).putLong(now).array()));
+                  ByteBuffer.allocate(2 * Long.BYTES)
+                      .putLong(sent.orElseThrow())
+                      .putLong(now)
+                      .array()));
         }
       }
       if (!records.isEmpty() && !stored.isInDoubt()) {
