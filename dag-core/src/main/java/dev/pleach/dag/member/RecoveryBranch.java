@@ -5,9 +5,9 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Chooses the links of the first of two <i>recover</i> entries (docs/spec/accounts.md#recovery).
@@ -34,13 +34,9 @@ public final class RecoveryBranch {
     now.devices()
         .forEach(
             row -> {
-              boolean isAdmin =
-                  Objects.requireNonNull(now.memberRecords().get(row.member()))
-                      .role()
-                      .filter(Role::mayInvite)
-                      .isPresent();
               Set<EntryNode> ends = LogBranches.findRemovals(now, row.key());
-              if (isAdmin || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
+              if (isOrWasAdmin(log, row, ends)
+                  || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
                 ends.stream()
                     .filter(one -> !(one.entry() instanceof Entry.InviteDevice))
                     .forEach(removals::add);
@@ -66,5 +62,13 @@ public final class RecoveryBranch {
             && (own == null || member.isPresent())
             && recovery.memberFor(state, self).equals(member);
     return isUseful ? Optional.of(links) : Optional.empty();
+  }
+
+  /** An admin who has left since the removal of a device was still senior with that device. */
+  private static boolean isOrWasAdmin(MemberLog log, DeviceRecord device, Set<EntryNode> removals) {
+    return Stream.concat(
+            Stream.of(log.now()), removals.stream().map(one -> log.at(List.of(one.cid()))))
+        .flatMap(state -> Optional.ofNullable(state.memberRecords().get(device.member())).stream())
+        .anyMatch(member -> member.role().filter(Role::mayInvite).isPresent());
   }
 }

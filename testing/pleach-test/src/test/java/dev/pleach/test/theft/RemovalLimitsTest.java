@@ -154,6 +154,19 @@ class RemovalLimitsTest {
     }
   }
 
+  @Test
+  void removeDevice_phoneOfAnAdminWhoHasLeft_isFinalWithTheRecoveryLink() {
+    try (Theft theft = new Theft(Role.ADMIN)) {
+      assertNotFinal(theft.remove(theft.bob, theft.lost), "senior");
+      members(theft.bob).revoke("bob", Duration.ZERO);
+      theft.sync(theft.bob);
+
+      TestDevice recovered = theft.join("recovered", theft.host, theft.recoveryLink());
+
+      assertFinal(theft.remove(recovered, theft.lost));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void removeDevice_backupOfThePhone_needsAReadmissionOnlyAfterARestore(boolean wasRestored)
