@@ -275,15 +275,15 @@ public final class ConflictResolver {
   }
 
   /**
-   * Writes the result, unless the field has new writes, or unless the document waits for a
-   * transaction. The change log lists the document again in both cases.
+   * Writes the result, unless the field has new writes, or unless the document waits for a key or a
+   * transaction. The change log lists the document again in these cases.
    */
   private CompletionStage<Void> write(
       DocumentId document, Value id, FieldHistory merged, CollectionWriter.Change change) {
     return readHistory(document)
         .thenCompose(
             current ->
-                current.writeIds().equals(merged.writeIds())
+                current.writeIds().equals(merged.writeIds()) && !current.hasUndecryptedBlock()
                     ? writeIfComplete(document, id, change)
                     : done());
   }

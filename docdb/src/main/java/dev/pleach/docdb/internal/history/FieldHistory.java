@@ -216,4 +216,11 @@ final class FieldHistory {
     result.or(right);
     return result;
   }
+
+  /** Returns true if a block may write the field, but this device lacks the key of the block. */
+  boolean hasUndecryptedBlock() {
+    return blocks.stream()
+        .filter(block -> !excluded.contains(block.cid()) && !block.isStub())
+        .anyMatch(block -> block.payloadType() == Block.TYPE_SEALED && !block.isOpened());
+  }
 }
