@@ -124,9 +124,8 @@ final class AccountSync {
 
   private boolean syncHome() {
     Database database = home.database();
-    // The host becomes the second member.
-    boolean isNew =
-        Users.activeMember(database).isPresent() && database.members().list().size() == 1;
+    // The first device publishes its key, beside the paper's key, only after the hosting.
+    boolean isNew = home.hasArrived() && home.recipients().find().count() == 1;
     return (!isNew || device.tryToHost(database))
         && database.sync(timeout).isDelivered()
         && Users.activeMember(database).isPresent()

@@ -56,11 +56,16 @@ record Device(
 
   /** Asks the host to store a database. Returns false if the host is unreachable or refuses. */
   boolean tryToHost(Database database) {
-    try {
-      database.hostAt(host, token);
-      return true;
-    } catch (TransportException | NotHostedException e) {
-      return false;
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try {
+        database.hostAt(host, token);
+        return true;
+      } catch (TransportException e) {
+        return false;
+      } catch (NotHostedException e) {
+        // The first call after an interrupted call can time out while the upload continues.
+      }
     }
+    return false;
   }
 }

@@ -160,6 +160,16 @@ class AccountTest extends ClubFixture {
     }
   }
 
+  @Test
+  void sync_killedWhileHostingTheHomeDatabase_canBeRepeated() {
+    for (int write = 1; write <= 8; write++) {
+      Phone phone = phones.new Phone("user" + write + "-");
+      phone.account.signUp("user", paper -> {});
+      assertTrue(phone.kill(write, CrashPoint.BEFORE_COMMIT, phone::sync));
+      phone.sync();
+    }
+  }
+
   private int openInvites(DatabaseId id) {
     return bob.database(id).members().self().orElseThrow().invites().size();
   }
