@@ -335,8 +335,8 @@ public final class LocalJoin {
 
   /**
    * Returns true if the first join of this device has ended before any member had confirmed the
-   * join: the device has signed out, or an admin has cancelled its invite. An admin can also
-   * cancel an expired invite by removing its member, which leaves the refused join in effect.
+   * join: the device has signed out, or an admin has cancelled its invite. An admin can also cancel
+   * an expired invite by removing its member, which leaves the refused join in effect.
    */
   public boolean isAbandoned() {
     return log.role().isEmpty()
