@@ -1,6 +1,6 @@
 package account;
 
-import account.Home.Entry;
+import account.Home.DatabaseEntry;
 import account.Home.SignInLink;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
@@ -147,7 +147,8 @@ public final class Account {
     Consumer<String> list =
         link -> {
           String address = Invite.parse(link).database().address();
-          home.entries().insertOne(new Entry(address, name, "", device.encrypt(paperKey, link)));
+          home.entries()
+              .insertOne(new DatabaseEntry(address, name, "", device.encrypt(paperKey, link)));
         };
     byte[] localName = new byte[16];
     device.entropy().fill(localName);
@@ -165,7 +166,7 @@ public final class Account {
     }
     var entries = new Home(home()).entries();
     if (entries.findById(invite.database().address()).isEmpty()) {
-      entries.insertOne(new Entry(invite.database().address(), name, "", ""));
+      entries.insertOne(new DatabaseEntry(invite.database().address(), name, "", ""));
     }
     return pleach.join(invite);
   }
@@ -191,7 +192,8 @@ public final class Account {
     Map<Database, String> found = new LinkedHashMap<>();
     Map<String, Database> stored = device.databases();
     Home home = new Home(home());
-    for (Entry entry : home.hasArrived() ? home.entries().find().toList() : List.<Entry>of()) {
+    for (DatabaseEntry entry :
+        home.hasArrived() ? home.entries().find().toList() : List.<DatabaseEntry>of()) {
       Database database = stored.get(entry.id());
       if (database != null && Users.activeMember(database).isPresent()) {
         found.put(database, entry.name());

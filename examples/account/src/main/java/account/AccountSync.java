@@ -1,6 +1,6 @@
 package account;
 
-import account.Home.Entry;
+import account.Home.DatabaseEntry;
 import account.Home.SpareLink;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Database;
@@ -50,9 +50,9 @@ final class AccountSync {
   /** Syncs and updates the databases until a round changes nothing. */
   Report run() {
     for (int round = 0; round < ROUNDS_MAX && receive(); round++) {
-      Map<Entry, Optional<Member>> users = new LinkedHashMap<>();
+      Map<DatabaseEntry, Optional<Member>> users = new LinkedHashMap<>();
       Map<String, Database> stored = device.databases();
-      for (Entry entry : home.entries().find().toList()) {
+      for (DatabaseEntry entry : home.entries().find().toList()) {
         Optional<Database> database = Optional.ofNullable(stored.get(entry.id()));
         users.put(entry, database.flatMap(found -> found.members().self()));
       }
@@ -76,7 +76,7 @@ final class AccountSync {
     ciphers.add(0, cipher);
     if (isPaper && syncHome()) {
       home.publishKey(Home.PAPER, cipher.publicKey());
-      for (Entry entry : home.entries().find(Filter.ne("member", "")).toList()) {
+      for (DatabaseEntry entry : home.entries().find(Filter.ne("member", "")).toList()) {
         cipher.decrypt(entry.recovery()).map(Invite::parse).ifPresent(device::joinAtHost);
       }
     } else if (isPaper) {
@@ -98,7 +98,7 @@ final class AccountSync {
     home.signInLinks().deleteMany(Filter.all());
     remove("account", home.database(), Set.of(lost.toString()));
     Map<String, Database> stored = device.databases();
-    for (Entry entry : home.entries().find().toList()) {
+    for (DatabaseEntry entry : home.entries().find().toList()) {
       Database database = stored.get(entry.id());
       Optional.ofNullable(database)
           .flatMap(Users::activeMember)
@@ -151,12 +151,13 @@ final class AccountSync {
   }
 
   /** Updates each database, and records the pending databases. Returns true after a change. */
-  private boolean updateAll(Map<String, Database> stored, Map<Entry, Optional<Member>> users) {
+  private boolean updateAll(
+      Map<String, Database> stored, Map<DatabaseEntry, Optional<Member>> users) {
     SpareLinks spareLinks = new SpareLinks(device, home);
     Set<String> devices = home.devices();
     boolean hasChanged = false;
     pending.clear();
-    for (Entry entry : users.keySet()) {
+    for (DatabaseEntry entry : users.keySet()) {
       Database database = stored.get(entry.id());
       Member user = users.get(entry).orElse(null);
       if (user != null && user.role().isEmpty()) {
@@ -171,7 +172,11 @@ final class AccountSync {
   }
 
   private boolean update(
-      Entry entry, Database database, Member user, Set<String> devices, SpareLinks spareLinks) {
+      DatabaseEntry entry,
+      Database database,
+      Member user,
+      Set<String> devices,
+      SpareLinks spareLinks) {
     SyncState state = database.syncState();
     if (state.reason().isEmpty() && !(state.isSaved() && state.isCurrent())) {
       // Another database may have used up the time of the sync of all databases.
@@ -195,7 +200,7 @@ final class AccountSync {
   }
 
   /** Hosts a new database of the user. Returns true if the database can be updated. */
-  private boolean isJoinedAndHosted(Entry entry, Database database) {
+  private boolean isJoinedAndHosted(DatabaseEntry entry, Database database) {
     boolean isNew = entry.isOwned() && entry.member().isEmpty() && hosted.add(database.id());
     if (isNew && !device.tryToHost(database)) {
       failed.add(database.id());
@@ -204,7 +209,7 @@ final class AccountSync {
   }
 
   /** Runs a change of one database. If the change is not allowed, the database stays pending. */
-  private boolean attempt(Entry entry, BooleanSupplier change) {
+  private boolean attempt(DatabaseEntry entry, BooleanSupplier change) {
     try {
       return change.getAsBoolean();
     } catch (NotAllowedException e) {

@@ -30,7 +30,7 @@ record Home(Database database) {
    *     user's removal
    * @param recovery the recovery link, encrypted for the paper; empty in another user's database
    */
-  record Entry(String id, String name, String member, String recovery) {
+  record DatabaseEntry(String id, String name, String member, String recovery) {
     DatabaseId databaseId() {
       return DatabaseId.parse(id);
     }
@@ -58,8 +58,8 @@ record Home(Database database) {
     return Users.activeDevices(user());
   }
 
-  TypedCollection<Entry> entries() {
-    return database.collection("databases", Entry.class);
+  TypedCollection<DatabaseEntry> entries() {
+    return database.collection("databases", DatabaseEntry.class);
   }
 
   TypedCollection<Recipient> recipients() {
@@ -108,17 +108,17 @@ record Home(Database database) {
   }
 
   /** Records that the user is a member of a database. Returns true after a change. */
-  boolean recordMember(Entry entry, String member) {
+  boolean recordMember(DatabaseEntry entry, String member) {
     return replaceMember(entry, "", member);
   }
 
   /** Records that a member was removed, so that no device waits. Returns true after a change. */
-  boolean forgetMember(Entry entry, String member) {
+  boolean forgetMember(DatabaseEntry entry, String member) {
     spareLinks().deleteMany(Filter.eq("member", member));
     return replaceMember(entry, member, "");
   }
 
-  private boolean replaceMember(Entry entry, String expected, String member) {
+  private boolean replaceMember(DatabaseEntry entry, String expected, String member) {
     if (entry.member().equals(expected)) {
       entries().updateOne(Filter.eq("_id", entry.id()), Update.set("member", member));
     }

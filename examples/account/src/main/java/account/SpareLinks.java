@@ -2,7 +2,7 @@ package account;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import account.Home.Entry;
+import account.Home.DatabaseEntry;
 import account.Home.Recipient;
 import account.Home.SignInLink;
 import account.Home.SpareLink;
@@ -44,7 +44,7 @@ final class SpareLinks {
   }
 
   /** Revokes the obsolete links of a database, and adds the missing links. True means a change. */
-  boolean update(Entry entry, Members members, Member user) {
+  boolean update(DatabaseEntry entry, Members members, Member user) {
     Set<String> wanted = keysWithoutAccess(entry, user);
     Set<String> missing = new TreeSet<>(wanted);
     boolean hasChanged = false;
@@ -64,7 +64,7 @@ final class SpareLinks {
     return hasChanged || !missing.isEmpty();
   }
 
-  private Set<String> keysWithoutAccess(Entry entry, Member user) {
+  private Set<String> keysWithoutAccess(DatabaseEntry entry, Member user) {
     Set<String> keys = new TreeSet<>(signInKeys);
     for (Recipient recipient : recipients) {
       String id = recipient.id();
@@ -79,7 +79,7 @@ final class SpareLinks {
     return keys;
   }
 
-  private void add(Entry entry, Members members, String key) {
+  private void add(DatabaseEntry entry, Members members, String key) {
     Member before = members.self().orElseThrow();
     String link = members.inviteOwnDevice(Optional.empty()).link();
     List<String> added = new ArrayList<>(members.self().orElseThrow().invites());
