@@ -9,6 +9,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.SyncState;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.SyncReason;
@@ -162,6 +163,10 @@ final class AccountSync {
       Member user = users.get(entry).orElse(null);
       if (user != null && user.role().isEmpty()) {
         hasChanged |= home.forgetMember(entry, user.id());
+      } else if (user == null && database != null && wasRemovedBeforeJoin(entry, database)) {
+        home.forgetMember(entry, entry.member());
+        device.pleach().deleteDatabase(database.id(), UnsentChanges.DISCARD);
+        hasChanged = true;
       } else if (user != null && isJoinedAndHosted(entry, database)) {
         hasChanged |= attempt(entry, () -> update(entry, database, user, devices, spareLinks));
       } else if (database != null || !entry.member().isEmpty()) {
@@ -197,6 +202,16 @@ final class AccountSync {
     // Other devices wait for a database with a member id, so its links must be saved first.
     return spareLinks.update(entry, database.members(), user)
         || (state.isSaved() && home.recordMember(entry, user.id()));
+  }
+
+  /**
+   * Returns true if an admin has removed the user before this device could use its spare link. The
+   * device has then received only the member log.
+   */
+  private boolean wasRemovedBeforeJoin(Entry entry, Database database) {
+    return database.members().list().stream()
+        .filter(member -> member.id().equals(entry.member()))
+        .anyMatch(user -> user.role().isEmpty() && !Users.hasHad(user, device.peerId()));
   }
 
   /** Hosts a new database of the user. Returns true if the database can be updated. */

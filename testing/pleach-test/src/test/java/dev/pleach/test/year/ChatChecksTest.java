@@ -98,6 +98,15 @@ class ChatChecksTest {
       statuses.syncChat(guest(), room());
     }
 
+    void recoverAfterUnseenRemoval() {
+      connect(List.of(owner()));
+      members.remove(owner(), room(), guest().user);
+      sync(List.of(owner()));
+      replace(guest(), true);
+      connect(List.of(guest()));
+      statuses.syncDevice(guest());
+    }
+
     void deleteChatOnHost() {
       Database database = chatOf(owner()).database;
       host.simulated.pleach().deleteDatabase(database.id(), UnsentChanges.DISCARD);
@@ -140,5 +149,10 @@ class ChatChecksTest {
   @Test
   void run_withoutFault_findsNothing() {
     assertThat(symptomsOf(TwoMembers::send)).isEmpty();
+  }
+
+  @Test
+  void run_phoneIsLostBeforeItLearnsOfARemoval_findsNothing() {
+    assertThat(symptomsOf(TwoMembers::recoverAfterUnseenRemoval)).isEmpty();
   }
 }

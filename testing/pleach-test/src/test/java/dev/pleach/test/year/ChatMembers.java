@@ -123,7 +123,8 @@ final class ChatMembers {
   private void invite(Device<ChatApp> phone, ChatRoom room, String guest) {
     String link =
         year.devices.callUntilDone(phone, "invite", () -> ChatYear.chat(phone, room).invite(guest));
-    Invitation invitation = new Invitation(room, guest, link, phone.simulated.now().plus(INVITE_VALIDITY));
+    Invitation invitation =
+        new Invitation(room, guest, link, phone.simulated.now().plus(INVITE_VALIDITY));
     invitations.add(invitation);
     openAtOwner.add(invitation);
   }
@@ -191,7 +192,8 @@ final class ChatMembers {
     openAtOwner.removeIf(
         one ->
             one.room.owner.equals(phone.user)
-                && (one.room.members.contains(one.guest) || timeLeft(one).plus(CLOCK_MARGIN).isNegative()));
+                && (one.room.members.contains(one.guest)
+                    || timeLeft(one).plus(CLOCK_MARGIN).isNegative()));
     for (Invitation invitation : List.copyOf(invitations)) {
       if (invitation.guest.equals(phone.user)
           && invitation.isOpened
@@ -265,7 +267,8 @@ final class ChatMembers {
     }
   }
 
-  private void remove(Device<ChatApp> owner, ChatRoom room, String user) {
+  /** Removes a member on the connected phone of the owner. */
+  void remove(Device<ChatApp> owner, ChatRoom room, String user) {
     Device<ChatApp> removed = year.phones.of(user);
     if (user.equals(room.owner) || !room.members.contains(user)) {
       return;

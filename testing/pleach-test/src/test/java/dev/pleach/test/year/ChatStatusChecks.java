@@ -43,7 +43,9 @@ final class ChatStatusChecks {
       } else if (year.hasConfirmations(phone)
           && room.isHosted
           && room.unsent(phone.copy).isEmpty()) {
-        boolean hasExpiry = year.members.mayHaveUnsentExpiry(phone, room) && shown.filter(state -> state.unsentDocuments() == 0).isPresent();
+        boolean hasExpiry =
+            year.members.mayHaveUnsentExpiry(phone, room)
+                && shown.filter(state -> state.unsentDocuments() == 0).isPresent();
         Symptom symptom = hasExpiry ? Symptom.EXPIRY_UNSENT : Symptom.NOT_SAVED;
         findings.add(symptom, phone + " " + room, "offline without a write: " + shown);
       }
