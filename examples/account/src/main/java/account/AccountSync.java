@@ -208,7 +208,7 @@ final class AccountSync {
    * Returns true if an admin has removed the user before this device could use its spare link. The
    * device has then received only the member log.
    */
-  private boolean wasRemovedBeforeJoin(Entry entry, Database database) {
+  private boolean wasRemovedBeforeJoin(DatabaseEntry entry, Database database) {
     return database.members().list().stream()
         .filter(member -> member.id().equals(entry.member()))
         .anyMatch(user -> user.role().isEmpty() && !Users.hasHad(user, device.peerId()));
