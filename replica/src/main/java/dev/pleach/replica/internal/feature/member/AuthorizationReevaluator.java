@@ -450,7 +450,8 @@ public final class AuthorizationReevaluator {
     if (log.role().filter(Role::mayInvite).isPresent() || local.authors().read(scope).isEmpty()) {
       var unused =
           jobs.run(
-              JobRunner.Policy.CONTINUOUS, new RevocationCandidates(local, scopes, log, scope));
+              JobRunner.Policy.CONTINUOUS,
+              new RevocationCandidates(local, scopes, log, scope, true));
     }
   }
 

@@ -52,6 +52,7 @@ final class RevocationCandidates implements BackgroundJob {
   private final Scopes scopes;
   private final LocalMemberLog log;
   private final ScopeId scope;
+  private final boolean storesResults;
   private final Map<AuthorId, Author> authors = new HashMap<>();
   private Iterator<DocumentId> remaining = Collections.emptyIterator();
 
@@ -63,7 +64,14 @@ final class RevocationCandidates implements BackgroundJob {
   private record Progress(
       MemberState state, boolean hasRules, boolean knowsAuthors, Position position) {}
 
-  RevocationCandidates(LocalStore local, Scopes scopes, LocalMemberLog log, ScopeId scope) {
+  /**
+   * Creates the job.
+   *
+   * @param storesResults false for a query of the application, which must not write to the store
+   */
+  RevocationCandidates(
+      LocalStore local, Scopes scopes, LocalMemberLog log, ScopeId scope, boolean storesResults) {
+    this.storesResults = storesResults;
     this.local = local;
     this.scopes = scopes;
     this.log = log;
@@ -143,7 +151,7 @@ final class RevocationCandidates implements BackgroundJob {
     }
     progress =
         Optional.of(new Progress(log.state(), now.hasRules(), now.knowsAuthors(), page.next()));
-    if (page.documents().isEmpty()) {
+    if (page.documents().isEmpty() && storesResults) {
       storeResults(now);
     }
     return !page.documents().isEmpty();

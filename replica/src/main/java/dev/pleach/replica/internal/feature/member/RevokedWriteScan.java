@@ -165,6 +165,7 @@ public final class RevokedWriteScan {
             .toList();
     return scan(
         collections,
+        true,
         scope ->
             authors.stream()
                     .map(author -> state.rights(author, scope))
@@ -246,20 +247,26 @@ public final class RevokedWriteScan {
 
   private CompletionStage<Map<ScopeId, List<Finding>>> scan(
       Function<ScopeId, Optional<Test>> tests) {
-    return scan(scopes.scopesOf(log.database()), tests);
+    return scan(scopes.scopesOf(log.database()), false, tests);
   }
 
   private CompletionStage<Map<ScopeId, List<Finding>>> scan(
-      List<ScopeId> collections, Function<ScopeId, Optional<Test>> tests) {
+      List<ScopeId> collections, boolean storesResults, Function<ScopeId, Optional<Test>> tests) {
     return runAll(
         collections.stream()
             .filter(scope -> !scope.equals(log.name().scope()) && scopes.find(scope).isPresent())
-            .flatMap(scope -> tests.apply(scope).map(test -> checkCandidates(scope, test)).stream())
+            .flatMap(
+                scope ->
+                    tests
+                        .apply(scope)
+                        .map(test -> checkCandidates(scope, test, storesResults))
+                        .stream())
             .toList());
   }
 
-  private BackgroundJob checkCandidates(ScopeId scope, Test test) {
-    RevocationCandidates candidates = new RevocationCandidates(local, scopes, log, scope);
+  private BackgroundJob checkCandidates(ScopeId scope, Test test, boolean storesResults) {
+    RevocationCandidates candidates =
+        new RevocationCandidates(local, scopes, log, scope, storesResults);
     return BackgroundJob.inOrder(
         List.of(candidates, () -> checkNext(scope, test, candidates.found())));
   }
