@@ -209,9 +209,10 @@ final class AccountSync {
    * device has then received only the member log.
    */
   private boolean wasRemovedBeforeJoin(DatabaseEntry entry, Database database) {
-    return database.members().list().stream()
-        .filter(member -> member.id().equals(entry.member()))
-        .anyMatch(user -> user.role().isEmpty() && !Users.hasHad(user, device.peerId()));
+    List<Member> members = database.members().list();
+    return members.stream().noneMatch(member -> Users.hasHad(member, device.peerId()))
+        && members.stream()
+            .anyMatch(one -> one.id().equals(entry.member()) && one.role().isEmpty());
   }
 
   /** Hosts a new database of the user. Returns true if the database can be updated. */
