@@ -29,7 +29,7 @@ class ExampleTest {
   private final KeyStore bobKeys = InMemKeyStore.create();
   private final PeerId alice = new PeerId(aliceKeys.peerKey().publicKey());
   private final PeerId bob = new PeerId(bobKeys.peerKey().publicKey());
-  private final Digest chatId = Digest.sha256("chat of Alice and Bob".getBytes(UTF_8));
+  private final Digest groupId = Digest.sha256("alerts of Alice and Bob".getBytes(UTF_8));
   private final BlockingQueue<String> shown = new LinkedBlockingQueue<>();
 
   @Test
@@ -39,10 +39,10 @@ class ExampleTest {
     Transport transport = network.transport(keys.peerKey());
 
     Messenger messenger = Messenger.open(MessengerPorts.of(store, keys, transport));
-    Group chat = messenger.join(chatId, Set.of(alice, bob));
-    Digest id = chat.send("Are you coming tomorrow?".getBytes(UTF_8));
+    Group group = messenger.join(groupId, Set.of(alice, bob));
+    Digest id = group.send("The pump has stopped.".getBytes(UTF_8));
 
-    Map<Digest, Set<PeerId>> missing = chat.unacknowledged(); // {id=[bob]}
+    Map<Digest, Set<PeerId>> missing = group.unacknowledged(); // {id=[bob]}
 
     assertThat(missing).isEqualTo(Map.of(id, Set.of(bob)));
     bobReads(messenger.listenAddresses().get(0));
@@ -53,17 +53,17 @@ class ExampleTest {
     Store store = InMemStore.create();
     Transport transport = network.transport(bobKeys.peerKey());
     try (Messenger messenger = Messenger.open(MessengerPorts.of(store, bobKeys, transport))) {
-      Group chat = messenger.join(chatId, Set.of(alice, bob));
+      Group group = messenger.join(groupId, Set.of(alice, bob));
       messenger.dial(address); // One side dials, and the messenger reconnects.
-      long last = store.states().get("chat/last").map(ExampleTest::number).orElse(0L);
-      chat.subscribe(
+      long last = store.states().get("alerts/last").map(ExampleTest::number).orElse(0L);
+      group.subscribe(
           last,
           message -> {
             show(message.sender(), new String(message.body(), UTF_8));
-            StateRecord heard = StateRecord.put("chat/last", bytes(message.number()));
+            StateRecord heard = StateRecord.put("alerts/last", bytes(message.number()));
             store.commit(Batch.ofStates(List.of(heard)));
           });
-      assertThat(shown.poll(30, TimeUnit.SECONDS)).isEqualTo("Are you coming tomorrow?");
+      assertThat(shown.poll(30, TimeUnit.SECONDS)).isEqualTo("The pump has stopped.");
     }
   }
 
