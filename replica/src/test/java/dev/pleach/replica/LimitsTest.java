@@ -54,7 +54,7 @@ class LimitsTest {
   @Test
   @Tag("long")
   void peerAgreements_overLimit_evictsOldest() {
-    LastAgreements agreements = new LastAgreements();
+    LastAgreements agreements = new LastAgreements(() -> 1);
     for (int peer = 0; peer <= LastAgreements.REMEMBERED_MAX; peer++) {
       agreements.recordAgreement(PublicKey.of(id(peer)), SCOPE, 1);
     }

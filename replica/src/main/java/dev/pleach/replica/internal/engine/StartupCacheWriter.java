@@ -83,7 +83,8 @@ final class StartupCacheWriter
 
   @Override
   public void peerDisconnected(PeerId peer) {
-    saveLater(); // The rounds have changed the time of the last sync.
+    stored.includeRenewedAgreements(); // The rounds have changed the time of the last sync.
+    saveLater();
   }
 
   private void saveProgressLater() {
@@ -102,8 +103,13 @@ final class StartupCacheWriter
     return false;
   }
 
-  /** Stores the data now, if possible. */
-  void save() {
+  /** Stores all data now, if possible. */
+  void saveAll() {
+    stored.includeRenewedAgreements();
+    save();
+  }
+
+  private void save() {
     try {
       stored.saveWith(stored.isInDoubt() ? List.of() : purges.startupRecords());
     } catch (StoreException e) {

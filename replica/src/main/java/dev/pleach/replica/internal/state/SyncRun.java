@@ -299,6 +299,9 @@ final class SyncRun implements CommitListener, ScopeListener, SyncStateListener 
    */
   void saveConfirmations() {
     try {
+      if (target.isAll() && stored.hasUnwrittenProgress()) {
+        stored.includeRenewedAgreements();
+      }
       stored.saveAgreements();
     } catch (StoreException e) {
       LOG.debug("the confirmations are stored with the next commit", e);

@@ -14,12 +14,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -29,7 +32,11 @@ import java.util.function.Predicate;
  * <p>Each state record is named {@code agreed/}, the peer's key and the scope id in hexadecimal,
  * and contains the fields of an {@link Entry} (8 bytes each). Remote storages have the name {@code
  * storage} in place of a key. The records are written together with other batches. Losing a record
- * only causes a longer message. Must be used only on the engine thread.
+ * only causes a longer message.
+ *
+ * <p>Each periodic comparison renews the agreements of all scopes. A renewal for an unchanged scope
+ * says nothing new about the documents, so a batch takes only a few renewals. A message would
+ * otherwise write a record for every database. Must be used only on the engine thread.
  */
 public final class LastAgreements {
   static final String RECORD = StoreSchema.Records.AGREEMENTS;
@@ -39,6 +46,7 @@ public final class LastAgreements {
 
   private static final String STORAGE = RECORD + "storage/";
   private static final long NEVER = -1;
+  private static final int RENEWALS_PER_BATCH = 16;
 
   /**
    * The last sync with one peer.
@@ -56,13 +64,23 @@ public final class LastAgreements {
 
   private final Map<String, Entry> times = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<String> unwritten = new HashSet<>();
+  private final Set<String> renewed = new LinkedHashSet<>();
   private final Set<String> evicted = new HashSet<>();
+
+  /** For some scopes, a commit sequence number since which the scope has not changed. */
+  private final Map<ScopeId, Long> unchangedSince = new HashMap<>();
+
+  private final LongSupplier commitSequence;
   private boolean hasUnwrittenProgress;
 
   /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
   private final Map<String, Map<String, Entry>> byScope = new HashMap<>();
 
   /** Loads the stored agreements. */
+  public LastAgreements(LongSupplier commitSequence) {
+    this.commitSequence = commitSequence;
+  }
+
   void resume(Store store) {
     store
         .states()
@@ -88,7 +106,7 @@ public final class LastAgreements {
    * local data.
    */
   void recordSync(PublicKey peer, ScopeId scope, long sequence, boolean hasAll, long millis) {
-    update(name(peer, scope), new Entry(hasAll ? sequence : NEVER, sequence, millis));
+    update(name(peer, scope), scope, new Entry(hasAll ? sequence : NEVER, sequence, millis));
   }
 
   /** Records that a peer may no longer have the data of a scope. */
@@ -102,10 +120,15 @@ public final class LastAgreements {
   }
 
   void recordUpload(ScopeId scope, long sequence, long millis) {
-    update(STORAGE + scope.hex(), new Entry(NEVER, sequence, millis));
+    update(STORAGE + scope.hex(), scope, new Entry(NEVER, sequence, millis));
   }
 
-  private void update(String name, Entry next) {
+  /** Must be called for each change of a scope, before any agreement about that change. */
+  void onScopeChanged(ScopeId scope) {
+    unchangedSince.remove(scope);
+  }
+
+  private void update(String name, ScopeId scope, Entry next) {
     Entry before = times.getOrDefault(name, new Entry(NEVER, NEVER, 0));
     Entry after =
         new Entry(
@@ -115,7 +138,12 @@ public final class LastAgreements {
     put(name, after);
     hasUnwrittenProgress |= after.agreed != before.agreed || after.synced != before.synced;
     if (!after.equals(before)) {
-      unwritten.add(name);
+      long since = unchangedSince.computeIfAbsent(scope, any -> commitSequence.getAsLong());
+      boolean isRenewal =
+          (after.agreed == before.agreed || before.agreed >= since)
+              && (after.synced == before.synced || before.synced >= since)
+              && before.millis != 0;
+      (isRenewal ? renewed : unwritten).add(name);
     }
     while (times.size() > REMEMBERED_MAX) {
       String oldest = times.keySet().iterator().next();
@@ -123,6 +151,7 @@ public final class LastAgreements {
       byScope.computeIfPresent(
           scopeOf(oldest), (any, all) -> all.remove(oldest) != null && all.isEmpty() ? null : all);
       unwritten.remove(oldest);
+      renewed.remove(oldest);
       evicted.add(oldest);
     }
   }
@@ -206,9 +235,21 @@ public final class LastAgreements {
     return hasUnwrittenProgress;
   }
 
-  /** Returns and clears the records that have not been written yet. */
+  /** Lets the next batch take all renewals, so that the times of the last syncs are durable. */
+  void includeRenewals() {
+    unwritten.addAll(renewed);
+    renewed.clear();
+  }
+
+  /** Returns and clears the records that have not been written yet, except for most renewals. */
   List<StateRecord> drainUnwritten() {
     hasUnwrittenProgress = false;
+    unwritten.forEach(renewed::remove);
+    Iterator<String> oldest = renewed.iterator();
+    for (int i = 0; i < RENEWALS_PER_BATCH && oldest.hasNext(); i++) {
+      unwritten.add(oldest.next());
+      oldest.remove();
+    }
     if (unwritten.isEmpty() && evicted.isEmpty()) {
       return List.of();
     }

@@ -55,7 +55,7 @@ public final class StoredReplica implements ReplicaView {
   private final Store store;
   private final DocumentRows rows;
   private final ChangeLog changeLog;
-  private final LastAgreements agreements = new LastAgreements();
+  private final LastAgreements agreements = new LastAgreements(this::commitSequence);
   private final StoredSignatureBlocks signedDescendants;
   private final CorruptionTracker corruption;
   private final Tombstones tombstones;
@@ -107,7 +107,10 @@ public final class StoredReplica implements ReplicaView {
     events.addListener(ListenerOrder.CORRUPT_DOCUMENT_FILTER, new CorruptDocumentFilter());
   }
 
-  /** Excludes corrupt documents from their scopes until they are repaired. */
+  /**
+   * Excludes corrupt documents from their scopes until they are repaired. As the first listener,
+   * this class also reports each change to the agreements.
+   */
   private final class CorruptDocumentFilter implements CommitListener, CorruptionListener {
     @Override
     public void documentCorrupted(ScopeId id, DocumentId document) {
@@ -116,6 +119,7 @@ public final class StoredReplica implements ReplicaView {
 
     @Override
     public void changed(CommitEvent change) {
+      agreements.onScopeChanged(change.scope());
       JoinedScope scope =
           change.cause() == ChangeCause.REPAIRED ? joined.get(change.scope()) : null;
       if (scope != null) {
@@ -189,6 +193,11 @@ public final class StoredReplica implements ReplicaView {
         isInDoubt() || corruption.hasCorruption() ? Map.of() : joined,
         commitSequence(),
         own -> commitWithAgreements(Stream.concat(own.stream(), others.stream())));
+  }
+
+  /** Lets the next commit also store the times at which unchanged scopes were last in sync. */
+  public void includeRenewedAgreements() {
+    agreements.includeRenewals();
   }
 
   /** Stores the new agreements now, instead of with the next commit. */
@@ -461,6 +470,7 @@ public final class StoredReplica implements ReplicaView {
   }
 
   public void leave(ScopeId id) {
+    agreements.onScopeChanged(id);
     joined.remove(id);
     inLocalFolder.remove(id);
     sketches.evict(id);
