@@ -267,6 +267,11 @@ public final class Database implements JsonConvertible {
             replica, executor, waiter, this, replica.resolve(ServerAddress.withoutTokens(node)));
     return CompletableFuture.completedFuture(unsent == UnsentChanges.KEEP)
         .thenAccept(this::joinDroppedIf)
+        .thenRun(
+            () ->
+                executor.await(
+                    () ->
+                        replica.syncStates().setHostingRequested(database().commonScope(), false)))
         .thenCompose(joined -> removal.start(token, unsent));
   }
 

@@ -374,11 +374,14 @@ public final class Accounts {
                         .isPresent());
   }
 
-  /** Returns true if a member has ever created an invite, other than the invite of an archive. */
-  public boolean hasInvited() {
+  /** Returns true if the log has an open invite, other than the invite of an archive. */
+  public boolean hasOpenInvite() {
     List<DeviceRecord> invites = new ArrayList<>();
     state.invites().forEach(invites::add);
-    return invites.stream().anyMatch(invite -> !invite.isReusable());
+    return invites.stream()
+        .filter(invite -> !invite.isReusable() && state.isOpen(invite))
+        .map(invite -> Objects.requireNonNull(state.memberRecords().get(invite.member())))
+        .anyMatch(member -> member.role().isPresent());
   }
 
   /** Returns true if an invite was created for an archive. */

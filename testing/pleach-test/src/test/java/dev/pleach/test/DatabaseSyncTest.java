@@ -271,6 +271,29 @@ class DatabaseSyncTest {
   }
 
   @Test
+  void sync_relayHasJustUsedItsInvite_waitsForTheRelay() {
+    Database chat = create("chat");
+    network.device("relay").pleach().join(chat.members().invite(InviteTerms.of(Role.RELAY)));
+
+    assertSynced(chat.sync(TIMEOUT));
+  }
+
+  @Test
+  void sync_inviteAndHostingAreWithdrawn_treatsTheDatabaseAsLocalAgain() {
+    hosted("healthy");
+    Database chat = create("chat");
+    chat.members().invite(InviteTerms.of(Role.WRITE).withName("guest"));
+    network.disconnectAll();
+    assertThatThrownBy(() -> hostAt(chat, "ann")).isInstanceOf(TransportException.class);
+    network.heal();
+
+    chat.members().revoke("guest");
+    chat.stopHostingAt(host.address().toString(), "ann", UnsentChanges.DISCARD);
+
+    assertSynced(ann.pleach().sync(TIMEOUT));
+  }
+
+  @Test
   void sync_localDatabases_areNotDeliveredAndDoNotAffectTheDevice() throws IOException {
     hosted("healthy");
     Database local = create("local");

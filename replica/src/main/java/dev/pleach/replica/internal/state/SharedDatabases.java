@@ -36,13 +36,13 @@ public final class SharedDatabases {
         || stored.lastSyncTime(commonScope).isPresent();
   }
 
-  /** Returns true if a database was synced, has had an invite, or was offered to a host. */
+  /** Returns true if a database was synced, has an open invite, or is offered to a host. */
   boolean isShared(ScopeId commonScope) {
     return wasEverSynced(commonScope)
         || isHostingRequested(commonScope)
         || scopes
             .logOf(commonScope)
-            .filter(log -> new Accounts(log.state()).hasInvited())
+            .filter(log -> new Accounts(log.state()).hasOpenInvite())
             .isPresent();
   }
 
@@ -52,17 +52,20 @@ public final class SharedDatabases {
    */
   boolean hasNoPossiblePeer(ScopeId commonScope) {
     return !wasEverSynced(commonScope)
-        && scopes.logOf(commonScope).filter(log -> !mayHavePeer(log)).isPresent();
+        && scopes
+            .logOf(commonScope)
+            .filter(log -> !mayHavePeer(log, isHostingRequested(commonScope)))
+            .isPresent();
   }
 
-  private static boolean mayHavePeer(LocalMemberLog log) {
+  private static boolean mayHavePeer(LocalMemberLog log, boolean ignoresRelays) {
     return log.state().hasRecoveryKey()
         || log.state().members().stream()
             .anyMatch(
                 member ->
                     member.devices().stream().anyMatch(device -> !device.key().equals(log.self()))
                         || (!member.invites().isEmpty()
-                            && !member.role().equals(Optional.of(Role.RELAY))));
+                            && !(ignoresRelays && member.role().equals(Optional.of(Role.RELAY)))));
   }
 
   /** Records durably whether the application has asked a node to host a database. */
