@@ -398,6 +398,11 @@ public final class Accounts {
         .map(invite -> state.authors().get(invite.author()));
   }
 
+  /** Returns true if a device has a rank from a recovery. */
+  public boolean hasRecovered(PublicKey device) {
+    return Recovery.rankOf(state, device) > 0;
+  }
+
   /** Returns true if a device has ever joined with an invite. */
   public boolean isInviteUsedBy(byte[] secret, PublicKey device) {
     return invites(secret).anyMatch(row -> row.isUsedBy(device));

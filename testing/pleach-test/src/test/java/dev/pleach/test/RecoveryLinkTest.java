@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,32 @@ class RecoveryLinkTest extends MemberFixture {
     assertNotes(replacement, "first");
 
     assertNotes(join(replacement, recovery), "first", "later");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void join_afterAnExpiredInvite_replacesTheRefusedJoin(boolean isOwnDevice) {
+    Invite expired =
+        isOwnDevice
+            ? members(owner).inviteOwnDevice(Optional.of(Duration.ofDays(1)))
+            : invite("late", Role.READ);
+    List<TestDevice> devices = List.of(owner, reader, replacement);
+    devices.forEach(TestDevice::stop);
+    network.pass(Duration.ofDays(8));
+    devices.forEach(TestDevice::start);
+    join(replacement, expired);
+    assertThat(members(replacement).joinFailure().orElseThrow()).contains("expired");
+
+    join(replacement, recovery);
+
+    assertThat(members(replacement).joinFailure()).isEmpty();
+    insert(replacement, "later");
+    network.settle();
+    assertNotes(replacement, "first", "later");
+    assertNotes(reader, "first", "later");
+    assertThat(activeDevices(reader)).containsExactly("Alice", "replacement", "reader");
+    assertThatThrownBy(() -> members(owner).removeDevice(replacement.peerId()))
+        .hasMessageContaining("outranks");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Extension;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.commit.Committer;
@@ -54,23 +55,44 @@ public final class MemberLogWriter {
    */
   public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = scopes.logs().log(database);
-    boolean isUnconfirmed =
-        log.role().isPresent()
-            ? !log.isJoined() && !new Accounts(log.state()).isInviteUsedBy(invite, log.self())
-            : log.join().isAbandoned()
-                && log.state().mayHaveComeTooLate(log.self())
-                && !hasOwnWrites(log);
-    if (isUnconfirmed && !needsRestoredLog(log, invite)) {
-      new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
-      DocumentRemoval removal = committer.newRemoval(DeletionPermit.WithoutReceipt.FOREIGN_LOG);
-      removal.remove(log.name());
-      // Remote storages then read their logs again.
-      removal.updateRemovals(log.name().scope(), Tombstones.Removals::withDiscard);
-      removal.commit(true);
-      log.join().reset();
+    if (hasOtherUnconfirmedJoin(log, invite) && !needsRestoredLog(log, invite)) {
+      discardJoin(log);
     }
     log.join().acceptInvite(invite, name);
     members.onLogChanged(database);
+  }
+
+  /**
+   * Starts a recovery. An earlier join of this device is discarded if no other member has confirmed
+   * the join, unless the join was restored or this device has own writes.
+   */
+  public void recover(DatabaseId database, InviteSecret secret, String name) {
+    LocalMemberLog log = scopes.logs().log(database);
+    if (hasOtherUnconfirmedJoin(log, secret.bytes())
+        && !log.join().isRestored(secret.bytes())
+        && !hasOwnWrites(log)) {
+      discardJoin(log);
+      members.onLogChanged(database);
+    }
+    members.recover(log, secret, name);
+  }
+
+  private boolean hasOtherUnconfirmedJoin(LocalMemberLog log, byte[] secret) {
+    return log.role().isPresent()
+        ? !log.isJoined() && !new Accounts(log.state()).isInviteUsedBy(secret, log.self())
+        : log.join().isAbandoned()
+            && log.state().mayHaveComeTooLate(log.self())
+            && !hasOwnWrites(log);
+  }
+
+  private void discardJoin(LocalMemberLog log) {
+    new Accounts(log.state()).joinOf(log.self()).ifPresent(log.signOut()::putReplaced);
+    DocumentRemoval removal = committer.newRemoval(DeletionPermit.WithoutReceipt.FOREIGN_LOG);
+    removal.remove(log.name());
+    // Remote storages then read their logs again.
+    removal.updateRemovals(log.name().scope(), Tombstones.Removals::withDiscard);
+    removal.commit(true);
+    log.join().reset();
   }
 
   /**

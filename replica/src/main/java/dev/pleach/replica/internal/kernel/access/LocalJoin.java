@@ -399,6 +399,7 @@ public final class LocalJoin {
    */
   public void reset() {
     invites.delete(invites.all());
+    latestSecret = Optional.empty();
     log.invalidate();
   }
 

@@ -67,12 +67,13 @@ public final class SignOutRecord {
   }
 
   /**
-   * Returns true if this device is active with a replaced join, and no invite since then is known
-   * to be for the same account.
+   * Returns true if this device is active with a replaced join, has not recovered, and no invite
+   * since then is known to be for the same account.
    */
   boolean isReplacedByOtherAccount(MemberState state) {
     Accounts accounts = new Accounts(state);
     return accounts.joinOf(self).filter(this::wasReplaced).isPresent()
+        && !accounts.hasRecovered(self)
         && invites.all().stream()
             .noneMatch(invite -> accounts.idOfInvite(invite.secret()).equals(accounts.idOf(self)));
   }
