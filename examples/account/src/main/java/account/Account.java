@@ -68,12 +68,14 @@ public final class Account {
   }
 
   /**
-   * Creates an account, also offline. Does nothing if this device has an account.
+   * Creates an account, also offline. Does nothing if this device has an account. A failed sign-in
+   * does not count as an account.
    *
    * @param paper shows the recovery link, and returns when the user has written the link down. A
    *     call that is repeated after a crash may show a new link, which replaces the first link.
    */
   public void signUp(String userName, Consumer<String> paper) {
+    discardFailedSignIn();
     if (pleach.findDatabase(HOME).isPresent()) {
       return;
     }
@@ -115,7 +117,10 @@ public final class Account {
       throw new IllegalArgumentException("the link is an invite to a database, not to an account");
     }
     if (pleach.findDatabase(HOME).filter(own -> !own.id().equals(invite.database())).isPresent()) {
-      throw new IllegalArgumentException("this device has another account");
+      discardFailedSignIn();
+      if (pleach.findDatabase(HOME).isPresent()) {
+        throw new IllegalArgumentException("this device has another account");
+      }
     }
     device.joinAtHost(invite).setName(HOME);
     return newSync(timeout).signIn(cipherOf(invite), isPaper);
@@ -148,7 +153,7 @@ public final class Account {
         link -> {
           String address = Invite.parse(link).database().address();
           home.entries()
-              .insertOne(new DatabaseEntry(address, name, "", device.encrypt(paperKey, link)));
+              .insertOne(new DatabaseEntry(address, name, "", device.encrypt(paperKey, link), ""));
         };
     byte[] localName = new byte[16];
     device.entropy().fill(localName);
@@ -164,9 +169,13 @@ public final class Account {
     if (secretOf(invite).kind() == InviteSecret.Kind.RECOVERY || inviteLink.contains(LINK_PREFIX)) {
       throw new IllegalArgumentException("the link is no invite to another user's database");
     }
-    var entries = new Home(home()).entries();
-    if (entries.findById(invite.database().address()).isEmpty()) {
-      entries.insertOne(new DatabaseEntry(invite.database().address(), name, "", ""));
+    Home home = new Home(home());
+    String address = invite.database().address();
+    if (home.entries().findById(address).isEmpty()) {
+      home.entries().insertOne(new DatabaseEntry(address, name, "", "", ""));
+    }
+    if (device.databases().containsKey(address)) {
+      home.setRejoiningDevice(address, device.peerId().toString());
     }
     return pleach.join(invite);
   }
@@ -221,6 +230,14 @@ public final class Account {
   /** Syncs all databases, hosts and joins new databases, and prepares them for other devices. */
   public Report sync(Duration timeout) {
     return newSync(timeout).run();
+  }
+
+  /** Deletes a home database that has neither admitted this device nor arrived on this device. */
+  private void discardFailedSignIn() {
+    pleach
+        .findDatabase(HOME)
+        .filter(home -> Users.activeMember(home).isEmpty() && !new Home(home).hasArrived())
+        .ifPresent(home -> pleach.deleteDatabase(home.id(), UnsentChanges.DISCARD));
   }
 
   private AccountSync newSync(Duration timeout) {

@@ -161,8 +161,16 @@ final class AccountSync {
     for (DatabaseEntry entry : users.keySet()) {
       Database database = stored.get(entry.id());
       Member user = users.get(entry).orElse(null);
+      boolean isRejoining = entry.rejoiningDevice().equals(device.peerId().toString());
       if (user != null && user.role().isEmpty()) {
         hasChanged |= home.forgetMember(entry, user.id());
+        // The device stays with its former member until an admin has synced.
+        if (isRejoining || !entry.member().isEmpty()) {
+          pending.add(entry.databaseId());
+        }
+      } else if (isRejoining && database != null && Users.activeMember(database).isPresent()) {
+        home.setRejoiningDevice(entry.id(), "");
+        hasChanged = true;
       } else if (user == null && database != null && wasRemovedBeforeJoin(entry, database)) {
         home.forgetMember(entry, entry.member());
         device.pleach().deleteDatabase(database.id(), UnsentChanges.DISCARD);

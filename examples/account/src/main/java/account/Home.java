@@ -29,8 +29,11 @@ record Home(Database database) {
    * @param member the user's member id; empty until the other devices can join, and after the
    *     user's removal
    * @param recovery the recovery link, encrypted for the paper; empty in another user's database
+   * @param rejoiningDevice the peer id of a device that has accepted a further invite, and has not
+   *     joined yet; otherwise empty
    */
-  record DatabaseEntry(String id, String name, String member, String recovery) {
+  record DatabaseEntry(
+      String id, String name, String member, String recovery, String rejoiningDevice) {
     DatabaseId databaseId() {
       return DatabaseId.parse(id);
     }
@@ -105,6 +108,10 @@ record Home(Database database) {
   /** Returns true if the link was still listed. */
   boolean deleteSignInLink(String key) {
     return signInLinks().deleteById(key).deletedCount() > 0;
+  }
+
+  void setRejoiningDevice(String address, String peer) {
+    entries().updateOne(Filter.eq("_id", address), Update.set("rejoiningDevice", peer));
   }
 
   /** Records that the user is a member of a database. Returns true after a change. */

@@ -51,6 +51,27 @@ class AccountTest extends ClubFixture {
   }
 
   @Test
+  void signUpAndSignIn_afterAnExpiredLink_succeed() {
+    String link = bob.account.link();
+    bob.sync();
+    phones.network.pass(Account.LINK_LIFETIME.plusHours(1));
+    for (String user : List.of("cy", "ann", "bob")) {
+      Phone late = phones.new Phone(user);
+      assertFalse(late.online(() -> late.account.signIn(link, TIMEOUT)).isComplete());
+
+      if (user.equals("cy")) {
+        late.account.signUp(user, paper -> phones.papers.put(user, paper));
+        late.sync();
+      } else {
+        late.signIn(phones.papers.get(user));
+      }
+
+      assertTrue(late.account.isSignedIn(), user);
+      assertEquals(user, new Home(late.account.home()).user().name());
+    }
+  }
+
+  @Test
   void signInAndJoin_wrongKindOfLink_throwsAndJoinsNothing() {
     Phone fresh = phones.new Phone("bob");
     for (String link : List.of(ann.invite(club, "cy"), club.address(), "no link")) {
@@ -114,6 +135,28 @@ class AccountTest extends ClubFixture {
       phone.sync();
       assertEquals(Set.of("club", "diary"), names(phone), phone::toString);
     }
+  }
+
+  @Test
+  void sync_newInviteAfterARemoval_isPendingUntilAnAdminHasSynced() {
+    Phone second = phones.link(bob);
+    ann.sync();
+    ann.database(club).members().revoke("bob");
+    bob.account.join(ann.invite(club, "bob2"), "club");
+    ann.sync();
+
+    for (Phone phone : List.of(bob, second)) {
+      assertEquals(List.of(club), phone.online(() -> phone.account.sync(TIMEOUT)).pending());
+      ann.sync();
+      phone.sync();
+      assertEquals(Set.of("club", "diary"), names(phone));
+    }
+
+    ann.sync();
+    ann.database(club).members().revoke("bob2");
+    ann.sync();
+    bob.sync();
+    assertEquals(Set.of("diary"), names(bob));
   }
 
   @Test
