@@ -293,7 +293,7 @@ class DecisionProblemsTest {
   void removalOfAnEarlierRelease_itsInviteeHasSignedOut_revokesAndReportsTheWritesOfTheInvitee(
       boolean hasNewUser) {
     TestDevice phone = team.join("phone");
-    TestDevice unknown = addInviteeThatSignsOut(phone, hasNewUser);
+    addInviteeThatSignsOut(phone, hasNewUser);
     removeWithoutInvites(phone);
     team.connect();
 

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.replica.SyncReason;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,6 +85,19 @@ class StatusListenersTest {
     network.settle();
     chat.collection("photos").insertOne(Document.of("text", "while connected"));
     assertThat(stateOf(chat).isSaved()).isTrue();
+  }
+
+  @Test
+  void watchSyncState_unsentPhotoIsErased_noLongerCountsThePhoto() throws IOException {
+    Database chat = create(true);
+    Attachment photo =
+        ann.pleach().attachments().put(new ByteArrayInputStream(new byte[70_000]), "image/png");
+    chat.collection("messages").insertOne(Document.of("photo", photo));
+    assertThat(stateOf(chat).unsentAttachments()).isEqualTo(1);
+
+    ann.pleach().attachments().erase(photo);
+
+    assertThat(stateOf(chat).unsentAttachments()).isZero();
   }
 
   @Test

@@ -25,6 +25,7 @@ import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.event.DocumentRemovalListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
+import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.HistoryReader;
@@ -359,7 +360,9 @@ public final class AttachmentGc
     edit.rowFor(set.id()).setFlags(ChunkSetRow.ERASED);
     edit.write();
     chunkSets.adoptIfStored(set);
-    return submit(sweeper.deleteErasedJob(set.id()));
+    // The documents of any database may reference the attachment.
+    Runnable notify = () -> events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    return submit(sweeper.deleteErasedJob(set.id())).thenRun(notify);
   }
 
   // ---- steps

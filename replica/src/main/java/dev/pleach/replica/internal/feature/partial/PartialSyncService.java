@@ -265,6 +265,7 @@ public final class PartialSyncService
     local.store().commit(Batch.ofStates(records));
     limits.apply(scope, next);
     update(scope);
+    stored.events().notifySyncStateChanged(scope);
   }
 
   /** Returns the deletions that must be written when a scope is left. */
