@@ -27,6 +27,8 @@ final class TentativeCollections {
   static CompletionStage<Void> decide(
       Replica replica, ScopeId catalogue, DocumentId entry, ScopeId scope) {
     SyncStates states = replica.syncStates();
+    // The first sync renews the author key if this device has deleted its own blocks before.
+    AuthorId creator = replica.authorId();
     CompletionStage<Void> known =
         states.isComplete(catalogue)
             ? CompletableFuture.completedFuture(null)
@@ -38,7 +40,9 @@ final class TentativeCollections {
                     .history(entry)
                     .thenCompose(
                         history ->
-                            states.isTentative(scope) && isFirstCreator(replica.authorId(), history)
+                            states.isTentative(scope)
+                                    && (isFirstCreator(replica.authorId(), history)
+                                        || isOnlyCreator(creator, history))
                                 ? states.setComplete(scope, true)
                                 : CompletableFuture.completedFuture(null))));
   }
@@ -57,5 +61,14 @@ final class TentativeCollections {
                 .thenComparing(Block::cid))
         .filter(block -> block.author().equals(self))
         .isPresent();
+  }
+
+  /** A former author key may also have created the collection before the deletion. */
+  private static boolean isOnlyCreator(AuthorId author, List<Block> history) {
+    return history.stream()
+        .filter(block -> block.links().isEmpty())
+        .map(Block::author)
+        .toList()
+        .equals(List.of(author));
   }
 }
