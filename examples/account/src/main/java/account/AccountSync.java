@@ -127,7 +127,7 @@ final class AccountSync {
     Database database = home.database();
     // The first device publishes its key, beside the paper's key, only after the hosting.
     boolean isNew = home.hasArrived() && home.recipients().find().count() == 1;
-    return (!isNew || device.tryToHost(database))
+    return (!isNew || device.tryToHost(database, reason -> warn("account", reason)))
         && database.sync(timeout).isDelivered()
         && Users.activeMember(database).isPresent()
         && home.isComplete();
@@ -226,7 +226,7 @@ final class AccountSync {
   /** Hosts a new database of the user. Returns true if the database can be updated. */
   private boolean isJoinedAndHosted(DatabaseEntry entry, Database database) {
     boolean isNew = entry.isOwned() && entry.member().isEmpty() && hosted.add(database.id());
-    if (isNew && !device.tryToHost(database)) {
+    if (isNew && !device.tryToHost(database, reason -> warn(entry.name(), reason))) {
       failed.add(database.id());
     }
     return !failed.contains(database.id()) && database.members().joinFailure().isEmpty();
@@ -237,7 +237,7 @@ final class AccountSync {
     try {
       return change.getAsBoolean();
     } catch (NotAllowedException e) {
-      warnings.add(entry.name() + ": " + e.getMessage());
+      warn(entry.name(), e.getMessage());
       failed.add(entry.databaseId());
       return true;
     }
@@ -249,10 +249,14 @@ final class AccountSync {
     members.self().ifPresent(user -> user.invites().forEach(members::revoke));
     for (String peer : peers) {
       for (String warning : members.removeDevice(PeerId.parse(peer), timeout).warnings()) {
-        warnings.add(name + ": " + warning);
+        warn(name, warning);
       }
     }
     return true;
+  }
+
+  private void warn(String databaseName, String message) {
+    warnings.add(databaseName + ": " + message);
   }
 
   private Report report(boolean isHomeSynced) {

@@ -14,6 +14,7 @@ import dev.pleach.replica.NotAllowedException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The node, the host and the key pair that an account uses on this device. */
@@ -54,8 +55,12 @@ record Device(
         new Invite(invite.database(), addresses).withSecret(invite.secret().orElseThrow()));
   }
 
-  /** Asks the host to store a database. Returns false if the host is unreachable or refuses. */
-  boolean tryToHost(Database database) {
+  /**
+   * Asks the host to store a database. Returns false if the host is unreachable or refuses.
+   *
+   * @param onRefusal receives the reason of a refusal
+   */
+  boolean tryToHost(Database database, Consumer<String> onRefusal) {
     for (int attempt = 0; attempt < 2; attempt++) {
       try {
         database.hostAt(host, token);
@@ -64,6 +69,9 @@ record Device(
         return false;
       } catch (NotHostedException e) {
         // The first call after an interrupted call can time out while the upload continues.
+        if (attempt > 0) {
+          onRefusal.accept(e.getMessage());
+        }
       }
     }
     return false;

@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param isHomeSynced whether this device is signed in, and has synced the home database
  * @param pending the databases that this device has not joined, hosted or synced yet
- * @param warnings messages for the user about the removal of a device, each with its remedy. A
- *     removal that is not final always has a warning.
+ * @param warnings messages for the user about the removal of a device, or about a refusal by the
+ *     host. A removal that is not final always has a warning.
  */
 public record Report(boolean isHomeSynced, List<DatabaseId> pending, List<String> warnings) {
   /** Copies the lists. */

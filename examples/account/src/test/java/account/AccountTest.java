@@ -33,6 +33,20 @@ class AccountTest extends ClubFixture {
   }
 
   @Test
+  void sync_hostRefusesANewDatabase_warnsAndSucceedsLater() {
+    phones.refusedUsers.add("bob");
+    DatabaseId later = bob.account.create("later").id();
+
+    Report report = bob.online(() -> bob.account.sync(TIMEOUT));
+
+    assertEquals(List.of(later), report.pending());
+    assertEquals(1, report.warnings().size(), report::toString);
+    assertTrue(report.warnings().get(0).matches("later: .*token.*"), report::toString);
+    phones.refusedUsers.clear();
+    assertEquals(List.of(), bob.complete(() -> bob.account.sync(TIMEOUT)).warnings());
+  }
+
+  @Test
   void signIn_expiredLink_failsAndItsSpareLinksAreRevoked() {
     String link = bob.account.link();
     bob.sync();

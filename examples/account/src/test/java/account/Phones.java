@@ -38,6 +38,9 @@ final class Phones implements AutoCloseable {
   /** The phones that are also online during the calls of all other phones. */
   final List<Phone> alwaysOnline = new ArrayList<>();
 
+  /** The users whose tokens the host refuses. */
+  final Set<String> refusedUsers = new TreeSet<>();
+
   private final Random random;
 
   Phones(long seed) {
@@ -45,7 +48,11 @@ final class Phones implements AutoCloseable {
     random = new Random(seed);
     var terms =
         new HostTerms(
-            (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 1L << 30, 1000);
+            (peer, token) ->
+                CompletableFuture.completedFuture(
+                    Optional.of(token).filter(user -> !refusedUsers.contains(user))),
+            1L << 30,
+            1000);
     host = network.device("host").onStart(pleach -> pleach.hostFor(terms));
   }
 

@@ -24,8 +24,8 @@ class RemovalTest extends ClubFixture {
     bob.write(later, "before");
     String signInLink = bob.account.link();
     bob.sync();
-    lost.syncNode(); // The phone receives its link to the later database, but does not use the
-    // link.
+    // The phone receives its link to the later database, but does not use the link.
+    lost.syncNode();
     Thief thief = new Thief(phones, lost);
     thief.learn(signInLink);
     var links = new Home(lost.account.home()).spareLinks().find().toList();
