@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param isDelivered whether the sync has finished with every peer and remote storage that it
  *     needs, and other holders have all documents, attachments and decisions of this device. The
  *     value does not depend on what this device has received. A sync of all databases ignores a
- *     database that no other device has ever had, unless the database has had an invite, or the
+ *     database that no other device has ever had, unless the database has an open invite, or the
  *     application has called {@code hostAt}.
  * @param isCurrent whether the sync has finished with every peer and remote storage that it needs,
  *     and this device shows all their changes of the selected documents. The value does not depend

@@ -65,6 +65,9 @@ class ManyDatabasesRecipeTest {
       show(chat).close();
       network.pass(Duration.ofMinutes(5));
       assertThat(ann.pleach().loadedDatabases()).isEmpty();
+      network.disconnectAll();
+      network.pass(Duration.ofDays(8));
+      network.heal();
       joined.collection("messages").insertOne(Document.of("_id", "1"));
       assertThat(joined.sync(Duration.ofSeconds(30)).isDelivered()).isTrue();
       network.disconnectAll();

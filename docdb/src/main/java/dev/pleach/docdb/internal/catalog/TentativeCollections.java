@@ -28,6 +28,7 @@ final class TentativeCollections {
       Replica replica, ScopeId catalogue, DocumentId entry, ScopeId scope) {
     SyncStates states = replica.syncStates();
     // The first sync renews the author key if this device has deleted its own blocks before.
+    // An earlier creation may then have the same former key, so that key must be the only creator.
     AuthorId creator = replica.authorId();
     CompletionStage<Void> known =
         states.isComplete(catalogue)
@@ -63,7 +64,9 @@ final class TentativeCollections {
         .isPresent();
   }
 
-  /** A former author key may also have created the collection before the deletion. */
+  /**
+   * Returns true if the history has exactly one creation, and the author has made that creation.
+   */
   private static boolean isOnlyCreator(AuthorId author, List<Block> history) {
     return history.stream()
         .filter(block -> block.links().isEmpty())

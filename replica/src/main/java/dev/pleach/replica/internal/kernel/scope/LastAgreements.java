@@ -76,11 +76,11 @@ public final class LastAgreements {
   /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
   private final Map<String, Map<String, Entry>> byScope = new HashMap<>();
 
-  /** Loads the stored agreements. */
   public LastAgreements(LongSupplier commitSequence) {
     this.commitSequence = commitSequence;
   }
 
+  /** Loads the stored agreements. */
   void resume(Store store) {
     store
         .states()
