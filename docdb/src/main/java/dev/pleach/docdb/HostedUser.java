@@ -10,5 +10,12 @@ package dev.pleach.docdb;
  *     is freed
  * @param isFull whether the node has refused an edit or an attachment since it started or since
  *     space was last freed, whichever is later
+ * @param isBlocked whether the operator has {@linkplain UserSettings#isBlocked blocked} the user
  */
-public record HostedUser(String name, int databases, long bytes, long bytesMax, boolean isFull) {}
+public record HostedUser(
+    String name, int databases, long bytes, long bytesMax, boolean isFull, boolean isBlocked) {
+  /** Creates the usage of a user who is not blocked. */
+  public HostedUser(String name, int databases, long bytes, long bytesMax, boolean isFull) {
+    this(name, databases, bytes, bytesMax, isFull, false);
+  }
+}

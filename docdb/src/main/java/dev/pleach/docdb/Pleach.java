@@ -857,12 +857,16 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Returns the users whose databases this node hosts, sorted by name. Returns an empty list if
-   * {@link #hostFor} has not been called.
+   * Returns all users whom the {@linkplain #hosting host} knows, sorted by name. Returns an empty
+   * list if {@link #hostFor} has not been called.
    */
   public List<HostedUser> hostedUsers() {
-    return executor.await(
-        () -> executor.call(() -> host.map(DatabaseHost::users).orElse(List.of())));
+    return hosting().users("", Integer.MAX_VALUE);
+  }
+
+  /** Returns the management of the users whose databases this node {@linkplain #hostFor hosts}. */
+  public Hosting hosting() {
+    return new Hosting(executor, () -> host);
   }
 
   /**

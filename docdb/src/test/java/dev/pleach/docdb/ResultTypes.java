@@ -22,7 +22,7 @@ final class ResultTypes {
       Set.of(
           """
           Accumulator Aggregation Attachments BackupOptions Builder BulkWriteOptions Collection
-          DatabaseOptions Filter Find HostTerms InviteSecret Mapping Members MessageTopic
+          DatabaseOptions Filter Find HostTerms Hosting InviteSecret Mapping Members MessageTopic
           PleachOptions RelayAddress ScopeMembership ScopeSecret SigningKey Sort Stage Subscriptions
           Transaction TypedAggregation TypedCollection TypedFind Update UpdateOptions WriteModel
           """

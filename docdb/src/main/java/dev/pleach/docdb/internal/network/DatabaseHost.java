@@ -4,94 +4,56 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.UnsentChanges;
-import dev.pleach.docdb.internal.attachment.AttachmentFinder;
+import dev.pleach.docdb.UserSettings;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.store.HostingRecord;
-import dev.pleach.docdb.internal.store.StoreSchema;
-import dev.pleach.port.Batch;
-import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.port.StoreException;
-import dev.pleach.replica.AttachmentQuota;
-import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.Purges;
-import dev.pleach.replica.Quota;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts databases at the request of users, and tracks the storage that each user consumes.
- *
- * <p>Each database has a {@link HostingRecord}. A crash loses the size changes of the last few
- * seconds. Must be used only on the engine thread.
+ * Hosts databases at the request of users, and carries out the decisions of the operator. Must be
+ * used only on the engine thread.
  */
 public final class DatabaseHost {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
-  private static final String RECORD_PREFIX = StoreSchema.HOSTED_DATABASES;
-  private static final Duration FLUSH_DELAY = Duration.ofSeconds(5);
   private static final int NAME_BYTES_MAX = 255;
-
-  /** The approximate size of a packed block without its payload, in bytes. */
-  private static final int BLOCK_OVERHEAD_BYTES = 32;
-
-  /**
-   * The number of bytes by which erasures, purges and member log entries may exceed the quota.
-   * Erasures and purges free disk space, and the member log controls write access.
-   */
-  private static final long RESERVE_BYTES = 16 << 20;
 
   private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(20);
 
   private final Replica replica;
   private final EngineInvoker executor;
-  private final Store store;
   private final DatabaseRegistry databases;
   private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> prefetcher;
-  private final BooleanSupplier hasDiskSpace;
   private final HostTerms terms;
   private final Scheduler authenticator;
-  private final Map<String, User> users = new TreeMap<>();
-  private final Map<DatabaseId, HostedDatabase> hosted = new HashMap<>();
-  private final Set<HostedDatabase> dirty = new HashSet<>();
-
-  private static final class User {
-    private final String name;
-    private int databases;
-    private long bytes;
-    private boolean isFull;
-
-    User(String name) {
-      this.name = name;
-    }
-  }
+  private final HostAccounts accounts;
 
   public DatabaseHost(
       Replica replica,
@@ -102,11 +64,10 @@ public final class DatabaseHost {
       Optional<AttachmentPrefetcher> prefetcher,
       BooleanSupplier hasDiskSpace,
       HostTerms terms) {
-    this.hasDiskSpace = hasDiskSpace;
     this.prefetcher = prefetcher;
     this.replica = replica;
     this.executor = executor;
-    this.store = store;
+    this.accounts = new HostAccounts(replica, store, databases, hasDiskSpace, terms);
     this.databases = databases;
     this.deleter = deleter;
     this.terms = terms;
@@ -115,7 +76,7 @@ public final class DatabaseHost {
 
   /** Reads the hosted databases from the store, at the start and after a restore. */
   public void load() {
-    store.states().forEach(RECORD_PREFIX, this::resume);
+    accounts.load();
   }
 
   public CompletionStage<Void> start() {
@@ -123,35 +84,11 @@ public final class DatabaseHost {
     return replica
         .limit(
             scope ->
-                databases.databaseOf(scope).map(hosted::get).map(entry -> entry.quotaFor(scope)))
+                databases
+                    .databaseOf(scope)
+                    .flatMap(accounts::find)
+                    .map(entry -> entry.quotaFor(scope)))
         .thenCompose(limited -> replica.requests().answerBy(this::handleRequest));
-  }
-
-  /**
-   * Restores a hosted database from its record. A database that was left no longer belongs to a
-   * user, and is skipped.
-   */
-  private void resume(String record, byte[] value) {
-    HostingRecord stored =
-        HostingRecord.decode(value)
-            .orElseThrow(() -> new CorruptDataException("state record " + record + " is corrupt"));
-    DatabaseId id = stored.database();
-    if (databases.contains(id) && !hosted.containsKey(id)) {
-      add(id, stored.user(), stored.isDeletable()).addBytes(stored.bytes());
-    } else if (id.isPrivate() && hosted.containsKey(id)) {
-      hosted.get(id).updateAttachmentBytes(replica.syncStates().hostedAttachmentBytes(id));
-    }
-  }
-
-  private HostedDatabase add(DatabaseId id, String name, boolean isDeletable) {
-    HostedDatabase entry =
-        new HostedDatabase(id, users.computeIfAbsent(name, User::new), isDeletable);
-    entry.user.databases++;
-    if (id.isPrivate()) {
-      entry.updateAttachmentBytes(replica.syncStates().hostedAttachmentBytes(id));
-    }
-    hosted.put(id, entry);
-    return entry;
   }
 
   /**
@@ -159,29 +96,46 @@ public final class DatabaseHost {
    * Returns false if the database was not hosted.
    */
   public boolean onDatabaseLeft(DatabaseId id) {
-    HostedDatabase entry = hosted.remove(id);
-    if (entry != null) {
-      dirty.remove(entry);
-      entry.addBytes(-entry.bytes);
-      entry.updateAttachmentBytes(0);
-      entry.user.isFull = false;
-      if (--entry.user.databases == 0) {
-        users.remove(entry.user.name);
-      }
-    }
-    return entry != null;
+    return accounts.remove(id);
   }
 
   public static StateRecord removal(DatabaseId id) {
     return StateRecord.delete(HostingRecord.nameOf(id));
   }
 
-  public List<HostedUser> users() {
-    return users.values().stream().map(this::toHostedUser).toList();
+  /** Writes the changed sizes of the databases to the store. */
+  public void flush() {
+    accounts.flush();
   }
 
-  private HostedUser toHostedUser(User user) {
-    return new HostedUser(user.name, user.databases, user.bytes, terms.bytesMax(), user.isFull);
+  public HostAccounts accounts() {
+    return accounts;
+  }
+
+  // ---- Decisions of the operator
+
+  public HostedUser updateSettings(String user, UnaryOperator<UserSettings> change) {
+    if (isTooLong(user)) {
+      throw new IllegalArgumentException("a user name has at most " + NAME_BYTES_MAX + " bytes");
+    }
+    accounts.setSettings(user, change.apply(accounts.settings(user)));
+    return accounts.account(user).toHostedUser();
+  }
+
+  private static boolean isTooLong(String user) {
+    return user.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX;
+  }
+
+  /** Deletes the databases of a user one after the other, and completes with their ids. */
+  public CompletionStage<List<DatabaseId>> deleteDatabasesOf(String user) {
+    List<DatabaseId> all = accounts.databasesOf(user);
+    return SequentialRunner.run(
+            all,
+            id ->
+                deleter
+                    .delete(id, UnsentChanges.DISCARD, Optional.of(this))
+                    .thenAccept(isDeleted -> {}))
+        .thenApply(done -> all);
   }
 
   // ---- Requests
@@ -241,35 +195,33 @@ public final class DatabaseHost {
           "it does not know the token; check that the token was copied exactly,"
               + " or ask its operator for one");
     }
-    if (name.get().getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
+    if (isTooLong(name.get())) {
       return refusal("the user's name has more than " + NAME_BYTES_MAX + " bytes");
     }
     DatabaseId id = invite.database();
-    User requester = users.getOrDefault(name.get(), new User(name.get()));
-    boolean mayHaveMore = requester.databases < terms.databasesMax();
-    if (!mayHaveMore && !databases.contains(id) && !hosted.containsKey(id)) {
+    UserAccount requester = accounts.account(name.get());
+    boolean isHosted = accounts.find(id).isPresent();
+    boolean mayHaveMore = requester.databases().size() < requester.databasesMax();
+    if (!mayHaveMore && !databases.contains(id) && !isHosted) {
       return refusal(
           "this user has "
-              + requester.databases
+              + requester.databases().size()
               + " databases there, which is the limit; its operator can raise that");
     }
-    if (mayHaveMore
-        && !hosted.containsKey(
-            id)) { // The database may already be joined, for example after an import.
-      boolean isDeletable = !hasData && !databases.contains(id);
+    // The database may already be joined, for example after an import.
+    if (mayHaveMore && !isHosted) {
       // The record is written first, so that a crash cannot leave the database without a quota.
-      write(List.of(new HostingRecord(id, requester.name, 0, isDeletable).toState()));
-      requester = add(id, requester.name, isDeletable).user;
-      LOG.info("hosting another database for '{}'", requester.name);
+      accounts.add(id, requester.name(), !hasData && !databases.contains(id));
+      LOG.info("hosting another database for '{}'", requester.name());
     }
-    User owner = hosted.containsKey(id) ? hosted.get(id).user : requester;
+    UserAccount owner = accounts.find(id).map(HostedDatabase::user).orElse(requester);
     return join(invite)
         .thenCompose(
             done ->
                 executor.call(
                     () ->
                         HostRequest.encodeResponse(
-                            toHostedUser(owner), isFetchingAttachments(id))));
+                            owner.toHostedUser(), isFetchingAttachments(id))));
   }
 
   /** Completes with true if a database is joined, or was left without being deleted. */
@@ -291,8 +243,8 @@ public final class DatabaseHost {
       return refusal("the token is unknown; ask the operator for a token");
     }
     DatabaseId id = request.database();
-    HostedDatabase entry = hosted.get(id);
-    if (entry == null || !entry.isDeletable) {
+    HostedDatabase entry = accounts.find(id).orElse(null);
+    if (entry == null || !entry.isDeletable()) {
       return hasData(id)
           .thenCompose(
               hasData ->
@@ -301,7 +253,7 @@ public final class DatabaseHost {
                           "only the operator can delete this database, with 'client database delete'")
                       : CompletableFuture.completedFuture(UnhostRequest.encodeResponse(true)));
     }
-    if (!entry.user.name.equals(name.get())) {
+    if (!entry.user().name().equals(name.get())) {
       return refusal("the database is hosted for another user; use the token of that user");
     }
     return new DatabaseHosts(replica, id)
@@ -378,161 +330,5 @@ public final class DatabaseHost {
         : joined
             .thenCompose(done -> replica.members(id))
             .thenCompose(members -> members.accept(invite.secret().orElseThrow().bytes(), ""));
-  }
-
-  // ---- Usage accounting
-
-  private static long estimateBytes(List<Block> blocks) {
-    long sum = 0;
-    for (Block block : blocks) {
-      byte[] payload = block.payload();
-      sum += BLOCK_OVERHEAD_BYTES + payload.length;
-      // The references of a purged block are in its purge record.
-      byte[] content =
-          block.payloadType() == Block.TYPE_PURGE ? Purges.plainContentsOf(block) : payload;
-      for (ChunkSet attachment : new AttachmentFinder().in(content)) {
-        sum +=
-            Math.min(
-                attachment.length(),
-                1L << 40); // The cap prevents an untrusted peer from overflowing the sum.
-      }
-    }
-    return sum;
-  }
-
-  private final class HostedDatabase {
-    private final DatabaseId id;
-    private final User user;
-    private long bytes;
-
-    /** False if the data was on this node before the user's request, or if that is unknown. */
-    private final boolean isDeletable;
-
-    /** The size of the attachments of a private database, which the record omits. */
-    private long attachmentBytes;
-
-    /**
-     * Edits may exceed the quota by this size, because attachments are freed only after a complete
-     * sync.
-     */
-    private long releasableBytes;
-
-    HostedDatabase(DatabaseId id, User user, boolean isDeletable) {
-      this.isDeletable = isDeletable;
-      this.id = id;
-      this.user = user;
-    }
-
-    private void addBytes(long delta) {
-      long change = Math.max(delta, -bytes);
-      bytes += change;
-      user.bytes += change;
-    }
-
-    private void updateAttachmentBytes(long total) {
-      user.isFull &= total >= attachmentBytes;
-      user.bytes += total - attachmentBytes;
-      attachmentBytes = total;
-    }
-
-    private void addBytesAndScheduleFlush(long delta) {
-      addBytes(delta);
-      if (dirty.add(this) && dirty.size() == 1) {
-        replica.scheduler().runAfter(FLUSH_DELAY, DatabaseHost.this::flush);
-      }
-    }
-
-    private boolean hasCapacity(List<Block> blocks, boolean isMemberLog) {
-      boolean isPurge = blocks.stream().allMatch(block -> block.payloadType() == Block.TYPE_PURGE);
-      boolean mayUseReserve =
-          isMemberLog
-              || isPurge
-              || blocks.stream().allMatch(entry -> entry.payloadType() == Block.TYPE_ERASURE);
-      // The attachments that a purge record refers to are already counted for its originals.
-      long bytes = isPurge ? blocks.stream().mapToLong(Block::length).sum() : estimateBytes(blocks);
-      return hasCapacity(bytes, mayUseReserve ? RESERVE_BYTES : releasableBytes);
-    }
-
-    private boolean hasCapacity(long added, long reserve) {
-      boolean hasCapacity = user.bytes + added - reserve <= terms.bytesMax();
-      if (!hasCapacity && !user.isFull) {
-        user.isFull = true;
-        LOG.warn(
-            "user '{}' uses {} of {} bytes, so {} more bytes were rejected and stay on the"
-                + " user's device; raise the limit, or ask the user to erase data or purge history",
-            user.name,
-            user.bytes,
-            terms.bytesMax(),
-            added);
-      }
-      return hasCapacity;
-    }
-
-    Quota quotaFor(ScopeMembership scope) {
-      return new AttachmentQuota() {
-        @Override
-        public boolean admitsAttachment(long size) {
-          return hasCapacity(size, 0) && hasDiskSpace.getAsBoolean();
-        }
-
-        @Override
-        public void setAttachmentBytes(long total) {
-          updateAttachmentBytes(total);
-        }
-
-        @Override
-        public void setReleasableBytes(long size) {
-          releasableBytes = Math.min(size, RESERVE_BYTES);
-        }
-
-        @Override
-        public boolean admits(List<Block> blocks) {
-          return hasCapacity(blocks, scope.isMemberLog());
-        }
-
-        @Override
-        public boolean admitsBeforePurge(List<Block> blocks, long bytesToBeFreed) {
-          return user.bytes + estimateBytes(blocks) - bytesToBeFreed - RESERVE_BYTES
-              <= terms.bytesMax();
-        }
-
-        @Override
-        public void added(List<Block> blocks) {
-          addBytesAndScheduleFlush(estimateBytes(blocks));
-        }
-
-        @Override
-        public void removed(List<Block> blocks) {
-          addBytesAndScheduleFlush(-estimateBytes(blocks));
-          user.isFull = false;
-        }
-      };
-    }
-  }
-
-  /**
-   * Writes the changed sizes to the store. If the write fails, the size of a database is written
-   * after its next change.
-   */
-  public void flush() {
-    List<StateRecord> records =
-        dirty.stream()
-            .map(
-                entry ->
-                    new HostingRecord(entry.id, entry.user.name, entry.bytes, entry.isDeletable)
-                        .toState())
-            .toList();
-    dirty.clear();
-    try {
-      write(records);
-    } catch (StoreException e) {
-      LOG.debug("could not write the storage usage of hosted users", e);
-    }
-  }
-
-  private void write(List<StateRecord> records) {
-    if (!records.isEmpty()) {
-      store.commit(Batch.ofStates(records));
-    }
   }
 }

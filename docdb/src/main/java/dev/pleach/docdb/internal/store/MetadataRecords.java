@@ -374,7 +374,7 @@ public final class MetadataRecords {
     return prefix + hash(database) + "/" + hash(collection);
   }
 
-  private static String hash(String name) {
+  static String hash(String name) {
     return Digest.sha256(name.getBytes(StandardCharsets.UTF_8)).hex();
   }
 

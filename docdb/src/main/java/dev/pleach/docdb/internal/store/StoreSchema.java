@@ -55,6 +55,9 @@ public final class StoreSchema {
   /** The databases that this node hosts, with their users and sizes. */
   public static final String HOSTED_DATABASES = "docdb/hosted/";
 
+  /** The settings that the operator has made for hosted users. */
+  public static final String HOSTED_USERS = "docdb/user/";
+
   /** The scopes of the databases that are being deleted from this device. */
   public static final String PENDING_DELETIONS = "docdb/deleting/";
 

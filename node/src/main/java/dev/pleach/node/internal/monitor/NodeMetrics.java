@@ -1,6 +1,5 @@
 package dev.pleach.node.internal.monitor;
 
-import dev.pleach.docdb.HostedUser;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
 import dev.pleach.node.internal.runtime.DurationHistogram;
@@ -138,7 +137,7 @@ final class NodeMetrics {
     page.gauge(
         "pleach_users_full",
         "Hosted users whose edits are rejected because their quota is used up.",
-        node.pleach().hostedUsers().stream().filter(HostedUser::isFull).count());
+        node.pleach().hosting().fullUserCount());
     page.gauge(
         "pleach_peers_behind",
         "Connected peers that are not in sync.",
