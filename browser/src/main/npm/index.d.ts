@@ -728,7 +728,7 @@ export interface Database {
 /** Why a database does not sync: see docs/reference/sync.md of Pleach. Later releases may add reasons. */
 export type SyncReason = 'removed' | 'invite_expired' | 'invite_used' | 'not_a_member' | 'writes_revoked' | 'offline' |
   'no_route' | 'quota' | 'older_peer' | 'not_accepted' | 'relay_needed' | 'store_failed' | 'missing_key' | 'no_source' |
-  'storage_peer_needed' | 'relay_limit' | 'missing_attachments' | 'token_refused'
+  'storage_peer_needed' | 'relay_limit' | 'missing_attachments' | 'token_refused' | 'blocked'
 
 /** The result of `database.sync`: see docs/how-to/monitor-sync.md of Pleach. */
 export interface SyncResult {

@@ -7,6 +7,7 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.docdb.internal.catalog.BlockedDatabases;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
 import dev.pleach.docdb.internal.catalog.DatabaseDirectory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
@@ -145,6 +146,7 @@ public final class Pleach implements AutoCloseable {
   private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final DatabaseRegistry databases;
+  private final BlockedDatabases blocked;
 
   /** Completes when the stored databases are registered. Peers may send blocks earlier. */
   private final CompletableFuture<DatabaseRegistry> resumedDatabases = new CompletableFuture<>();
@@ -166,8 +168,10 @@ public final class Pleach implements AutoCloseable {
     listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
       var components = new CompletableFuture<DatabaseDirectory.Components>();
+      blocked = new BlockedDatabases(options.store());
       replica =
-          openReplica(tracker, thresholds, new DatabaseDirectory(components, resumedDatabases));
+          openReplica(
+              tracker, thresholds, new DatabaseDirectory(components, resumedDatabases, blocked));
       executor =
           new EngineInvoker(
               replica.scheduler(),
@@ -842,6 +846,7 @@ public final class Pleach implements AutoCloseable {
               executor,
               options.store(),
               databases,
+              blocked,
               deleter,
               attachmentPrefetcher,
               options.roomForAttachments(),

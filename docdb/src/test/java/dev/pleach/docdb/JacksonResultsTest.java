@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -79,6 +80,7 @@ class JacksonResultsTest {
     add(Integer.class, 1, "1");
     add(long.class, 2L, "2");
     add(Long.class, 2L, "2");
+    add(OptionalInt.class, OptionalInt.of(4), "4");
     add(OptionalLong.class, OptionalLong.of(3), "3");
     add(Throwable.class, new IOException("full"), "{'message':'full'}");
     addText("text", "text");

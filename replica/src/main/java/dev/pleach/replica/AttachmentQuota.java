@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.InternalApi;
+import java.util.Optional;
 
 /**
  * A quota that also admits the encrypted attachments of a private database. A relay stores these
@@ -10,6 +11,11 @@ import dev.pleach.dag.InternalApi;
  */
 @InternalApi
 public interface AttachmentQuota extends Quota {
+  /** Returns the name of the user whose quota this is. */
+  default Optional<String> user() {
+    return Optional.empty();
+  }
+
   /** Returns true if the quota and the disk have space for further bytes of attachments. */
   boolean admitsAttachment(long bytes);
 

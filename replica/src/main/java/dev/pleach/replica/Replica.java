@@ -93,7 +93,8 @@ public final class Replica implements AutoCloseable {
       Thresholds thresholds,
       Optional<ScopeDirectory> directory) {
     this.thresholds = thresholds;
-    this.problems = new ProblemDispatcher(providedPorts.wallClock(), providedPorts.ticker());
+    this.problems =
+        new ProblemDispatcher(providedPorts.wallClock(), providedPorts.ticker(), this::userOf);
     this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
     this.ports =
         providedPorts.with(
@@ -103,6 +104,10 @@ public final class Replica implements AutoCloseable {
     engine.events().addListener(ListenerOrder.PROBLEMS, problems);
     decisionProblems = new DecisionProblems(engine, executor);
     executor.failure().thenAccept(this::stop);
+  }
+
+  private Optional<String> userOf(ScopeId scope) {
+    return executor.isOnEngineThread() ? engine.quotas().userOf(scope) : Optional.empty();
   }
 
   private void stop(Throwable cause) {
@@ -1025,6 +1030,17 @@ public final class Replica implements AutoCloseable {
           engine.network().pools().setOnline(isOnline);
           engine.events().notifySyncStateListeners(SyncStateListener::syncStateChanged);
         });
+  }
+
+  /**
+   * Updates the connections after {@link ScopeDirectory#isBlocked} has changed for the database of
+   * a member log or a public catalogue. Must be called on the engine thread.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void applyUserBlock(ScopeId commonScope) {
+    engine.network().connections().applyUserBlock(commonScope);
   }
 
   /** Closes the connection to a peer. Completes with false if the peer is not connected. */

@@ -54,4 +54,25 @@ public interface ScopeDirectory {
   default CompletionStage<Void> joinIfDropped(ScopeMembership catalogue, ScopeId scope) {
     return CompletableFuture.completedFuture(null);
   }
+
+  /** Returns true if {@link #isBlocked} may be true for some scope. */
+  default boolean hasBlockedScopes() {
+    return false;
+  }
+
+  /**
+   * Returns true if the operator has blocked the user of a hosted scope. The replica syncs such a
+   * scope with no peer. Call {@link Replica#applyUserBlock} after the result has changed.
+   */
+  default boolean isBlocked(ScopeMembership scope) {
+    return false;
+  }
+
+  /**
+   * Returns false while the replica must refuse connections, because it cannot tell which scopes
+   * are blocked.
+   */
+  default boolean acceptsPeers() {
+    return true;
+  }
 }

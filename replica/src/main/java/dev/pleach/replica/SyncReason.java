@@ -62,7 +62,10 @@ public enum SyncReason {
    * token as wrong, expired or used by too many devices.
    */
   TOKEN_REFUSED(
-      "The signalling server refuses this device, because the token is missing, wrong, expired or in use on too many devices. Create a token with 'pleach signal token --all-rooms', and pass the token in the server's address.");
+      "The signalling server refuses this device, because the token is missing, wrong, expired or in use on too many devices. Create a token with 'pleach signal token --all-rooms', and pass the token in the server's address."),
+  /** No peer syncs the database, and the operator of its host has blocked the user. */
+  BLOCKED(
+      "The operator of the host has blocked the user of this database, so the host does not sync the database. The data on this device is kept. Ask the operator to unblock the user, or use another host.");
 
   private final String remedy;
 

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.catalog;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachments;
@@ -27,7 +28,8 @@ public final class DatabaseDirectory implements ScopeDirectory {
       BooleanSupplier hasRoom) {}
 
   private final CompletableFuture<Components> components;
-  private final CompletionStage<DatabaseRegistry> resumed;
+  private final CompletableFuture<DatabaseRegistry> resumed;
+  private final BlockedDatabases blocked;
 
   /**
    * Creates the directory.
@@ -35,7 +37,10 @@ public final class DatabaseDirectory implements ScopeDirectory {
    * @param resumed completes when the stored databases are registered
    */
   public DatabaseDirectory(
-      CompletableFuture<Components> components, CompletionStage<DatabaseRegistry> resumed) {
+      CompletableFuture<Components> components,
+      CompletableFuture<DatabaseRegistry> resumed,
+      BlockedDatabases blocked) {
+    this.blocked = blocked;
     this.components = components;
     this.resumed = resumed;
   }
@@ -81,5 +86,26 @@ public final class DatabaseDirectory implements ScopeDirectory {
   @Override
   public CompletionStage<Void> joinIfDropped(ScopeMembership catalogue, ScopeId scope) {
     return resumed.thenCompose(databases -> databases.joinIfDropped(catalogue, scope));
+  }
+
+  @Override
+  public boolean hasBlockedScopes() {
+    return !blocked.isEmpty();
+  }
+
+  @Override
+  public boolean isBlocked(ScopeMembership scope) {
+    return scope
+        .closedDatabase()
+        .map(id -> DatabaseId.closed(id.bytes()))
+        .or(() -> resumed.isDone() ? resumed.join().databaseOf(scope) : Optional.empty())
+        .filter(blocked::contains)
+        .isPresent();
+  }
+
+  /** Only the registry knows the scopes of a public database. */
+  @Override
+  public boolean acceptsPeers() {
+    return resumed.isDone() || !blocked.hadPublicDatabaseAtStart();
   }
 }

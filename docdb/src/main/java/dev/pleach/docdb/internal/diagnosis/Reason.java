@@ -27,7 +27,11 @@ record Reason(State state, String code, String remedy) {
 
   private static final Set<SyncReason> REFUSALS =
       EnumSet.of(
-          SyncReason.REMOVED, SyncReason.INVITE_EXPIRED, SyncReason.INVITE_USED, SyncReason.QUOTA);
+          SyncReason.REMOVED,
+          SyncReason.INVITE_EXPIRED,
+          SyncReason.INVITE_USED,
+          SyncReason.QUOTA,
+          SyncReason.BLOCKED);
 
   private static final Set<SyncReason> MISSING_CONNECTIONS =
       EnumSet.of(SyncReason.OFFLINE, SyncReason.NO_ROUTE, SyncReason.RELAY_NEEDED);

@@ -10,6 +10,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UserSettings;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.docdb.internal.catalog.BlockedDatabases;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -24,8 +25,10 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,11 +58,18 @@ public final class DatabaseHost {
   private final Scheduler authenticator;
   private final HostAccounts accounts;
 
+  /**
+   * The end of the running joins of each database. The operator's deletion waits for a join, which
+   * would otherwise bring the database back without a user. These stages never fail.
+   */
+  private final Map<DatabaseId, CompletionStage<Void>> joins = new HashMap<>();
+
   public DatabaseHost(
       Replica replica,
       EngineInvoker executor,
       Store store,
       DatabaseRegistry databases,
+      BlockedDatabases blocked,
       DatabaseDeleter deleter,
       Optional<AttachmentPrefetcher> prefetcher,
       BooleanSupplier hasDiskSpace,
@@ -67,7 +77,7 @@ public final class DatabaseHost {
     this.prefetcher = prefetcher;
     this.replica = replica;
     this.executor = executor;
-    this.accounts = new HostAccounts(replica, store, databases, hasDiskSpace, terms);
+    this.accounts = new HostAccounts(replica, store, databases, blocked, hasDiskSpace, terms);
     this.databases = databases;
     this.deleter = deleter;
     this.terms = terms;
@@ -96,6 +106,7 @@ public final class DatabaseHost {
    * Returns false if the database was not hosted.
    */
   public boolean onDatabaseLeft(DatabaseId id) {
+    accounts.userOf(id).ifPresent(user -> LOG.info("no longer hosting a database for '{}'", user));
     return accounts.remove(id);
   }
 
@@ -119,7 +130,14 @@ public final class DatabaseHost {
       throw new IllegalArgumentException("a user name has at most " + NAME_BYTES_MAX + " bytes");
     }
     accounts.setSettings(user, change.apply(accounts.settings(user)));
-    return accounts.account(user).toHostedUser();
+    UserAccount account = accounts.account(user);
+    LOG.info(
+        "user '{}' is {}, and may store {} bytes in {} databases",
+        user,
+        account.settings().isBlocked() ? "blocked" : "not blocked",
+        account.bytesMax(),
+        account.databasesMax());
+    return account.toHostedUser();
   }
 
   private static boolean isTooLong(String user) {
@@ -132,8 +150,10 @@ public final class DatabaseHost {
     return SequentialRunner.run(
             all,
             id ->
-                deleter
-                    .delete(id, UnsentChanges.DISCARD, Optional.of(this))
+                executor
+                    .compose(() -> afterJoins(id))
+                    .thenCompose(
+                        joined -> deleter.delete(id, UnsentChanges.DISCARD, Optional.of(this)))
                     .thenAccept(isDeleted -> {}))
         .thenApply(done -> all);
   }
@@ -200,6 +220,10 @@ public final class DatabaseHost {
     }
     DatabaseId id = invite.database();
     UserAccount requester = accounts.account(name.get());
+    Optional<String> block = findBlock(requester.name(), id);
+    if (block.isPresent()) {
+      return refusal(block.get());
+    }
     boolean isHosted = accounts.find(id).isPresent();
     boolean mayHaveMore = requester.databases().size() < requester.databasesMax();
     if (!mayHaveMore && !databases.contains(id) && !isHosted) {
@@ -215,13 +239,25 @@ public final class DatabaseHost {
       LOG.info("hosting another database for '{}'", requester.name());
     }
     UserAccount owner = accounts.find(id).map(HostedDatabase::user).orElse(requester);
-    return join(invite)
+    return trackJoin(id, join(invite))
         .thenCompose(
             done ->
                 executor.call(
                     () ->
                         HostRequest.encodeResponse(
                             owner.toHostedUser(), isFetchingAttachments(id))));
+  }
+
+  /** Returns the reason for a refusal if the requester or the user of the database is blocked. */
+  private Optional<String> findBlock(String requester, DatabaseId id) {
+    if (accounts.settings(requester).isBlocked()) {
+      return Optional.of(
+          "its operator has blocked this user; ask the operator to unblock the user");
+    }
+    return accounts
+        .userOf(id)
+        .filter(owner -> accounts.settings(owner).isBlocked())
+        .map(owner -> "the database is hosted for another user, whom the operator has blocked");
   }
 
   /** Completes with true if a database is joined, or was left without being deleted. */
@@ -243,6 +279,10 @@ public final class DatabaseHost {
       return refusal("the token is unknown; ask the operator for a token");
     }
     DatabaseId id = request.database();
+    Optional<String> block = findBlock(name.get(), id);
+    if (block.isPresent()) {
+      return refusal(block.get());
+    }
     HostedDatabase entry = accounts.find(id).orElse(null);
     if (entry == null || !entry.isDeletable()) {
       return hasData(id)
@@ -312,6 +352,17 @@ public final class DatabaseHost {
     return prefetcher
         .filter(one -> one.isFetching(scope -> databases.databaseOf(scope).equals(Optional.of(id))))
         .isPresent();
+  }
+
+  private CompletionStage<Void> trackJoin(DatabaseId id, CompletionStage<Void> join) {
+    CompletionStage<Void> ended = afterJoins(id).thenCompose(done -> join).exceptionally(e -> null);
+    joins.put(id, ended);
+    var unused = ended.thenRun(() -> replica.scheduler().run(() -> joins.remove(id, ended)));
+    return join;
+  }
+
+  private CompletionStage<Void> afterJoins(DatabaseId id) {
+    return joins.getOrDefault(id, CompletableFuture.completedFuture(null));
   }
 
   private CompletionStage<Void> join(Invite invite) {

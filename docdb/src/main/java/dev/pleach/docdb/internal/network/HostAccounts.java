@@ -4,7 +4,9 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.UserSettings;
+import dev.pleach.docdb.internal.catalog.BlockedDatabases;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.docdb.internal.store.UserRecord;
@@ -42,6 +44,7 @@ public final class HostAccounts {
   private final Replica replica;
   private final Store store;
   private final DatabaseRegistry databases;
+  private final BlockedDatabases blocked;
   private final BooleanSupplier hasDiskSpace;
   private final HostTerms terms;
   private final NavigableMap<String, UserAccount> users = new TreeMap<>();
@@ -53,6 +56,7 @@ public final class HostAccounts {
       Replica replica,
       Store store,
       DatabaseRegistry databases,
+      BlockedDatabases blocked,
       BooleanSupplier hasDiskSpace,
       HostTerms terms) {
     this.replica = replica;
@@ -60,6 +64,7 @@ public final class HostAccounts {
     this.databases = databases;
     this.hasDiskSpace = hasDiskSpace;
     this.terms = terms;
+    this.blocked = blocked;
   }
 
   /** Reads the users and the hosted databases from the store. */
@@ -83,6 +88,8 @@ public final class HostAccounts {
       countAttachments(id, hosted.get(id));
     } else if (databases.contains(id)) {
       register(stored);
+    } else {
+      blocked.set(id, false);
     }
   }
 
@@ -100,7 +107,14 @@ public final class HostAccounts {
     user.databases().add(record.database());
     hosted.put(record.database(), entry);
     countAttachments(record.database(), entry);
+    updateBlock(record.database(), user);
     return entry;
+  }
+
+  private void updateBlock(DatabaseId id, UserAccount user) {
+    if (blocked.set(id, user.settings().isBlocked())) {
+      replica.applyUserBlock(JoinedDatabase.commonScopeOf(id));
+    }
   }
 
   private void countAttachments(DatabaseId id, HostedDatabase entry) {
@@ -114,6 +128,7 @@ public final class HostAccounts {
     HostedDatabase entry = hosted.remove(id);
     if (entry != null) {
       dirty.remove(entry);
+      blocked.set(id, false);
       entry.releaseQuota();
       entry.user().databases().remove(id);
       updateList(entry.user());
@@ -135,6 +150,7 @@ public final class HostAccounts {
     UserAccount user = account(record.user());
     user.setSettings(record.settings());
     updateList(user);
+    user.databases().forEach(id -> updateBlock(id, user));
   }
 
   private void updateList(UserAccount user) {

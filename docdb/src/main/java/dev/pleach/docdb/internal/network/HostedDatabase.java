@@ -10,6 +10,7 @@ import dev.pleach.replica.Purges;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.ScopeMembership;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -146,6 +147,11 @@ final class HostedDatabase {
 
   Quota quotaFor(ScopeMembership scope) {
     return new AttachmentQuota() {
+      @Override
+      public Optional<String> user() {
+        return Optional.of(user.name());
+      }
+
       @Override
       public boolean admitsAttachment(long size) {
         return hasCapacity(size, 0) && hasDiskSpace.getAsBoolean();

@@ -29,10 +29,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delivers each {@link Problem} to the application's listeners. Each listener has its own queue, so
@@ -40,6 +41,7 @@ import java.util.function.Predicate;
  */
 public final class ProblemDispatcher
     implements CommitListener, CorruptionListener, PeerListener, ProblemListener, ScopeListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ProblemDispatcher.class);
   private static final ApplicationWarnings WARNINGS =
       ApplicationWarnings.of(ProblemDispatcher.class);
 
@@ -54,7 +56,21 @@ public final class ProblemDispatcher
 
   private final StoreFailureTracker storeFailures;
 
+  private final Function<ScopeId, Optional<String>> users;
+
   public ProblemDispatcher(WallClock clock, Ticker ticker) {
+    this(clock, ticker, scope -> Optional.empty());
+  }
+
+  /**
+   * Creates a dispatcher that names the user in the problems of hosted databases, and logs these
+   * problems.
+   *
+   * @param users returns the user for whom a scope is hosted
+   */
+  public ProblemDispatcher(
+      WallClock clock, Ticker ticker, Function<ScopeId, Optional<String>> users) {
+    this.users = users;
     this.ongoing = new OngoingProblems(clock, ticker);
     this.storeFailures = new StoreFailureTracker(ongoing, ticker);
   }
@@ -98,7 +114,7 @@ public final class ProblemDispatcher
   public void problem(Problem problem) {
     deliverIf(
         problem,
-        () -> problem.kind() != Problem.Kind.STORE_FAILED || storeFailures.recordFailure(problem));
+        named -> named.kind() != Problem.Kind.STORE_FAILED || storeFailures.recordFailure(named));
   }
 
   @Override
@@ -106,15 +122,22 @@ public final class ProblemDispatcher
     if (problem.kind() == Problem.Kind.STORE_FAILED) {
       problem(problem);
     } else {
-      deliverIf(problem, () -> ongoing.record(key, problem, grace));
+      deliverIf(problem, named -> ongoing.record(key, named, grace));
     }
   }
 
   /** Decides and selects the listeners atomically, so that a new listener gets a problem once. */
-  private void deliverIf(Problem problem, BooleanSupplier isDue) {
+  private void deliverIf(Problem reported, Predicate<Problem> isDue) {
+    Optional<String> user = reported.scope().flatMap(users);
+    Problem problem =
+        user.map(name -> reported.withMessage("user '" + name + "': " + reported.message()))
+            .orElse(reported);
     Optional<List<Watcher>> receivers;
     synchronized (this) {
-      receivers = isDue.getAsBoolean() ? Optional.of(List.copyOf(watchers)) : Optional.empty();
+      receivers = isDue.test(problem) ? Optional.of(List.copyOf(watchers)) : Optional.empty();
+    }
+    if (user.isPresent() && receivers.isPresent()) {
+      LOG.warn("{}", problem.message());
     }
     receivers.ifPresentOrElse(
         all -> all.forEach(watcher -> watcher.accept(problem)),
@@ -189,7 +212,7 @@ public final class ProblemDispatcher
         } catch (StoreException e) {
           Problem problem =
               Problem.of(Problem.Kind.STORE_FAILED, String.valueOf(e.getMessage())).withCause(e);
-          deliverIf(problem, () -> storeFailures.recordFailedCommit(problem, batch));
+          deliverIf(problem, named -> storeFailures.recordFailedCommit(named, batch));
           throw e;
         }
       }

@@ -195,6 +195,9 @@ final class OneTimeSync implements SyncRun.Goal {
   }
 
   private Optional<String> failureOf(Replicator replicator) {
+    if (routes.hasBlocked(replicator)) {
+      return Optional.of(SyncReason.BLOCKED.remedy());
+    }
     return routes.hasDeclined(replicator) ? Optional.of(DECLINED) : replicator.lastError();
   }
 

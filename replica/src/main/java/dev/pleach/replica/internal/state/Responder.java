@@ -127,6 +127,7 @@ final class Responder implements NoticeListener, PeerListener {
         question.attachment().isEmpty() && !question.documents().equals(DocumentEntries.NONE);
     return (question.has(Flag.KEEP) || isAboutDocuments)
         && !stored.isMemberLog(question.scope())
+        && !stored.isBlocked(question.scope())
         && logs.mayAskWithoutAccess(peer, question.scope());
   }
 

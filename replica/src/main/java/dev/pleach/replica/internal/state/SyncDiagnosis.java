@@ -355,6 +355,9 @@ public final class SyncDiagnosis {
       if (!pools.isOnline()) {
         return Optional.of(SyncReason.OFFLINE);
       }
+      if (all.stream().anyMatch(reporter::isBlockedByHost)) {
+        return Optional.of(SyncReason.BLOCKED);
+      }
       if (pools.rooms().isTokenRefused(all)) {
         return Optional.of(SyncReason.TOKEN_REFUSED);
       }

@@ -130,10 +130,19 @@ final class SyncRoutes {
 
   /** Returns true if the peer of a replicator has answered that it has nothing to share. */
   boolean hasDeclined(Replicator replicator) {
+    return hasAnswered(replicator, Flag.DECLINES);
+  }
+
+  /** Returns true if the peer of a replicator has answered that the user is blocked. */
+  boolean hasBlocked(Replicator replicator) {
+    return hasAnswered(replicator, Flag.BLOCKED);
+  }
+
+  private boolean hasAnswered(Replicator replicator, Flag flag) {
     return replicator
         .peer()
         .map(probes::get)
-        .filter(probe -> probe.isDone() && probe.join().has(Flag.DECLINES))
+        .filter(probe -> probe.isDone() && probe.join().has(flag))
         .isPresent();
   }
 

@@ -82,7 +82,9 @@ public record ScopeReport(
      * The scope is a catalogue, and the id of another scope takes the place of the attachment. The
      * receiver joins that scope if the scope belongs to a dropped collection.
      */
-    JOIN
+    JOIN,
+    /** With DECLINES: the sender hosts the database, but its operator has blocked the user. */
+    BLOCKED
   }
 
   ScopeReport(

@@ -46,6 +46,9 @@ public final class ScopeReporter
   /** For each connected peer, the scopes that have stayed incomplete after a sync. */
   private final Map<PeerId, Set<ScopeId>> incomplete = new HashMap<>();
 
+  /** For each connected host, the scopes that the host has reported as blocked. */
+  private final Map<PeerId, Set<ScopeId>> blocked = new HashMap<>();
+
   public ScopeReporter(
       LocalStore local,
       StoredReplica stored,
@@ -77,6 +80,9 @@ public final class ScopeReporter
     flags.addAll(further);
     if (!links.offers(peer, scope) || stored.withholdsLog(scope, peer.key())) {
       flags.add(Flag.DECLINES);
+    }
+    if (stored.isBlocked(scope)) {
+      flags.add(Flag.BLOCKED);
     }
     state.ifPresent(
         shared -> {
@@ -112,12 +118,14 @@ public final class ScopeReporter
   Answer receive(PeerId peer, ScopeReport theirs, ScopeReport ours, long sequence) {
     ScopeId scope = theirs.scope();
     SharedScopeState state = links.stateOf(peer, scope).orElse(null);
+    recordBlock(peer, scope, theirs.has(Flag.BLOCKED) && stored.scope(scope).isPresent());
     if (state != null && theirs.has(Flag.DECLINES)) {
       stored.events().notifyPeerListeners(listener -> listener.peerDeclined(peer, scope));
     }
     if (state == null || !theirs.has(Flag.SHARES)) {
       Set<Flag> flags =
-          EnumSet.of(Flag.DECLINES, Flag.KEEP, Flag.HAS_ATTACHMENT, Flag.UNREFERENCED);
+          EnumSet.of(
+              Flag.DECLINES, Flag.BLOCKED, Flag.KEEP, Flag.HAS_ATTACHMENT, Flag.UNREFERENCED);
       flags.retainAll(theirs.flags());
       return new Answer(peer, flags, OptionalLong.empty(), false);
     }
@@ -154,6 +162,22 @@ public final class ScopeReporter
     if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
       stored.withdrawAgreement(peer, scope, true);
     }
+  }
+
+  private void recordBlock(PeerId peer, ScopeId scope, boolean isBlocked) {
+    boolean hasChanged =
+        isBlocked
+            ? blocked.computeIfAbsent(peer, any -> new HashSet<>()).add(scope)
+            : blocked.containsKey(peer) && blocked.get(peer).remove(scope);
+    if (hasChanged) {
+      stored.events().notifySyncStateChanged(scope);
+    }
+  }
+
+  /** Returns true if a connected host refuses a scope, because the user is blocked. */
+  public boolean isBlockedByHost(ScopeId scope) {
+    return blocked.entrySet().stream()
+        .anyMatch(host -> host.getValue().contains(scope) && !links.shares(host.getKey(), scope));
   }
 
   private void recordRefusal(PeerId peer, ScopeId scope, SyncReason reason) {
@@ -195,6 +219,7 @@ public final class ScopeReporter
   @Override
   public void peerDisconnected(PeerId peer) {
     refusals.remove(peer);
+    blocked.remove(peer);
     incomplete.remove(peer);
     stored.onSessionEnded(peer);
   }

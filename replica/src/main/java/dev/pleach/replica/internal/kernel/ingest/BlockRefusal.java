@@ -58,7 +58,7 @@ public enum BlockRefusal {
 
   /** Returns true if a problem is a refusal for this reason. */
   public boolean describes(Problem problem) {
-    return problem.message().equals(message);
+    return problem.message().endsWith(message);
   }
 
   /** Returns true if a problem is a refusal of incoming blocks of a document. */

@@ -108,6 +108,22 @@ public final class ConnectionManager implements ReplicatorListener {
     }
   }
 
+  /**
+   * Updates the peers of a database that was blocked or unblocked. The peers of a blocked database
+   * must reconnect, because a peer is not notified of scopes that are no longer offered.
+   */
+  public void applyUserBlock(ScopeId commonScope) {
+    boolean isBlocked = context.replica().isBlocked(commonScope);
+    for (PeerLink link : advertiser.linksFor(List.of(commonScope))) {
+      if (!isBlocked) {
+        link.scopesChanged();
+      } else if (link.statistics().status().shared().stream()
+          .anyMatch(context.replica()::isBlocked)) {
+        closeLink(link.peer());
+      }
+    }
+  }
+
   /** Disconnects a peer on request. The peer is not redialled automatically. */
   public boolean disconnect(PeerId peer) {
     pools.stopDialling(peer);
@@ -172,6 +188,10 @@ public final class ConnectionManager implements ReplicatorListener {
   private void register(PeerLink link, Connection connection) {
     if (closed) {
       link.close("the replica closes");
+      return;
+    }
+    if (!context.replica().acceptsPeers()) {
+      link.close("the replica is starting");
       return;
     }
     if (pools.isUnwanted(link.peer(), connection.isDialler())) {

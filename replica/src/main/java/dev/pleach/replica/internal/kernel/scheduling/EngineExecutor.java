@@ -224,9 +224,14 @@ public final class EngineExecutor implements ForwardingScheduler {
     return ticker.nanos() - taskStartNanos >= TASK_NANOS;
   }
 
+  /** Returns true if the caller is a task of this executor. */
+  public boolean isOnEngineThread() {
+    return Thread.currentThread() == currentThread;
+  }
+
   /** Throws {@link IllegalStateException} unless the caller is a task of this executor. */
   public void assertOnEngineThread() {
-    if (Thread.currentThread() != currentThread) {
+    if (!isOnEngineThread()) {
       throw new IllegalStateException(
           "this method must be called from a task of the engine, such as a listener of the"
               + " replica");

@@ -9,6 +9,7 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.ScopeDirectory;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
@@ -44,14 +45,37 @@ public final class Scopes {
   private final Map<ScopeId, ScopeAccess> access = new HashMap<>();
   private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
+  private final Optional<ScopeDirectory> directory;
 
   /** Creates an instance that supports only public scopes. */
   public Scopes() {
     this.logs = Optional.empty();
+    this.directory = Optional.empty();
   }
 
   public Scopes(MemberLogs logs) {
+    this(logs, Optional.empty());
+  }
+
+  /** Creates an instance whose directory decides which scopes are blocked. */
+  public Scopes(MemberLogs logs, Optional<ScopeDirectory> directory) {
     this.logs = Optional.of(logs);
+    this.directory = directory;
+  }
+
+  /** Returns true if some joined scope may be {@linkplain #isBlocked blocked}. */
+  public boolean hasBlocked() {
+    return directory.isPresent() && directory.get().hasBlockedScopes();
+  }
+
+  /** Implements {@link ScopeDirectory#isBlocked} for a joined scope. */
+  public boolean isBlocked(ScopeId scope) {
+    return hasBlocked() && find(scope).filter(directory.orElseThrow()::isBlocked).isPresent();
+  }
+
+  /** Implements {@link ScopeDirectory#acceptsPeers}. */
+  public boolean acceptsPeers() {
+    return directory.isEmpty() || directory.get().acceptsPeers();
   }
 
   /**

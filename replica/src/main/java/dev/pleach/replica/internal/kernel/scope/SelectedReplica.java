@@ -75,6 +75,7 @@ public final class SelectedReplica implements ReplicaView {
   private boolean isVisible(ScopeView scope) {
     return replica.isSelected(selection, scope.id())
         && (requested.isEmpty() || requested.get().contains(scope.id()))
+        && !replica.isBlocked(scope.id())
         && (replica.isMemberLog(scope.id()) || replica.isVisibleTo(scope.id(), peer));
   }
 

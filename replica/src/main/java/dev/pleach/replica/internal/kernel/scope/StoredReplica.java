@@ -139,7 +139,17 @@ public final class StoredReplica implements ReplicaView {
 
   /** Returns true if some scope is not visible to every peer. */
   boolean isRestricted() {
-    return privateScopeCount > 0;
+    return privateScopeCount > 0 || memberships.hasBlocked();
+  }
+
+  /** Returns true if a scope is hidden from all peers, because its hosted user is blocked. */
+  public boolean isBlocked(ScopeId scope) {
+    return memberships.isBlocked(scope);
+  }
+
+  /** Returns false while connections must be refused. */
+  public boolean acceptsPeers() {
+    return memberships.acceptsPeers();
   }
 
   /**
