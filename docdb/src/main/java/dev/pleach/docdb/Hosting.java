@@ -4,8 +4,10 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.network.DatabaseHost;
 import dev.pleach.docdb.internal.network.HostAccounts;
+import dev.pleach.docdb.internal.network.UserMover;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -14,15 +16,17 @@ import java.util.function.UnaryOperator;
  * Manages the users of a node that {@linkplain Pleach#hostFor hosts databases}. A user is known
  * while the user has a hosted database, or other settings than the defaults.
  *
- * <p>The cost of a method does not depend on the number of other users, and only a deletion loads a
- * database. Before {@link Pleach#hostFor} is called, no user is known, and the methods that change
- * something throw {@link IllegalStateException}. Thread-safe.
+ * <p>The cost of a method does not depend on the number of other users, and only a deletion or a
+ * move loads a database. Before {@link Pleach#hostFor} is called, no user is known, and the methods
+ * that change something throw {@link IllegalStateException}. Thread-safe.
  */
 public final class Hosting {
   private final EngineInvoker executor;
   private final Supplier<Optional<DatabaseHost>> host;
+  private final UserMover mover;
 
-  Hosting(EngineInvoker executor, Supplier<Optional<DatabaseHost>> host) {
+  Hosting(EngineInvoker executor, Supplier<Optional<DatabaseHost>> host, UserMover mover) {
+    this.mover = mover;
     this.executor = executor;
     this.host = host;
   }
@@ -99,6 +103,31 @@ public final class Hosting {
   public List<DatabaseId> deleteDatabases(String user) {
     DatabaseHost enabled = requireHost();
     return executor.awaitWrite(() -> executor.compose(() -> enabled.deleteDatabasesOf(user)));
+  }
+
+  /** Calls {@link #move(String, String, String, Consumer)} without a listener. */
+  public MoveResult move(String user, String node, String token) {
+    return move(user, node, token, progress -> {});
+  }
+
+  /**
+   * Moves all databases of a user to another host, with their attachments, while the user's devices
+   * write. This node deletes a database only after the new host has confirmed everything that this
+   * node has, and then redirects the devices. After a failure or an interruption, repeat the call.
+   * A call after a finished move changes nothing. Blocks, also while another move runs. See
+   * docs/how-to/operate/stores.md.
+   *
+   * <p>The {@linkplain #settings settings} of the user stay on this node. The move therefore
+   * refuses a blocked user, and a user with an individual limit that differs on the new host.
+   *
+   * @param node the address of the new host, which the devices must be able to reach too
+   * @param token a token that the new host accepts for the same user name
+   * @param listener is called on the calling thread; an exception of the listener ends the call
+   * @throws NotHostedException if the new host is unreachable, refuses, or confirms nothing for 30
+   *     seconds, or if neither node has a database of the user; the message names the remedy
+   */
+  public MoveResult move(String user, String node, String token, Consumer<MoveProgress> listener) {
+    return mover.move(requireHost(), user, node, token, listener);
   }
 
   private DatabaseHost requireHost() {

@@ -33,6 +33,7 @@ import dev.pleach.docdb.internal.network.InviteRelays;
 import dev.pleach.docdb.internal.network.PeerDiscovery;
 import dev.pleach.docdb.internal.network.RelaySettings;
 import dev.pleach.docdb.internal.network.RoomSecret;
+import dev.pleach.docdb.internal.network.UserMover;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.WriteRules;
@@ -144,6 +145,7 @@ public final class Pleach implements AutoCloseable {
   private final PrivateDatabaseFactory privateDatabases;
   private final DatabaseLeaver leaver;
   private final DatabaseDeleter deleter;
+  private final UserMover mover;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final DatabaseRegistry databases;
   private final BlockedDatabases blocked;
@@ -226,6 +228,8 @@ public final class Pleach implements AutoCloseable {
       deleter =
           new DatabaseDeleter(
               replica, executor, options.store(), databases, names, leaver, chunkSets);
+      mover =
+          new UserMover(replica, executor, options.ticker(), databases, deleter, this::newHandle);
     } catch (RuntimeException | Error e) {
       shutDown();
       throw e;
@@ -871,7 +875,7 @@ public final class Pleach implements AutoCloseable {
 
   /** Returns the management of the users whose databases this node {@linkplain #hostFor hosts}. */
   public Hosting hosting() {
-    return new Hosting(executor, () -> host);
+    return new Hosting(executor, () -> host, mover);
   }
 
   /**

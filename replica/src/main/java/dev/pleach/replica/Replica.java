@@ -1287,6 +1287,16 @@ public final class Replica implements AutoCloseable {
     return run(() -> engine.quotas().set(quotas));
   }
 
+  /**
+   * Returns the steps with which a host moves databases.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Moves moves() {
+    return new Moves(engine.scopes(), engine.replicatorEditor(), engine.syncState());
+  }
+
   /** Starts a comparison of all shared scopes with every connected peer. */
   public CompletionStage<Void> compareNow() {
     return run(() -> engine.network().updater().compareOnRequest(engine.scopes().all().keySet()));

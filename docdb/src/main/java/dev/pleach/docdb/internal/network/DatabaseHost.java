@@ -167,6 +167,11 @@ public final class DatabaseHost {
           .thenCompose(name -> executor.call(() -> deleteDatabase(name, unhost.get())))
           .thenCompose(response -> response);
     }
+    Optional<String> usageToken = UsageRequest.decodeToken(bytes);
+    if (usageToken.isPresent()) {
+      return authenticate(peer, usageToken.get())
+          .thenCompose(name -> executor.compose(() -> reportUsage(name)));
+    }
     Optional<HostRequest> request = HostRequest.decode(bytes);
     if (request.isEmpty()) {
       return refusal("it cannot read the request, and may be of an earlier release");
@@ -208,6 +213,17 @@ public final class DatabaseHost {
     return CompletableFuture.completedFuture(HostRequest.encodeRefusal(reason));
   }
 
+  private CompletionStage<byte[]> reportUsage(Optional<String> name) {
+    if (name.isEmpty() || isTooLong(name.get())) {
+      return refusal("the token is unknown there; create the token with the secret of that node");
+    }
+    UserAccount user = accounts.account(name.get());
+    return user.settings().isBlocked()
+        ? refusal("the user is blocked there; unblock the user on that node")
+        : CompletableFuture.completedFuture(
+            HostRequest.encodeResponse(user.toHostedUser(), false, user.databasesMax()));
+  }
+
   private CompletionStage<byte[]> acceptDatabase(
       Optional<String> name, Invite invite, boolean hasData) {
     if (name.isEmpty()) {
@@ -219,6 +235,9 @@ public final class DatabaseHost {
       return refusal("the user's name has more than " + NAME_BYTES_MAX + " bytes");
     }
     DatabaseId id = invite.database();
+    if (replica.moves().isFrozen(JoinedDatabase.commonScopeOf(id))) {
+      return refusal("it is moving the database to another host; wait for the end of that move");
+    }
     UserAccount requester = accounts.account(name.get());
     Optional<String> block = findBlock(requester.name(), id);
     if (block.isPresent()) {
@@ -245,7 +264,9 @@ public final class DatabaseHost {
                 executor.call(
                     () ->
                         HostRequest.encodeResponse(
-                            owner.toHostedUser(), isFetchingAttachments(id))));
+                            owner.toHostedUser(),
+                            isFetchingAttachments(id),
+                            owner.databasesMax())));
   }
 
   /** Returns the reason for a refusal if the requester or the user of the database is blocked. */

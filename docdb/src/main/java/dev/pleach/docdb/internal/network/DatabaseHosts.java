@@ -116,10 +116,28 @@ public final class DatabaseHosts {
   }
 
   CompletionStage<Void> add(PeerId peer, PeerAddress address) {
-    PeerAddress full = withPeerId(address, peer);
-    return writeEntry(peer, (replica.canDial(full) ? full : address).text())
+    return writeEntry(peer, dialable(peer, address).text())
         .thenCombine(isHostedHere(), (isInLog, isMove) -> !isInLog || isMove)
         .thenCompose(isListed -> updateRecord(address, isListed));
+  }
+
+  private PeerAddress dialable(PeerId peer, PeerAddress address) {
+    PeerAddress full = withPeerId(address, peer);
+    return replica.canDial(full) ? full : address;
+  }
+
+  /**
+   * Lists a peer in the member log in place of this node. Completes with false, and keeps this node
+   * in the list, if this node has no right to list the peer.
+   */
+  CompletionStage<Boolean> replaceSelfWith(PeerId peer, PeerAddress address) {
+    return writeEntry(peer, dialable(peer, address).text())
+        .thenCompose(written -> members())
+        .thenCompose(
+            state ->
+                new Hosts(state.orElseThrow()).current().containsKey(peer.key())
+                    ? writeEntry(replica.peerId(), "")
+                    : CompletableFuture.completedFuture(false));
   }
 
   CompletionStage<Void> remove(PeerId peer, PeerAddress address) {
@@ -212,11 +230,16 @@ public final class DatabaseHosts {
     return listWithout(replica.peerId())
         .thenCompose(
             known ->
-                replica.putState(
-                    replica
-                        .syncStates()
-                        .redirectRecord(
-                            JoinedDatabase.commonScopeOf(database),
-                            Stream.concat(first.stream(), known.stream()).distinct().toList())));
+                writeRedirect(Stream.concat(first.stream(), known.stream()).distinct().toList()));
+  }
+
+  /** Stores the only host that this node names after leaving the database. */
+  CompletionStage<Void> recordRedirect(PeerId peer, PeerAddress address) {
+    return writeRedirect(List.of(dialable(peer, address)));
+  }
+
+  private CompletionStage<Void> writeRedirect(List<PeerAddress> all) {
+    return replica.putState(
+        replica.syncStates().redirectRecord(JoinedDatabase.commonScopeOf(database), all));
   }
 }

@@ -30,8 +30,9 @@ import java.util.function.Supplier;
  * A request that asks a node to host a database. The request is a DAG-CBOR list of {@code "host"},
  * the token, and an invite link. If the node refuses, the response is a list that contains only the
  * reason. Otherwise, the response is a list of the user's name, number of databases, bytes used,
- * byte limit, whether the user's quota is exhausted, and whether the node is still fetching
- * attachments of the database. Earlier releases omit the last field.
+ * byte limit, whether the user's quota is exhausted, whether the node is still fetching attachments
+ * of the database, and the user's maximum number of databases. Earlier releases omit the last one
+ * or two fields.
  */
 public record HostRequest(String token, Invite invite) {
   private static final Value KIND = Value.of("host");
@@ -50,12 +51,7 @@ public record HostRequest(String token, Invite invite) {
       PeerAddress node,
       String token,
       Duration timeout) {
-    int length = token.getBytes(StandardCharsets.UTF_8).length;
-    if (length > TOKEN_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
-    }
-
+    requireValidLength(token);
     ScopeId common = JoinedDatabase.commonScopeOf(database.id());
     executor.await(() -> replica.syncStates().setHostingRequested(common, true));
     DatabaseHosts hosts = new DatabaseHosts(replica, database.id());
@@ -71,7 +67,9 @@ public record HostRequest(String token, Invite invite) {
                           .thenApply(
                               response ->
                                   decodeResponse(
-                                      node, response.orElseThrow(() -> noResponse(node, timeout))));
+                                      node.toString(),
+                                      response.orElseThrow(
+                                          () -> noResponse(node.toString(), timeout))));
               return ask.get()
                   .thenCompose(
                       accepted -> {
@@ -92,7 +90,15 @@ public record HostRequest(String token, Invite invite) {
             });
   }
 
-  private static NotHostedException noResponse(PeerAddress node, Duration timeout) {
+  static void requireValidLength(String token) {
+    int length = token.getBytes(StandardCharsets.UTF_8).length;
+    if (length > TOKEN_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
+    }
+  }
+
+  static NotHostedException noResponse(String node, Duration timeout) {
     return ApiBridge.newNotHostedException(
         node
             + " did not respond within "
@@ -104,7 +110,7 @@ public record HostRequest(String token, Invite invite) {
    * Returns the invite to send. For a private database, the invite makes the node a relay, unless
    * the node is already a member.
    */
-  private static Invite invite(Database database, PeerId node) {
+  static Invite invite(Database database, PeerId node) {
     Invite withoutSecret = new Invite(database.id(), List.of());
     boolean needsNoSecret =
         !database.isPrivate()
@@ -154,7 +160,7 @@ public record HostRequest(String token, Invite invite) {
     return DagCbor.encode(Value.of(List.of(Value.of(reason))));
   }
 
-  static byte[] encodeResponse(HostedUser user, boolean isFetching) {
+  static byte[] encodeResponse(HostedUser user, boolean isFetching, int databasesMax) {
     return DagCbor.encode(
         Value.of(
             List.of(
@@ -163,13 +169,14 @@ public record HostRequest(String token, Invite invite) {
                 Value.of(user.bytes()),
                 Value.of(user.bytesMax()),
                 Value.of(user.isFull()),
-                Value.of(isFetching))));
+                Value.of(isFetching),
+                Value.of(databasesMax))));
   }
 
   /** The response of a node that has accepted the database. */
-  record Response(HostedUser user, boolean isFetchingAttachments) {}
+  record Response(HostedUser user, boolean isFetchingAttachments, int databasesMax) {}
 
-  private static Response decodeResponse(PeerAddress node, byte[] response) {
+  static Response decodeResponse(String node, byte[] response) {
     List<Value> items = decodeList(response);
     String text =
         !items.isEmpty() && items.get(0) instanceof Value.Text first ? first.value() : "?";
@@ -187,7 +194,11 @@ public record HostRequest(String token, Invite invite) {
               isFull.value());
       return new Response(
           user,
-          items.size() > RESPONSE_FIELDS && items.get(RESPONSE_FIELDS).equals(Value.of(true)));
+          items.size() > RESPONSE_FIELDS && items.get(RESPONSE_FIELDS).equals(Value.of(true)),
+          items.size() > RESPONSE_FIELDS + 1
+                  && items.get(RESPONSE_FIELDS + 1) instanceof Value.Int max
+              ? max.big().intValue()
+              : 0);
     }
     throw ApiBridge.newNotHostedException(node + " refuses: " + text.replaceAll("\\p{Cntrl}", " "));
   }

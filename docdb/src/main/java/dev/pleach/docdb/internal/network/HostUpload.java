@@ -179,7 +179,7 @@ final class HostUpload {
         .exceptionally(
             failure -> {
               if (Tasks.unwrapped(failure) instanceof NotHostedException) {
-                return new HostRequest.Response(known, false);
+                return new HostRequest.Response(known, false, 0);
               }
               throw Tasks.unwrapped(failure);
             });

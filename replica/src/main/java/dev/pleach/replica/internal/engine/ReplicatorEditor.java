@@ -37,4 +37,17 @@ public final class ReplicatorEditor {
     connections.reconnectIfSelectionChanged();
     return exists;
   }
+
+  /** See {@link Replicators#setTemporary}. */
+  public void setTemporary(PeerAddress address, Selection selection) {
+    replicators.setTemporary(address, selection);
+    connections.reconnectIfSelectionChanged();
+  }
+
+  /** Removes a replicator that {@link #setTemporary} has added, and closes its connection. */
+  public void removeTemporary(PeerAddress address) {
+    if (replicators.isTemporary(address)) {
+      boolean unused = remove(address);
+    }
+  }
 }

@@ -116,6 +116,12 @@ public final class AttachmentReceipts {
     return new Round(scope, copies, accepted, isNeeded).run(true);
   }
 
+  /** Does what {@link #handOver} does, but accepts receipts only from one peer. */
+  CompletableFuture<Void> handOverTo(
+      PeerId peer, ScopeId scope, List<StoredCopy> copies, Set<Digest> accepted) {
+    return new Round(scope, copies, accepted, () -> true).runWith(peer);
+  }
+
   private static <T> CompletableFuture<Void> runInOrder(
       Iterable<T> items, Function<T, CompletableFuture<Void>> step) {
     CompletableFuture<Void> all = done();
@@ -183,6 +189,15 @@ public final class AttachmentReceipts {
                               remainingFor(peer).stream().filter(this::mayBeFetched).toList(),
                               Set.of(Flag.WAIT, Flag.FETCH),
                               0)));
+    }
+
+    CompletableFuture<Void> runWith(PeerId peer) {
+      if (!uploader.isRelay(peer, scope)) {
+        return ask(peer, copies, Set.of(Flag.WAIT, Flag.FETCH), 0);
+      }
+      return uploader.uploadsTo(peer, scope) && !stored.isMemberLog(scope)
+          ? askHost(peer)
+          : ask(peer, copies, Set.of(), 0);
     }
 
     private Stream<StoredCopy> remaining() {

@@ -54,11 +54,11 @@ final class AttachmentResponder {
     ScopeId scope = question.scope();
     LocalAttachment attachment = question.attachment().orElseThrow();
     AttachmentGc gc = collector.get().orElse(null);
-    if (gc == null || policy.isLeaving(scope)) {
+    if (gc == null || policy.isLeavingOrFrozen(scope)) {
       return Set.of();
     }
     boolean mustKeep = question.has(Flag.KEEP) && policy.keepsWhole(scope);
-    if (hosts.stores(scope, attachment)) {
+    if (hosts.storesFor(peer, scope, attachment)) {
       return mustKeep ? Set.of(Flag.HAS_ATTACHMENT, Flag.KEEP) : Set.of(Flag.HAS_ATTACHMENT);
     }
     LocalAttachments attachments = gc.localAttachments();

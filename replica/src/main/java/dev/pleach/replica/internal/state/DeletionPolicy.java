@@ -165,7 +165,12 @@ public final class DeletionPolicy {
   }
 
   boolean keepsWhole(ScopeId scope) {
-    return !isLeaving(scope) && !PartialScopeRecord.exists(local.store(), scope);
+    return !isLeavingOrFrozen(scope) && !PartialScopeRecord.exists(local.store(), scope);
+  }
+
+  /** Returns true if no peer may come to rely on this device for a scope. */
+  boolean isLeavingOrFrozen(ScopeId scope) {
+    return isLeaving(scope) || scopes.isFrozen(scope);
   }
 
   boolean isLeaving(ScopeId scope) {

@@ -94,6 +94,12 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
         .thenApply(done -> round.isAnyKeeping ? round.copies : Map.of());
   }
 
+  /** Asks one peer which documents it has. The result omits the documents without an answer. */
+  CompletableFuture<Map<DocumentId, PeerCopy>> ask(
+      PeerId peer, ScopeId scope, List<DocumentId> documents) {
+    return new Round(scope, documents, false).ask(peer);
+  }
+
   /** One question to each peer. */
   private final class Round {
     final ScopeId scope;

@@ -135,6 +135,19 @@ public final class InactiveScopes implements PeerListener, ScopeListener, SyncPr
             requested.computeIfAbsent(peer, any -> new HashMap<>()).put(scope, digest))) {
       return CompletableFuture.completedFuture(Answer.none(peer));
     }
+    return ask(peer, catalogue, scope);
+  }
+
+  /** Asks a peer to join a scope, if the scope is inactive. */
+  void askToJoin(PeerId peer, ScopeId scope) {
+    catalogueOf(scope)
+        .ifPresent(
+            catalogue -> {
+              var unused = ask(peer, catalogue, scope);
+            });
+  }
+
+  private CompletableFuture<Answer> ask(PeerId peer, ScopeId catalogue, ScopeId scope) {
     return questions.ask(
         peer,
         catalogue,

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MissingData;
@@ -367,6 +368,15 @@ public final class SyncStateService {
             policy,
             lacksOnlyCopies,
             listener);
+  }
+
+  public CopyVerifier newCopyVerifier(PeerId peer, Set<ScopeId> all) {
+    links.retryRefused(peer);
+    return new CopyVerifier(this, documents, jobs, local, scopes, links, peer, all);
+  }
+
+  long documentCount(ScopeId scope) {
+    return stored.scope(scope).map(ScopeView::documentCount).orElse(0L);
   }
 
   public SharedDatabases sharedDatabases() {

@@ -82,7 +82,11 @@ final class BlockCreator {
      */
     DocumentName applyNext(WriteBatch writeBatch, Consumer<CachedDocument> beforeEviction) {
       LocalEdit<R> edit = edits.get(results.size());
-      scopes.require(edit.name().scope());
+      if (!scopes.require(edit.name().scope()).isMemberLog()
+          && scopes.isFrozen(edit.name().scope())) {
+        throw new IllegalStateException(
+            "the database is being moved to another node; repeat the write on that node");
+      }
       ScopeAccess access = scopes.access(edit.name().scope());
       access.requireWrite();
       addRequiredLogEntries(access, writeBatch);

@@ -149,6 +149,26 @@ public final class Replicators {
     }
   }
 
+  /**
+   * Adds or changes a replicator for some scopes that is not stored. Does nothing if the address
+   * has a replicator for another purpose.
+   */
+  public void setTemporary(PeerAddress address, Selection scopes) {
+    ReplicatorTask known = tasks.get(address);
+    if (known == null && running) {
+      addAndDial(
+          new ReplicatorTask(address, ReplicatorRecord.DEFAULT.withSelection(scopes), false));
+    } else if (known != null && isTemporary(address)) {
+      known.updateSettings(known.settings.withSelection(scopes));
+    }
+  }
+
+  /** Returns true if {@link #setTemporary} has added the replicator of an address. */
+  public boolean isTemporary(PeerAddress address) {
+    ReplicatorTask task = tasks.get(address);
+    return task != null && !task.isPersistent && !task.settings.selection().isAll();
+  }
+
   private void addAndDial(ReplicatorTask task) {
     tasks.put(task.address, task);
     task.dial();

@@ -28,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class Scopes {
   private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
   private final Optional<ScopeDirectory> directory;
+  private Predicate<ScopeMembership> frozen = any -> false;
 
   /** Creates an instance that supports only public scopes. */
   public Scopes() {
@@ -130,6 +132,16 @@ public final class Scopes {
 
   public ScopeMembership require(ScopeId scope) {
     return find(scope).orElseThrow(() -> new UnknownScopeException(scope));
+  }
+
+  /** Sets the scopes that must not change, because another host is about to take them over. */
+  public void freeze(Predicate<ScopeMembership> isFrozen) {
+    frozen = isFrozen;
+  }
+
+  public boolean isFrozen(ScopeId scope) {
+    ScopeMembership membership = memberships.get(scope);
+    return membership != null && frozen.test(membership);
   }
 
   /** Returns the access rules of a scope. */

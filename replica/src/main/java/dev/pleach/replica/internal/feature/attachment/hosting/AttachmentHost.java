@@ -135,11 +135,16 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
         || request.amount() > DECLARED_BYTES_MAX) {
       return respond(MessageType.DENIED);
     }
+    if (scopes.isFrozen(log)) {
+      return respond(MessageType.RETRY);
+    }
     return switch (request.type()) {
       case LIST -> CompletableFuture.completedFuture(list(log, request));
       // A replaced host is about to leave, and so must confirm nothing new.
       case STORE ->
-          chunks.isReplaced(log) ? respond(MessageType.DENIED) : store(peer, log, quota, request);
+          chunks.isReplacedFor(peer, log)
+              ? respond(MessageType.DENIED)
+              : store(peer, log, quota, request);
       case PREPARE_RELEASE, RELEASE -> respond(release(peer, log, quota, request));
       default -> respond(MessageType.DENIED);
     };
@@ -201,6 +206,9 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
     AttachmentQuota quota = quotaFor(peer, log).orElse(null);
     if (quota == null) {
       return MessageType.DENIED;
+    }
+    if (scopes.isFrozen(log)) {
+      return MessageType.RETRY;
     }
     if (!chunks.contains(log, request.subject(), hash)) {
       if (!admits(quota, (long) chunk.length + HostedChunks.CHUNK_OVERHEAD_BYTES)) {

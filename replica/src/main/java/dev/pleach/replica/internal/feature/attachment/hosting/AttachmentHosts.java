@@ -118,11 +118,11 @@ public final class AttachmentHosts implements AcknowledgementListener {
   }
 
   /** Returns true if this device hosts an attachment for the private database of a scope. */
-  public boolean stores(ScopeId scope, LocalAttachment attachment) {
+  public boolean storesFor(PeerId peer, ScopeId scope, LocalAttachment attachment) {
     return scopes
         .logOf(scope)
         .map(log -> log.name().scope())
-        .filter(log -> quotas.attachmentQuota(log).isPresent() && !hosted.isReplaced(log))
+        .filter(log -> quotas.attachmentQuota(log).isPresent() && !hosted.isReplacedFor(peer, log))
         .filter(
             log -> hosted.completeBytes(log, attachment.id()) >= Math.max(1, attachment.bytes()))
         .isPresent();

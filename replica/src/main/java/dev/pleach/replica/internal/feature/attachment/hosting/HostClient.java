@@ -73,12 +73,24 @@ public final class HostClient {
     List<Digest> ids = chunks.completeIds(log);
     HostComparison comparison = newComparison(Optional.empty());
     ids.forEach(id -> comparison.add(id, true));
-    CompletableFuture<UploadOutcome> all = comparison.run().thenApply(HostClient::toOutcome);
+    return comparison
+        .run()
+        .thenApply(HostClient::toOutcome)
+        .thenCompose(
+            outcome ->
+                outcome == UploadOutcome.STORED
+                    ? storeAll(chunks, ids.stream().filter(comparison::isMissing).toList())
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  /** Copies some attachments that this node hosts, and stops at the first refusal. */
+  public CompletableFuture<UploadOutcome> storeAll(HostedChunks chunks, List<Digest> ids) {
+    CompletableFuture<UploadOutcome> all = CompletableFuture.completedFuture(UploadOutcome.STORED);
     for (Digest id : ids) {
       all =
           all.thenCompose(
               outcome ->
-                  outcome == UploadOutcome.STORED && comparison.isMissing(id)
+                  outcome == UploadOutcome.STORED
                       ? store(
                           id,
                           chunks.entry(log, id).bytes(),

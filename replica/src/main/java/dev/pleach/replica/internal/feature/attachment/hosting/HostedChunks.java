@@ -120,9 +120,17 @@ public final class HostedChunks {
             .isPresent();
   }
 
-  public boolean isReplaced(ScopeId log) {
+  /**
+   * Returns true if another host has replaced this node. A current host is exempt, because that
+   * host may move the database back to this node.
+   */
+  boolean isReplacedFor(PeerId peer, ScopeId log) {
     return logs.apply(log)
-        .filter(found -> new Hosts(found.state()).isReplaced(found.self()))
+        .filter(
+            found -> {
+              Hosts hosts = new Hosts(found.state());
+              return hosts.isReplaced(found.self()) && !hosts.current().containsKey(peer.key());
+            })
         .isPresent();
   }
 

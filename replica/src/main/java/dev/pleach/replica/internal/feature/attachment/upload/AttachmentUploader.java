@@ -163,6 +163,18 @@ public final class AttachmentUploader
                     && (uploadsTo(peer, log) || hosted.chargedBytes(log) == 0));
   }
 
+  /** Copies attachments that this node hosts for a private database to another host. */
+  public CompletableFuture<UploadOutcome> copyHosted(PeerId peer, ScopeId log, List<Digest> ids) {
+    boolean mayExchange =
+        scopes
+            .logOf(log)
+            .filter(found -> new Hosts(found.state()).mayExchange(found.self(), peer.key()))
+            .isPresent();
+    return ids.isEmpty() || mayExchange
+        ? new HostClient(requests, peer, log).storeAll(hosted, ids)
+        : CompletableFuture.completedFuture(UploadOutcome.NEEDS_ADMIN);
+  }
+
   /** Completes with true if a host may delete a database without losing a referenced attachment. */
   public CompletableFuture<Boolean> keepLastCopies(
       PeerId host, ScopeId commonScope, Set<ScopeId> all) {
@@ -358,9 +370,8 @@ public final class AttachmentUploader
     }
     LocalMemberLog log = scopes.logs().log(key.database);
     if (isSuccessor(key.host, log)) {
-      // The successor must have the documents first, as for the upload of a member.
-      return scopes.scopesOf(key.database).stream()
-              .allMatch(scope -> links.peersInSync(scope).contains(key.host))
+      // The successor needs the member log first. Documents are never in sync while devices write.
+      return links.peersInSync(log.name().scope()).contains(key.host)
           ? new HostClient(requests, key.host, log.name().scope()).storeAll(hosted)
           : CompletableFuture.completedFuture(UploadOutcome.INTERRUPTED);
     }
