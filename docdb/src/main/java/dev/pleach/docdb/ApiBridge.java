@@ -17,6 +17,7 @@ import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.history.BackupFolder;
 import dev.pleach.docdb.internal.mapping.MapKeys;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.update.PositionalResolver;
@@ -39,6 +40,8 @@ import dev.pleach.replica.Coverage;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.Thresholds;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -48,6 +51,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -298,6 +302,15 @@ public final class ApiBridge {
   }
 
   // ---------------------------------------------------------------- nodes
+
+  public static void forEachDatabase(Pleach pleach, List<Database> all, Consumer<Database> action) {
+    pleach.forEachDatabase(all, action);
+  }
+
+  /** Opens the file of a backup, or the archives of its folder as one stream. */
+  public static InputStream openBackup(Path fileOrFolder) throws IOException {
+    return BackupFolder.open(fileOrFolder);
+  }
 
   /** Returns the names of the local and the inactive collections. */
   public static List<String> storedCollections(Database database) {

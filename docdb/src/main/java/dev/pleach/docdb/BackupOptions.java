@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.replica.TransferProgress;
+import java.util.OptionalInt;
 
 /**
  * The options for writing a backup. Immutable.
@@ -9,8 +10,29 @@ import dev.pleach.replica.TransferProgress;
  * @param hasAttachments whether the backup includes the content of attachments, to the extent that
  *     the content is stored on this device
  * @param progress the listener that is notified periodically and at the end, on the calling thread
+ * @param databasesPerArchive the limit of {@link #withDatabasesPerArchive}; if empty, a backup has
+ *     several archives only if its databases do not fit into one archive
  */
-public record BackupOptions(boolean hasAttachments, TransferProgress progress) {
+public record BackupOptions(
+    boolean hasAttachments, TransferProgress progress, OptionalInt databasesPerArchive) {
+  /**
+   * Validates the options.
+   *
+   * @throws IllegalArgumentException if the limit is not positive
+   */
+  public BackupOptions {
+    if (databasesPerArchive.orElse(1) < 1) {
+      throw new IllegalArgumentException(
+          "the number of databases per archive must be at least 1, got "
+              + databasesPerArchive.getAsInt());
+    }
+  }
+
+  /** Creates options without a limit for the databases of an archive. */
+  public BackupOptions(boolean hasAttachments, TransferProgress progress) {
+    this(hasAttachments, progress, OptionalInt.empty());
+  }
+
   /** Returns the default options, which include attachments and have no progress listener. */
   public static BackupOptions defaults() {
     return new BackupOptions(true, (blocks, of) -> {});
@@ -19,12 +41,22 @@ public record BackupOptions(boolean hasAttachments, TransferProgress progress) {
   /** Returns a copy of these options that excludes the content of attachments. */
   @CheckReturnValue
   public BackupOptions withoutAttachments() {
-    return new BackupOptions(false, progress);
+    return new BackupOptions(false, progress, databasesPerArchive);
   }
 
   /** Returns a copy of these options that reports progress to the given listener. */
   @CheckReturnValue
   public BackupOptions withProgress(TransferProgress listener) {
-    return new BackupOptions(hasAttachments, listener);
+    return new BackupOptions(hasAttachments, listener, databasesPerArchive);
+  }
+
+  /**
+   * Returns a copy of these options with which the backup of a node has archives of at most {@code
+   * max} databases, and a last archive with the node's own attachments. A limit above 2,048 has the
+   * effect of 2,048. The backup of one database ignores the limit.
+   */
+  @CheckReturnValue
+  public BackupOptions withDatabasesPerArchive(int max) {
+    return new BackupOptions(hasAttachments, progress, OptionalInt.of(max));
   }
 }

@@ -1090,7 +1090,7 @@ public final class Database implements JsonConvertible {
 
   /** Writes a backup to a stream, with options. See {@link #backup(OutputStream)}. */
   public BackupResult backup(OutputStream out, BackupOptions options) throws IOException {
-    return new BackupManager(replica, executor).backUp(this, out, options);
+    return new BackupManager(replica, executor, options).backUp(this, out);
   }
 
   /**

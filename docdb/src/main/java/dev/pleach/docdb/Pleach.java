@@ -22,7 +22,11 @@ import dev.pleach.docdb.internal.executor.EngineShutdown;
 import dev.pleach.docdb.internal.executor.EngineThread;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.TrackingScheduler;
+import dev.pleach.docdb.internal.history.ArchiveTarget;
+import dev.pleach.docdb.internal.history.BackupFolder;
 import dev.pleach.docdb.internal.history.BackupManager;
+import dev.pleach.docdb.internal.history.BackupRestorer;
+import dev.pleach.docdb.internal.history.DatabaseVisitor;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.DatabaseDeleter;
@@ -43,6 +47,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.RelayAddress;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.PurgeProblem;
@@ -1084,10 +1089,22 @@ public final class Pleach implements AutoCloseable {
 
   /**
    * Writes a backup of all databases, all attachments and the {@linkplain #hostedUsers hosted
-   * users} to a file. See {@link Database#backup(Path)}.
+   * users}. See {@link Database#backup(Path)}. If the databases do not fit into one archive, the
+   * backup consists of several archives, which all show the same moment.
+   *
+   * @param file a file, which gets the archives in sequence, or an existing folder, which gets one
+   *     file for each archive. In both cases, the previous backup is replaced only when the new
+   *     backup is complete and on disk.
    */
   public BackupResult backup(Path file) throws IOException {
-    return WholeFile.write(file, true, out -> backup(out, BackupOptions.defaults()));
+    return backup(file, BackupOptions.defaults());
+  }
+
+  /** Writes a backup of all databases to a file or a folder. See {@link #backup(Path)}. */
+  public BackupResult backup(Path file, BackupOptions configuration) throws IOException {
+    return Files.isDirectory(file)
+        ? new BackupFolder(file).write(target -> backUpTo(target, configuration))
+        : WholeFile.write(file, true, out -> backup(out, configuration));
   }
 
   /**
@@ -1095,14 +1112,20 @@ public final class Pleach implements AutoCloseable {
    * #backup(Path)}.
    */
   public BackupResult backup(OutputStream out, BackupOptions configuration) throws IOException {
+    return backUpTo(ArchiveTarget.of(out), configuration);
+  }
+
+  private BackupResult backUpTo(ArchiveTarget target, BackupOptions configuration)
+      throws IOException {
     host.ifPresent(one -> runOnEngineThread(one::flush));
-    List<Database> all = databases();
-    try {
-      return new BackupManager(replica, executor)
-          .backUpAll(all, pendingRemovals(), out, configuration);
-    } finally {
-      all.forEach(Database::release);
-    }
+    return new BackupManager(replica, executor, configuration)
+        .backUpAll(databases, this::newHandle, pendingRemovals(), options.entropy(), target);
+  }
+
+  /** Runs an action on each of some databases, of which only a few are loaded at a time. */
+  void forEachDatabase(List<Database> all, Consumer<Database> action) {
+    DatabaseVisitor visitor = new DatabaseVisitor(databases, new Archives(replica));
+    all.forEach(database -> visitor.visitIfJoined(database, action));
   }
 
   /**
@@ -1113,11 +1136,13 @@ public final class Pleach implements AutoCloseable {
    * <p>Restoring never reverts anything: changes, deletions and erasures that were made after the
    * backup remain in effect. It is safe to restore the same backup again.
    *
-   * @throws InvalidArchiveException if the file is corrupt or is not a backup; the data that
-   *     precedes the corruption remains restored
+   * @param file the file or the folder that {@link #backup(Path)} has written
+   * @throws InvalidArchiveException if the file is corrupt or is not a backup, or if an archive of
+   *     the backup is missing or belongs to another backup; the data that precedes the fault
+   *     remains restored
    */
   public RestoreResult restore(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = BackupFolder.open(file)) {
       return restore(in);
     }
   }
@@ -1135,12 +1160,14 @@ public final class Pleach implements AutoCloseable {
    * #restore(InputStream)}.
    */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    RestoreResult result =
-        new BackupManager(replica, executor)
-            .restore(in, progress, databases::contains, this::joinRestored);
-
-    host.ifPresent(one -> runOnEngineThread(one::load));
-    return result;
+    BackupRestorer restorer =
+        new BackupRestorer(replica, executor, databases, this::joinRestored, progress);
+    try {
+      return restorer.restore(in);
+    } finally {
+      // A backup that is rejected later may already have restored some hosted databases.
+      host.filter(any -> !closed.get()).ifPresent(one -> runOnEngineThread(one::load));
+    }
   }
 
   /**

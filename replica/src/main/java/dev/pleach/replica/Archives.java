@@ -17,7 +17,7 @@ import dev.pleach.replica.internal.feature.archive.ArchiveReader;
 import dev.pleach.replica.internal.feature.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.feature.archive.ArchiveWriter;
 import dev.pleach.replica.internal.feature.archive.BlockRun;
-import dev.pleach.replica.internal.feature.archive.ChunkExporter;
+import dev.pleach.replica.internal.feature.archive.MemberLogEvictor;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.feature.remote.BlockingEngineCalls;
@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Exports and imports archives while a replica is running. The archives have the same format as
@@ -48,7 +47,8 @@ import java.util.function.Supplier;
  */
 public final class Archives {
 
-  private final Supplier<ArchiveSnapshot> newSnapshot;
+  private final Function<ArchiveSnapshot.Layout, ArchiveSnapshot> newSnapshot;
+  private final MemberLogEvictor evictor;
   private final Function<List<DatabaseId>, ArchiveImporter> newImporter;
   private final ReplicaEvents events;
   private final ChunkTable chunks;
@@ -98,8 +98,9 @@ public final class Archives {
     this.engineCalls =
         new BlockingEngineCalls(
             replica.executor, engine.localStore().store(), engine.localStore().rows());
-    this.newSnapshot = () -> engine.newSnapshot(engineCalls);
-    this.newImporter = databases -> engine.newArchiveImporter(engineCalls, databases);
+    this.evictor = engine.newMemberLogEvictor();
+    this.newSnapshot = layout -> engine.newSnapshot(engineCalls, layout);
+    this.newImporter = databases -> engine.newArchiveImporter(engineCalls, evictor, databases);
   }
 
   /**
@@ -145,40 +146,59 @@ public final class Archives {
       OutputStream out,
       TransferProgress progress)
       throws IOException {
-    try (ArchiveSnapshot snapshot = newSnapshot.get()) {
-      boolean includesAllChunks = content.includesAllChunks();
+    var listing =
+        new ArchiveSeries.Listing(
+            content.databases(), content.invites(), names, incompleteScopes, records);
+    try (ArchiveSeries series = snapshot(content, ArchiveSeries.Plan.SINGLE, progress)) {
+      return series.write(0, listing, out, progress);
+    }
+  }
+
+  /**
+   * Takes a consistent snapshot for one or several archives. The caller must close the result.
+   *
+   * @throws IOException if a temporary file fails
+   * @hidden
+   */
+  @InternalApi
+  public ArchiveSeries snapshot(Content content, ArchiveSeries.Plan plan, TransferProgress progress)
+      throws IOException {
+    ArchiveSnapshot snapshot =
+        newSnapshot.apply(new ArchiveSnapshot.Layout(plan.archives(), plan.archiveOf()));
+    boolean isTaken = false;
+    try {
+      boolean hasFinder = content.chunks().isPresent();
       snapshot.copyScopes(
           content.scopes(),
-          includesAllChunks ? List.of() : content.databases(),
-          content.chunks().orElse(bytes -> List.of()));
-      List<ChunkSet> sets = snapshot.sets();
-      ChunkExporter exporter = new ChunkExporter(chunks, sets);
-      boolean hasChunks = includesAllChunks || content.chunks().isPresent();
-      ArchiveWriter writer =
-          new ArchiveWriter(snapshot, progress)
-              .withNotes(names, incompleteScopes)
-              .withRecords(records)
-              .withHosted(
-                  hosted, log -> engineCalls.call(() -> content.scopes().test(log)), hasChunks);
-      ArchiveFormat.Manifest written =
-          writer.write(
-              content.databases(),
-              content.invites(),
-              includesAllChunks ? exporter::visitAll : exporter::visitReferenced,
-              snapshot.blocks(),
-              includesAllChunks
-                  ? chunks.lastNumber()
-                  : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
-              out);
-      List<DocumentName> incomplete = snapshot.referrersOf(exporter::isIncomplete);
-      boolean lacksNotes =
-          written.names().size() < names.size()
-              || written.incompleteScopes().size() < incompleteScopes.size();
-      return new StoreExport.Report(
-          written.blocks(), written.documents(), incomplete, lacksNotes, writer.corruptChunks());
+          hasFinder && !content.includesAllChunks() ? content.databases() : List.of(),
+          hasFinder ? plan.isSearched() : scope -> false,
+          content.chunks().orElse(bytes -> List.of()),
+          evictor,
+          progress);
+      List<ScopeId> logs = hosted.databases();
+      List<ScopeId> selected =
+          engineCalls.call(() -> logs.stream().filter(content.scopes()).toList());
+      ArchiveSeries series = new ArchiveSeries(snapshot, content, plan, chunks, hosted, selected);
+      isTaken = true;
+      return series;
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    } finally {
+      if (!isTaken) {
+        snapshot.close();
+      }
     }
+  }
+
+  /**
+   * Allows the early eviction of member logs that the caller has used for a backup or a restore.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void releaseMemberLogs(List<DatabaseId> databases) {
+    engineCalls.run(
+        () -> databases.stream().filter(DatabaseId::isPrivate).forEach(evictor::onUsed));
   }
 
   /**
@@ -188,11 +208,11 @@ public final class Archives {
    * @throws UncheckedIOException if the temporary file fails
    */
   public byte[] save(List<DocumentName> documents) {
-    try (ArchiveSnapshot snapshot = newSnapshot.get()) {
+    try (ArchiveSnapshot snapshot = newSnapshot.apply(ArchiveSnapshot.Layout.SINGLE)) {
       snapshot.copyDocuments(List.copyOf(documents));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       var unused =
-          new ArchiveWriter(snapshot, (at, of) -> {})
+          new ArchiveWriter(snapshot.part(0), (at, of) -> {})
               .write(List.of(), Map.of(), none -> {}, 0, 0, out);
       return out.toByteArray();
     } catch (IOException e) {
@@ -250,8 +270,25 @@ public final class Archives {
   @InternalApi
   public Decoded<StoreImport.Report> take(
       InputStream in, TransferProgress progress, Consumer<byte[]> records) throws IOException {
+    return take(in, progress, records, Optional.empty());
+  }
+
+  /**
+   * Imports an archive that may be one of several archives of a backup. In that case, the stream is
+   * read only to the end of the archive, and the caller must check that no archive is missing.
+   *
+   * @param positions receives the position of the archive; if empty, only a single archive is valid
+   * @hidden
+   */
+  @InternalApi
+  public Decoded<StoreImport.Report> take(
+      InputStream in,
+      TransferProgress progress,
+      Consumer<byte[]> records,
+      Optional<Consumer<ArchiveSeries.Position>> positions)
+      throws IOException {
     try {
-      return new Decoded.Ok<>(take(open(in), progress, records));
+      return new Decoded.Ok<>(take(open(in), progress, new ChunkImporter(records, positions)));
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     } catch (UncheckedIOException e) {
@@ -280,8 +317,7 @@ public final class Archives {
   }
 
   private StoreImport.Report take(
-      ArchiveReader reader, TransferProgress progress, Consumer<byte[]> records)
-      throws IOException {
+      ArchiveReader reader, TransferProgress progress, ChunkImporter rest) throws IOException {
     ArchiveFormat.Manifest manifest = reader.manifest();
     try (ArchiveImporter importer = newImporter.apply(manifest.databases())) {
       while (reader.hasList()) {
@@ -289,7 +325,6 @@ public final class Archives {
         progress.at(reader.blocksRead(), manifest.blocks());
       }
       importer.finish();
-      ChunkImporter rest = new ChunkImporter(records);
       try {
         reader.readRest(rest, progress);
       } finally {
@@ -310,9 +345,11 @@ public final class Archives {
 
   private final class ChunkImporter implements ArchiveReader.Receiver {
     private final Consumer<byte[]> records;
+    private final Optional<Consumer<ArchiveSeries.Position>> positions;
     private boolean hasNewChunks;
 
-    ChunkImporter(Consumer<byte[]> records) {
+    ChunkImporter(Consumer<byte[]> records, Optional<Consumer<ArchiveSeries.Position>> positions) {
+      this.positions = positions;
       this.records = records;
     }
 
@@ -332,6 +369,11 @@ public final class Archives {
     @Override
     public void onRecord(byte[] record) {
       records.accept(record);
+    }
+
+    @Override
+    public void onPosition(ArchiveSeries.Position position) {
+      positions.orElse(one -> ArchiveReader.Receiver.super.onPosition(one)).accept(position);
     }
 
     void finish() {

@@ -166,7 +166,7 @@ public final class StoreCheck {
             });
     HostedChunks hosted = new HostedChunks(store);
     hosted.forEachUpload(
-        any -> true,
+        hosted.databases(),
         (upload, count) -> {
           if (hosted.forEachGroup(upload, group -> {}) > 0) {
             addFinding("the hosted attachment " + upload.id() + " is corrupt; import a backup");

@@ -144,9 +144,11 @@ public final class StoreExport {
       throws IOException {
     ExcludedBlockMigration.migrate(store);
     StoreExport export = new StoreExport(store, scopes);
+    HostedChunks hosted = new HostedChunks(store);
     ArchiveWriter writer =
         new ArchiveWriter(export::forEachBlock, progress)
-            .withHosted(new HostedChunks(store), scopes, includesChunks);
+            .withHosted(
+                hosted, hosted.databases().stream().filter(scopes).toList(), includesChunks);
     ArchiveFormat.Manifest written =
         writer.write(
             databases,

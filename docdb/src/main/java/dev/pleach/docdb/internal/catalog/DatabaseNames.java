@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -84,6 +85,7 @@ public final class DatabaseNames {
                 + "' on this device: rename or leave that database first");
       }
       List<String> previousNames = namesOf(database);
+      CachedNames before = cache;
       put(
           MetadataRecords.databaseName(
               name,
@@ -93,6 +95,12 @@ public final class DatabaseNames {
           .filter(previousName -> !previousName.equals(name))
           .map(MetadataRecords::databaseNameRemoval)
           .forEach(this::put);
+      if (previousNames.isEmpty() && other.isEmpty()) {
+        // A restore names many databases, and must not scan all names after each database. Any
+        // further write makes the cache stale, because the count then differs.
+        before.byAddress().put(database.address(), List.of(name));
+        cache = new CachedNames(before.writes() + 1, before.byAddress());
+      }
     } finally {
       lock.unlock();
     }
@@ -121,7 +129,8 @@ public final class DatabaseNames {
     long writeCount = writes.get();
     CachedNames existing = cache;
     if (existing.writes() != writeCount) {
-      existing = new CachedNames(writeCount, MetadataRecords.names(states));
+      existing =
+          new CachedNames(writeCount, new ConcurrentHashMap<>(MetadataRecords.names(states)));
       cache = existing;
     }
     return existing.byAddress().getOrDefault(database.address(), List.of());

@@ -300,6 +300,10 @@ public final class DatabaseRegistry {
     return joinedIds.stream().sorted().toList();
   }
 
+  public int loadedCount() {
+    return loaded.size();
+  }
+
   public List<DatabaseId> loadedIds() {
     return loaded.keySet().stream().sorted().toList();
   }
@@ -473,6 +477,20 @@ public final class DatabaseRegistry {
   }
 
   // ---- Unloading, on the engine thread
+
+  /**
+   * Unloads databases without waiting for the idle check, except those that are leased or busy.
+   * Must not be called on the engine thread.
+   */
+  public void unloadNow(List<DatabaseId> ids) {
+    for (int i = 0; i < ids.size() && mayUnload(); i += UNLOADS_PER_TASK) {
+      List<DatabaseId> group = ids.subList(i, Math.min(ids.size(), i + UNLOADS_PER_TASK));
+      executor.await(
+          () ->
+              executor.call(
+                  () -> unload(group.stream().map(loaded::get).filter(Objects::nonNull).toList())));
+    }
+  }
 
   private void runIdleCheck() {
     if (!isClosed) {

@@ -1,8 +1,8 @@
 package dev.pleach.docdb.internal.history;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
@@ -11,142 +11,306 @@ import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.PendingRemoval;
-import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
+import dev.pleach.port.Entropy;
+import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.StoreExport;
-import dev.pleach.replica.StoreImport;
-import dev.pleach.replica.TransferProgress;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
- * thread.
+ * Writes one backup of a running node. Not thread-safe, and must not be used on the engine thread.
  */
 public final class BackupManager {
   private static final int BUFFER_BYTES = 1 << 16;
 
+  /** The manifest has room for this many private databases, even with the longest names. */
+  private static final int DATABASES_PER_ARCHIVE = 2_048;
+
   private final Replica replica;
   private final EngineInvoker executor;
+  private final BackupOptions options;
+  private final Archives archives;
+  private final List<String> warnings = new ArrayList<>();
 
-  public BackupManager(Replica replica, EngineInvoker executor) {
+  /**
+   * The data that a backup needs of a database, so that the database need not stay loaded.
+   *
+   * @param isBlind true if this device cannot decrypt the documents
+   */
+  private record Summary(
+      Database handle,
+      Optional<InviteSecret> invite,
+      List<ScopeId> scopes,
+      List<ScopeId> incompleteScopes,
+      boolean isBlind,
+      List<String> warnings) {
+    DatabaseId id() {
+      return handle.id();
+    }
+  }
+
+  public BackupManager(Replica replica, EngineInvoker executor, BackupOptions options) {
+    executor.requireNotOnEngineThread();
     this.replica = replica;
     this.executor = executor;
-    executor.requireNotOnEngineThread();
+    this.options = options;
+    this.archives = new Archives(replica);
   }
 
-  /** Writes a backup of the entire store, including databases that were left. */
-  public BackupResult backUpAll(
-      List<Database> databases,
-      List<PendingRemoval> removals,
-      OutputStream out,
-      BackupOptions options)
-      throws IOException {
+  /** Writes one archive of one database. */
+  public BackupResult backUp(Database database, OutputStream out) throws IOException {
     executor.writes().awaitEarlierWrites();
-
-    List<String> warnings = new ArrayList<>(BackupWarnings.leavingDatabases(removals));
-    BackupResult result = write(databases, any -> true, true, out, options);
-    warnings.addAll(result.warnings());
-    return new BackupResult(result.documents(), result.blocks(), warnings);
-  }
-
-  public BackupResult backUp(Database database, OutputStream out, BackupOptions options)
-      throws IOException {
-    executor.writes().awaitEarlierWrites();
-    Set<ScopeId> scopes = new HashSet<>(database.scopes());
-    scopes.addAll(ApiBridge.otherStoredScopes(database));
-    return write(List.of(database), scopes::contains, false, out, options);
+    Summary summary = summarize(database);
+    Set<ScopeId> scopes = new HashSet<>(summary.scopes());
+    var content =
+        new Archives.Content(List.of(database.id()), Map.of(), scopes::contains, finder(), false);
+    // The archive of a single public database is often meant for a device that does not host.
+    Map<DatabaseId, byte[]> records =
+        database.isPrivate() ? hostingRecords(List.of(summary)) : Map.of();
+    StoreExport.Report report;
+    try (ArchiveSeries series =
+        archives.snapshot(content, ArchiveSeries.Plan.SINGLE, options.progress())) {
+      report = series.write(0, listing(List.of(summary), records), buffer(out), options.progress());
+    }
+    warnAboutArchives(List.of(summary), List.of(report));
+    warnings.addAll(
+        new BackupWarnings(replica, executor)
+            .missingAttachments(database, report.withMissingChunks()));
+    return sum(List.of(report));
   }
 
   /**
-   * Returns an invite for each private database. The device that restores the backup joins as
-   * another device of this device's member.
+   * Writes a backup of the entire store, including the documents of databases that were left. Only
+   * a few further databases are loaded at a time.
+   *
+   * @param handles returns a new handle of a database, without loading the database
    */
-  private static Map<DatabaseId, InviteSecret> invites(
-      List<Database> databases, List<String> warnings) {
-    Map<DatabaseId, InviteSecret> invites = new HashMap<>();
-    for (Database database : databases.stream().filter(Database::isPrivate).toList()) {
-      try {
-        invites.put(database.id(), database.members().archiveSecret());
-      } catch (NotAllowedException e) {
-        warnings.add(
-            "the archive has no invite for the private database "
-                + database.address()
-                + "; it contains the data, which only members can read: "
-                + e.getMessage());
+  public BackupResult backUpAll(
+      DatabaseRegistry registry,
+      Function<DatabaseId, Database> handles,
+      List<PendingRemoval> removals,
+      Entropy entropy,
+      ArchiveTarget target)
+      throws IOException {
+    executor.writes().awaitEarlierWrites();
+    warnings.addAll(BackupWarnings.leavingDatabases(removals));
+    DatabaseVisitor visitor = new DatabaseVisitor(registry, archives);
+    List<Summary> all = summarizeAll(registry, handles, visitor);
+    List<List<Summary>> groups = distribute(all);
+    var content =
+        new Archives.Content(List.of(), Map.of(), any -> true, finder(), options.hasAttachments());
+    List<StoreExport.Report> reports = new ArrayList<>();
+    List<Summary> written = new ArrayList<>();
+    try (ArchiveSeries series =
+        archives.snapshot(content, plan(groups, entropy), options.progress())) {
+      List<ArchiveSeries.Listing> listings = new ArrayList<>();
+      for (List<Summary> group : groups) {
+        Map<DatabaseId, byte[]> records = hostingRecords(group);
+        // A database that has been deleted meanwhile may lack its documents and its record.
+        List<Summary> kept = group.stream().filter(one -> registry.contains(one.id())).toList();
+        listings.add(listing(kept, records));
+        written.addAll(kept);
+      }
+      SeriesProgress progress = new SeriesProgress(options.progress());
+      long blocksLeft = series.blocks();
+      for (ArchiveSeries.Listing listing : listings) {
+        int index = reports.size();
+        progress.nextArchive(index == groups.size() - 1 ? 0 : blocksLeft);
+        reports.add(target.add(out -> series.write(index, listing, buffer(out), progress)));
+        blocksLeft -= reports.get(index).blocks();
       }
     }
-    return invites;
+    warnAboutArchives(written, reports);
+    warnAboutAttachments(written, reports.get(reports.size() - 1).withMissingChunks(), visitor);
+    return sum(reports);
   }
 
-  private BackupResult write(
-      List<Database> databases,
-      Predicate<ScopeId> scopes,
-      boolean isWholeNode,
-      OutputStream out,
-      BackupOptions options)
-      throws IOException {
-    List<String> warnings = new ArrayList<>();
-    Map<DatabaseId, InviteSecret> invites = invites(databases, warnings);
-    // A collection that finishes arriving during the backup may still be incomplete in the archive.
-    Set<ScopeId> incomplete = new HashSet<>();
-    databases.forEach(database -> incomplete.addAll(findIncomplete(database, warnings)));
-    var content =
-        new Archives.Content(
-            databases.stream().map(Database::id).toList(),
-            invites,
-            scopes,
-            options.hasAttachments() ? Optional.of(new AttachmentFinder()) : Optional.empty(),
-            isWholeNode && options.hasAttachments());
-    Map<DatabaseId, String> names = new HashMap<>();
-    databases.forEach(
-        database -> database.name().ifPresent(name -> names.put(database.id(), name)));
-    StoreExport.Report report =
-        new Archives(replica)
-            .write(
-                content,
-                names,
-                incomplete,
-                hostingRecords(databases, isWholeNode),
-                new BufferedOutputStream(out, BUFFER_BYTES),
-                options.progress());
-    if (report.lacksNotes()) {
-      warnings.add(
-          "the archive lacks the names of the databases and the list of incomplete collections, because they exceed 1 MiB; back up each database separately");
+  private Optional<ChunkSet.Finder> finder() {
+    return options.hasAttachments() ? Optional.of(new AttachmentFinder()) : Optional.empty();
+  }
+
+  private static OutputStream buffer(OutputStream out) {
+    return new BufferedOutputStream(out, BUFFER_BYTES);
+  }
+
+  /** The second pass adds the databases that were joined during the first pass, which is long. */
+  private List<Summary> summarizeAll(
+      DatabaseRegistry registry, Function<DatabaseId, Database> handles, DatabaseVisitor visitor) {
+    Map<DatabaseId, Summary> summaries = new TreeMap<>();
+    for (int pass = 0; pass < 2; pass++) {
+      List<DatabaseId> ids =
+          registry.ids().stream().filter(id -> !summaries.containsKey(id)).toList();
+      long done = summaries.size();
+      long total = done + ids.size();
+      for (DatabaseId id : ids) {
+        visitor.visitIfJoined(handles.apply(id), one -> summaries.put(id, summarize(one)));
+        options.progress().onDatabasesDone(++done, total);
+      }
     }
-    if (report.corruptChunks() > 0) {
+    return List.copyOf(summaries.values());
+  }
+
+  private Summary summarize(Database database) {
+    List<String> own = new ArrayList<>();
+    Optional<InviteSecret> invite = database.isPrivate() ? invite(database, own) : Optional.empty();
+    // A collection that finishes arriving during the backup may still be incomplete in the archive.
+    List<ScopeId> incomplete = findIncomplete(database, own);
+    Set<ScopeId> scopes = new HashSet<>(database.scopes());
+    scopes.addAll(ApiBridge.otherStoredScopes(database));
+    boolean isBlind =
+        database.isPrivate() && ApiBridge.metadataScopes(database).size() == 1 && isRelay(database);
+    return new Summary(
+        database, invite, List.copyOf(scopes), List.copyOf(incomplete), isBlind, List.copyOf(own));
+  }
+
+  /**
+   * Returns an invite for a private database. The device that restores the backup joins as another
+   * device of this device's member.
+   */
+  private static Optional<InviteSecret> invite(Database database, List<String> warnings) {
+    try {
+      return Optional.of(database.members().archiveSecret());
+    } catch (NotAllowedException e) {
+      warnings.add(
+          "the archive has no invite for the private database "
+              + database.address()
+              + "; it contains the data, which only members can read: "
+              + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the databases of each archive. The last of several archives has no databases, and gets
+   * the node's own attachments and the documents of all other scopes.
+   */
+  private List<List<Summary>> distribute(List<Summary> all) {
+    if (options.databasesPerArchive().isEmpty() && listing(all, Map.of()).fitsOneArchive()) {
+      return List.of(all);
+    }
+    List<List<Summary>> groups = new ArrayList<>();
+    int size =
+        Math.min(DATABASES_PER_ARCHIVE, options.databasesPerArchive().orElse(Integer.MAX_VALUE));
+    for (int i = 0; i < all.size(); i += size) {
+      groups.add(all.subList(i, Math.min(all.size(), i + size)));
+    }
+    groups.add(List.of());
+    return groups;
+  }
+
+  private static ArchiveSeries.Plan plan(List<List<Summary>> groups, Entropy entropy) {
+    int last = groups.size() - 1;
+    Map<ScopeId, Integer> indexes = new HashMap<>();
+    Set<ScopeId> blind = new HashSet<>();
+    for (int index = 0; index <= last; index++) {
+      for (Summary database : groups.get(index)) {
+        for (ScopeId scope : database.scopes()) {
+          indexes.put(scope, index);
+        }
+        blind.addAll(database.isBlind() ? database.scopes() : List.of());
+      }
+    }
+    byte[] backup = new byte[Long.BYTES];
+    if (last > 0) {
+      entropy.fill(backup);
+    }
+    return new ArchiveSeries.Plan(
+        groups.size(),
+        ByteBuffer.wrap(backup).getLong(),
+        groups.stream().mapToLong(List::size).sum(),
+        scope -> indexes.getOrDefault(scope, last),
+        scope -> !blind.contains(scope));
+  }
+
+  private static ArchiveSeries.Listing listing(
+      List<Summary> databases, Map<DatabaseId, byte[]> hosting) {
+    Map<DatabaseId, InviteSecret> invites = new HashMap<>();
+    Map<DatabaseId, String> names = new HashMap<>();
+    Set<ScopeId> incomplete = new HashSet<>();
+    for (Summary database : databases) {
+      database.invite().ifPresent(secret -> invites.put(database.id(), secret));
+      database.handle().name().ifPresent(name -> names.put(database.id(), name));
+      incomplete.addAll(database.incompleteScopes());
+    }
+    List<DatabaseId> ids = databases.stream().map(Summary::id).toList();
+    List<byte[]> records = ids.stream().map(hosting::get).filter(Objects::nonNull).toList();
+    return new ArchiveSeries.Listing(ids, invites, names, incomplete, records);
+  }
+
+  private Map<DatabaseId, byte[]> hostingRecords(List<Summary> databases) {
+    Map<DatabaseId, byte[]> records = new HashMap<>();
+    for (Summary database : databases) {
+      executor
+          .await(() -> replica.state(HostingRecord.nameOf(database.id())))
+          .ifPresent(record -> records.put(database.id(), record));
+    }
+    return records;
+  }
+
+  private BackupResult sum(List<StoreExport.Report> reports) {
+    return new BackupResult(
+        reports.stream().mapToLong(StoreExport.Report::documents).sum(),
+        reports.stream().mapToLong(StoreExport.Report::blocks).sum(),
+        warnings);
+  }
+
+  private void warnAboutArchives(List<Summary> databases, List<StoreExport.Report> reports) {
+    databases.forEach(database -> warnings.addAll(database.warnings()));
+    if (reports.stream().anyMatch(StoreExport.Report::lacksNotes)) {
+      warnings.add(
+          "the archive lacks the names of the databases and the list of incomplete collections, because they exceed 1 MiB; repeat the backup with fewer databases per archive (--databases-per-archive, or BackupOptions.withDatabasesPerArchive)");
+    }
+    long corruptChunks = reports.stream().mapToLong(StoreExport.Report::corruptChunks).sum();
+    if (corruptChunks > 0) {
       warnings.add(
           "the archive lacks "
-              + report.corruptChunks()
+              + corruptChunks
               + " corrupt chunks of hosted attachments; keep the earlier backups, and restore one to repair the chunks");
     }
-    if (report.documents() <= databases.stream().filter(Database::isPrivate).count()) {
+    if (sum(reports).documents()
+        <= databases.stream().filter(one -> one.id().isPrivate()).count()) {
       warnings.add(
           "the archive contains no collection; check that this is the intended database and data directory");
     }
+  }
+
+  /** Loads only the databases in which the history of a document lacks an attachment. */
+  private void warnAboutAttachments(
+      List<Summary> databases, List<DocumentName> candidates, DatabaseVisitor visitor) {
+    Map<ScopeId, List<DocumentName>> byScope =
+        candidates.stream().collect(Collectors.groupingBy(DocumentName::scope));
     BackupWarnings checks = new BackupWarnings(replica, executor);
-    databases.forEach(
-        database ->
-            warnings.addAll(checks.missingAttachments(database, report.withMissingChunks())));
-    return new BackupResult(report.documents(), report.blocks(), warnings);
+    for (Summary database : databases) {
+      List<DocumentName> own =
+          database.scopes().stream()
+              .flatMap(scope -> byScope.getOrDefault(scope, List.of()).stream())
+              .toList();
+      if (!own.isEmpty()) {
+        visitor.visitIfJoined(
+            database.handle(), one -> warnings.addAll(checks.missingAttachments(one, own)));
+      }
+    }
   }
 
   private List<ScopeId> findIncomplete(Database database, List<String> warnings) {
@@ -162,7 +326,7 @@ public final class BackupManager {
             .toList();
     BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
     List<ScopeId> unnamed =
-        unnamedScopes(database).stream()
+        unnamedScopes(replica, database).stream()
             .filter(scope -> !replica.syncStates().isComplete(scope))
             .toList();
     if (unnamed.stream().anyMatch(ApiBridge.metadataScopes(database)::contains)) {
@@ -183,134 +347,14 @@ public final class BackupManager {
   }
 
   /** Returns the scopes of the metadata, and on a relay all joined scopes. */
-  private List<ScopeId> unnamedScopes(Database database) {
-    boolean isRelay =
-        database.isPrivate()
-            && database.members().self().flatMap(Member::role).equals(Optional.of(Role.RELAY));
-    return isRelay
+  static List<ScopeId> unnamedScopes(Replica replica, Database database) {
+    return isRelay(database)
         ? database.scopes().stream().filter(replica::hasJoined).toList()
         : List.copyOf(ApiBridge.metadataScopes(database));
   }
 
-  /** The archive of a single public database is often meant for a device that does not host. */
-  private List<byte[]> hostingRecords(List<Database> databases, boolean isWholeNode) {
-    return databases.stream()
-        .filter(one -> isWholeNode || one.isPrivate())
-        .flatMap(
-            one -> executor.await(() -> replica.state(HostingRecord.nameOf(one.id()))).stream())
-        .toList();
-  }
-
-  /**
-   * A database that is already hosted keeps its user, and a user may not delete data that was here
-   * before.
-   */
-  private void restoreHosting(HostingRecord record, boolean wasJoined) {
-    if (executor.await(() -> replica.state(HostingRecord.nameOf(record.database()))).isEmpty()) {
-      executor.await(
-          () ->
-              replica.putState(
-                  new HostingRecord(
-                          record.database(),
-                          record.user(),
-                          record.bytes(),
-                          record.isDeletable() && !wasJoined)
-                      .toState()));
-    }
-  }
-
-  /**
-   * Imports an archive.
-   *
-   * @param join joins a database, with the secret of an invite if there is one
-   */
-  public RestoreResult restore(
-      InputStream in,
-      TransferProgress progress,
-      Predicate<DatabaseId> isJoined,
-      BiFunction<DatabaseId, Optional<InviteSecret>, Database> join)
-      throws IOException {
-    Map<DatabaseId, HostingRecord> hosted = new HashMap<>();
-    Decoded<StoreImport.Report> imported =
-        new Archives(replica)
-            .take(
-                new BufferedInputStream(in, BUFFER_BYTES),
-                progress,
-                bytes ->
-                    HostingRecord.decode(bytes).ifPresent(one -> hosted.put(one.database(), one)));
-    if (imported.refusal().isPresent()) {
-      throw ApiBridge.newInvalidArchiveException(
-          "the archive was rejected: "
-              + imported.refusal().get()
-              + "; restore an intact copy of the backup, which continues where this attempt has"
-              + " stopped");
-    }
-    StoreImport.Report report = imported.orThrow();
-    Set<DatabaseId> known =
-        report.databases().stream().filter(isJoined).collect(Collectors.toSet());
-    List<Database> databases = new ArrayList<>();
-    for (DatabaseId id : report.databases()) {
-      Optional.ofNullable(hosted.get(id)).ifPresent(one -> restoreHosting(one, known.contains(id)));
-      databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
-    }
-    executor.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
-    List<String> warnings = new ArrayList<>();
-    for (Database database : databases) {
-      BackupWarnings.missingMembership(database).ifPresent(warnings::add);
-      List<String> incomplete =
-          report.incompleteScopePrefixes().isEmpty()
-              ? List.of()
-              : ApiBridge.listedCollections(database).stream()
-                  .filter(name -> report.isIncomplete(database.scope(name).scopeId()))
-                  .toList();
-      if (!known.contains(database.id())) {
-        restoreCompleteness(database, report);
-        incomplete.forEach(name -> executor.await(() -> ApiBridge.markArriving(database, name)));
-      }
-      BackupWarnings.incompleteInArchive(incomplete).ifPresent(warnings::add);
-      Optional.ofNullable(report.names().get(database.id()))
-          .filter(name -> database.name().isEmpty())
-          .flatMap(name -> restoreName(database, name))
-          .ifPresent(warnings::add);
-    }
-    if (report.omittedChunks() > 0) {
-      warnings.add(
-          "the archive lacks "
-              + report.omittedChunks()
-              + " chunks of hosted attachments; also restore a backup that has them");
-    }
-    if (report.erased() > 0) {
-      warnings.add(
-          report.erased()
-              + " of the archive's documents were not restored, because they were erased after the backup");
-    }
-    return new RestoreResult(
-        databases, report.documents(), report.blocks(), report.added(), warnings);
-  }
-
-  /** Returns a warning if the name cannot be used on this device. */
-  private static Optional<String> restoreName(Database database, String name) {
-    try {
-      database.setName(name);
-      return Optional.empty();
-    } catch (IllegalArgumentException e) {
-      return Optional.of(
-          "the database "
-              + database.address()
-              + " is restored without its name: "
-              + e.getMessage());
-    }
-  }
-
-  /** An archive is a complete source of the collections that were complete on its device. */
-  private void restoreCompleteness(Database database, StoreImport.Report report) {
-    List<ScopeId> scopes = new ArrayList<>(unnamedScopes(database));
-    scopes.addAll(ApiBridge.otherStoredScopes(database));
-    ApiBridge.listedCollections(database)
-        .forEach(name -> scopes.add(database.scope(name).scopeId()));
-    scopes.forEach(
-        scope ->
-            executor.await(
-                () -> replica.syncStates().setComplete(scope, !report.isIncomplete(scope))));
+  private static boolean isRelay(Database database) {
+    return database.isPrivate()
+        && database.members().self().flatMap(Member::role).equals(Optional.of(Role.RELAY));
   }
 }

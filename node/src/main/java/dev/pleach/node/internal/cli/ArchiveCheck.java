@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Pleach;
@@ -30,7 +31,7 @@ final class ArchiveCheck {
 
   /** Prints the result as JSON. Returns the exit code, which is 1 if something is missing. */
   static int run(Path archive) throws IOException {
-    if (!Files.isRegularFile(archive)) {
+    if (!Files.isRegularFile(archive) && !Files.isDirectory(archive)) {
       throw new Failures.BadInputException("no file '" + archive + "'");
     }
     Path temporary = Files.createTempDirectory("pleach-verify-");
@@ -38,7 +39,7 @@ final class ArchiveCheck {
       DataDirectory directory = new EncryptOptions().open(temporary.resolve("data"));
       try (Store store = directory.openStore();
           Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build());
-          InputStream in = Files.newInputStream(archive)) {
+          InputStream in = ApiBridge.openBackup(archive)) {
         return report(pleach, pleach.restore(in, new ProgressLine("restored")));
       }
     } finally {
@@ -50,18 +51,25 @@ final class ArchiveCheck {
     }
   }
 
+  private static JsonNode describe(Database database) {
+    Map<String, Long> counts = new TreeMap<>();
+    database
+        .localCollections()
+        .forEach(name -> counts.put(name, database.collection(name).countDocuments()));
+    return Json.node("name", database.name().orElse(""), "collections", counts);
+  }
+
   private static int report(Pleach pleach, RestoreResult restored) throws IOException {
     List<String> findings = new ArrayList<>(restored.warnings());
     List<JsonNode> databases = new ArrayList<>();
-    for (Database database : restored.databases()) {
-      Map<String, Long> counts = new TreeMap<>();
-      database
-          .localCollections()
-          .forEach(name -> counts.put(name, database.collection(name).countDocuments()));
-      databases.add(Json.node("name", database.name().orElse(""), "collections", counts));
-    }
+    ApiBridge.forEachDatabase(pleach, restored.databases(), one -> databases.add(describe(one)));
     // A backup of the restored data reports the missing attachments.
-    pleach.backup(OutputStream.nullOutputStream(), BackupOptions.defaults()).warnings().stream()
+    pleach
+        .backup(
+            OutputStream.nullOutputStream(),
+            BackupOptions.defaults().withProgress(new ProgressLine("checked")))
+        .warnings()
+        .stream()
         .filter(warning -> warning.startsWith("the archive lacks attachments"))
         .forEach(findings::add);
     Json.print(

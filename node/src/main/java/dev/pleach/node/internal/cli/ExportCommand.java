@@ -2,6 +2,7 @@ package dev.pleach.node.internal.cli;
 
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.BackupResult;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WholeFile;
@@ -10,12 +11,13 @@ import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.StoreOpener;
+import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,8 @@ import picocli.CommandLine.Option;
           + " has. The archive contains the addresses of its databases, so anyone who has"
           + " the archive can read and write those databases. In private databases, the"
           + " archive grants the rights of this device.",
+      "If the databases do not fit into one archive, writes several archives in sequence,"
+          + " which 'pleach import' reads as one backup.",
       "In the result, 'documents' includes deleted and internal documents."
     })
 public final class ExportCommand implements Callable<Integer> {
@@ -57,9 +61,10 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Option(
       names = {"-o", "--output"},
-      paramLabel = "FILE",
+      paramLabel = "PATH",
       description =
-          "The archive to write. The file appears only when it is complete. Default:"
+          "The file to write, or an existing folder, which gets one file for each archive. The"
+              + " previous backup is replaced only when the new backup is complete. Default:"
               + " standard output.")
   private @Nullable Path output;
 
@@ -68,16 +73,26 @@ public final class ExportCommand implements Callable<Integer> {
       description = "Omits photos and other attachments, which can be most of the archive.")
   private boolean isWithoutAttachments;
 
+  @Option(
+      names = "--databases-per-archive",
+      paramLabel = "N",
+      description =
+          "Writes archives of at most N databases (at most 2,048), and a last archive with the"
+              + " node's own attachments. Default: one archive if all databases fit.")
+  private @Nullable Integer databasesPerArchive;
+
   @Override
   public Integer call() throws IOException {
+    BackupOptions options = options();
+    if (address != null && output != null && Files.isDirectory(output)) {
+      throw new Failures.BadInputException(
+          "'" + output + "' is a folder; with --database, give the name of a file");
+    }
     StoreOpener.Opened opened =
         storeSelection.opener(passwordOptions.open(data)).openExistingOrSnapshot();
     try (Store store = opened.store();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
-      BackupResult result =
-          output == null
-              ? write(pleach, StandardOutput.stream())
-              : WholeFile.write(output, true, out -> write(pleach, out));
+      BackupResult result = write(pleach, options);
       result.warnings().forEach(warning -> System.err.println("pleach: " + warning));
       String line = Json.object("blocks", result.blocks(), "documents", result.documents());
       (output == null ? System.err : StandardOutput.stream()).println(line);
@@ -85,12 +100,24 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private BackupResult write(Pleach pleach, OutputStream out) {
+  private BackupOptions options() {
     BackupOptions options = new BackupOptions(!isWithoutAttachments, new ProgressLine("exported"));
+    return databasesPerArchive == null
+        ? options
+        : options.withDatabasesPerArchive(databasesPerArchive);
+  }
+
+  private BackupResult write(Pleach pleach, BackupOptions options) {
     try {
-      return address == null
-          ? pleach.backup(out, options)
-          : NamedDatabases.find(pleach, address).backup(out, options);
+      if (address == null) {
+        return output == null
+            ? pleach.backup(StandardOutput.stream(), options)
+            : pleach.backup(output, options);
+      }
+      Database database = NamedDatabases.find(pleach, address);
+      return output == null
+          ? database.backup(StandardOutput.stream(), options)
+          : WholeFile.write(output, true, out -> database.backup(out, options));
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

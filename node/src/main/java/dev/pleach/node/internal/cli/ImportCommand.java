@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.dag.car.CarReader;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.RestoreResult;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "import",
     description = {
-      "Imports an archive that 'pleach export' wrote, and joins its databases.",
+      "Imports a backup that 'pleach export' wrote, and joins its databases.",
       "Verifies every hash, signature and rule. The import can be repeated, and"
           + " resumes after an interruption. The data directory is created if needed. No"
           + " node may use the store during the import.",
@@ -53,13 +54,13 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = {"-i", "--input"},
-      paramLabel = "FILE",
-      description = "The archive to read. Default: standard input.")
+      paramLabel = "PATH",
+      description = "The file or the folder of the backup. Default: standard input.")
   private @Nullable Path input;
 
   @Override
   public Integer call() {
-    if (input != null && !Files.isRegularFile(input)) {
+    if (input != null && !Files.isRegularFile(input) && !Files.isDirectory(input)) {
       throw new Failures.BadInputException("no file '" + input + "'");
     }
     try (InputStream in = open()) {
@@ -71,7 +72,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private InputStream open() throws IOException {
-    InputStream in = input == null ? System.in : Files.newInputStream(input);
+    InputStream in = input == null ? System.in : ApiBridge.openBackup(input);
     return new BufferedInputStream(in, BUFFER_BYTES);
   }
 

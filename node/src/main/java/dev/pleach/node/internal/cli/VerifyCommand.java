@@ -26,7 +26,10 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(names = "--data", paramLabel = "DIR", description = "The data directory.")
   private @Nullable Path data;
 
-  @Option(names = "--archive", paramLabel = "FILE", description = "The backup to check.")
+  @Option(
+      names = "--archive",
+      paramLabel = "PATH",
+      description = "The file or the folder of the backup to check.")
   private @Nullable Path archive;
 
   @Mixin private StoreSelection storeSelection = new StoreSelection();

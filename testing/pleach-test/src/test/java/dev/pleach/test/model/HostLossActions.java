@@ -44,7 +44,7 @@ final class HostLossActions {
     try {
       if (!isOld) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        run.host().pleach().backup(out, BackupOptions.defaults());
+        run.host().pleach().backup(out, options(random));
         run.model.hostArchive = Optional.of(out.toByteArray());
       }
       run.host().restore(run.model.emptyHost.orElseThrow());
@@ -61,6 +61,11 @@ final class HostLossActions {
         Invariant.DURABILITY,
         () -> "the restored host lacks its user, an edit or an attachment");
     run.resetLinks();
+  }
+
+  private static BackupOptions options(SeededRandom random) {
+    BackupOptions options = BackupOptions.defaults();
+    return random.chance(0.5) ? options.withDatabasesPerArchive(1) : options;
   }
 
   /** Cuts an archive after its last document. Only the later sections are CBOR byte strings. */

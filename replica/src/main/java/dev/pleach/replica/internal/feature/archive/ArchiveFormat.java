@@ -65,6 +65,15 @@ public final class ArchiveFormat {
 
   private ArchiveFormat() {}
 
+  /** Returns true if the manifest of one archive has room for the databases and their invites. */
+  public static boolean fits(List<DatabaseId> databases, Map<DatabaseId, InviteSecret> invites) {
+    long most = Long.MAX_VALUE;
+    Optional<Cid> last = Optional.of(Cid.ofDagCbor(new byte[0]));
+    Manifest longest =
+        new Manifest(last, most, most, databases, most, invites, false, Map.of(), Set.of());
+    return databases.size() <= DATABASES_MAX && longest.encode().length <= BYTES_MAX;
+  }
+
   /** Returns the first 8 bytes of a scope id, which identify the scope in a manifest. */
   public static long scopePrefix(ScopeId scope) {
     return ByteBuffer.wrap(scope.bytes()).getLong();

@@ -54,6 +54,7 @@ public final class ArchiveImporter implements AutoCloseable {
   private final Scopes scopes;
 
   private final PeerId self;
+  private final MemberLogEvictor evictor;
   private final BlockReceiver receiver;
   private final Map<ScopeId, ScopeMembership> logs = new HashMap<>();
 
@@ -90,13 +91,15 @@ public final class ArchiveImporter implements AutoCloseable {
       Committer committer,
       PeerId self,
       Entropy entropy,
+      MemberLogEvictor evictor,
       List<DatabaseId> databases) {
     this.engineCalls = engineCalls;
     this.local = local;
     this.scopes = scopes;
 
     this.self = self;
-    this.deferred = new BlockSpool(entropy);
+    this.evictor = evictor;
+    this.deferred = new BlockSpool(entropy, 1);
     databases.stream()
         .filter(DatabaseId::isPrivate)
         .map(ScopeMembership::memberLog)
@@ -228,6 +231,11 @@ public final class ArchiveImporter implements AutoCloseable {
           .map(one -> one.block().cid())
           .filter(cid -> isMissing(run.name(), cid))
           .forEach(cids::add);
+      ScopeId scope = run.name().scope();
+      Optional.ofNullable(logs.get(scope))
+          .or(() -> scopes.find(scope))
+          .flatMap(ScopeMembership::closedDatabase)
+          .ifPresent(evictor::onUsed);
     }
     requireComplete(Set.of(runs.get(runs.size() - 1).name()));
   }

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.kernel.store.RowKeys;
 import java.nio.ByteBuffer;
@@ -19,13 +20,16 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ArchiveMarker(Kind kind, long number, byte[] body) {
   private static final int ID_BYTES = 32;
+  private static final int POSITION_BYTES = 2 * Integer.BYTES + 3 * Long.BYTES;
   private static final int HEADER_BYTES = ID_BYTES + 1 + Long.BYTES;
 
   /** The order of the constants is a part of the format. */
   enum Kind {
     /** Precedes all chunks. The number estimates how many follow. */
     BEGIN,
-    /** Contains a record of the application. */
+    /**
+     * Contains a record of the application, or with the number 1 a {@link ArchiveSeries.Position}.
+     */
     RECORD,
     /**
      * Names the hosted attachment of the chunks up to the next marker. The number is its length.
@@ -44,6 +48,31 @@ record ArchiveMarker(Kind kind, long number, byte[] body) {
   static ArchiveMarker of(HostedChunks.Upload upload) {
     return new ArchiveMarker(
         Kind.UPLOAD, upload.bytes(), RowKeys.concat(upload.log().bytes(), upload.id().bytes()));
+  }
+
+  /** Uses the kind {@code RECORD}, because earlier releases skip a record that they cannot read. */
+  static ArchiveMarker of(ArchiveSeries.Position position) {
+    ByteBuffer out = ByteBuffer.allocate(POSITION_BYTES);
+    out.putInt(position.number()).putInt(position.count()).putLong(position.backup());
+    out.putLong(position.blocks()).putLong(position.databases());
+    return new ArchiveMarker(Kind.RECORD, 1, out.array());
+  }
+
+  ArchiveSeries.Position toPosition() {
+    if (body.length == POSITION_BYTES) {
+      ByteBuffer in = ByteBuffer.wrap(body);
+      var read =
+          new ArchiveSeries.Position(
+              in.getInt(), in.getInt(), in.getLong(), in.getLong(), in.getLong());
+      if (read.number() >= 1 && read.number() <= read.count()) {
+        return read;
+      }
+    }
+    throw new MalformedException("its position in the backup is invalid");
+  }
+
+  boolean isPosition() {
+    return kind == Kind.RECORD && number == 1;
   }
 
   HostedChunks.Upload toUpload() {

@@ -10,6 +10,7 @@ import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
@@ -37,6 +38,12 @@ public final class ArchiveReader {
     default void onHostedChunks(HostedChunks.Upload upload, List<byte[]> chunks) {}
 
     default void onRecord(byte[] record) {}
+
+    /** Rejects the archive by default, because a part must not pass as a complete backup. */
+    default void onPosition(ArchiveSeries.Position position) {
+      throw new MalformedException(
+          "it is one of several archives of a backup, which only Pleach.restore can import");
+    }
   }
 
   private final CarReader car;
@@ -137,7 +144,10 @@ public final class ArchiveReader {
     return new BlockRun(part.name(), blocks);
   }
 
-  /** Reads all sections after the last list. The progress counts each chunk as a further block. */
+  /**
+   * Reads all sections after the last list. The progress counts each chunk as a further block. If
+   * the archive is one of several, the stream is not read beyond the end of the archive.
+   */
   public void readRest(Receiver receiver, TransferProgress progress) throws IOException {
     Consumer<List<byte[]>> target = receiver::onChunks;
     List<byte[]> group = new ArrayList<>();
@@ -145,6 +155,7 @@ public final class ArchiveReader {
     long total = blocksRead;
     long sections = 0;
     boolean isComplete = !expectsMarkers;
+    boolean isInSeries = false;
     for (Optional<byte[]> next = nextBytes(); next.isPresent(); next = nextBytes(), sections++) {
       boolean isMarker = ArchiveMarker.isMarker(car.roots().get(0), next.get());
       if (isMarker || group.size() == ChunkTable.CHUNKS_PER_BATCH) {
@@ -159,10 +170,20 @@ public final class ArchiveReader {
       isComplete = false;
       switch (marker.kind()) {
         case BEGIN -> total = blocksRead + marker.number();
-        case RECORD -> receiver.onRecord(marker.body());
+        case RECORD -> {
+          if (marker.isPosition()) {
+            isInSeries = true;
+            receiver.onPosition(marker.toPosition());
+          } else {
+            receiver.onRecord(marker.body());
+          }
+        }
         case UPLOAD -> target = chunks -> receiver.onHostedChunks(marker.toUpload(), chunks);
         case OMITTED -> omittedChunks = marker.number();
         case END -> isComplete = marker.number() == sections;
+      }
+      if (isInSeries && marker.kind() == ArchiveMarker.Kind.END) {
+        break;
       }
     }
     flush(group, target);

@@ -9,6 +9,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.car.CarWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -44,7 +44,8 @@ public final class ArchiveWriter {
   private Set<Long> incompleteScopes = Set.of();
   private List<byte[]> records = List.of();
   private Optional<HostedChunks> hosted = Optional.empty();
-  private Predicate<ScopeId> hostedLogs = any -> false;
+  private List<ScopeId> hostedLogs = List.of();
+  private Optional<ArchiveSeries.Position> position = Optional.empty();
   private long corruptChunks;
   private long skippedChunks;
 
@@ -74,7 +75,7 @@ public final class ArchiveWriter {
     AtomicLong allChunks = new AtomicLong(chunksExpected);
     hosted.ifPresent(
         one -> one.forEachUpload(hostedLogs, (upload, count) -> allChunks.addAndGet(count)));
-    announcesMarkers = allChunks.get() + skippedChunks + records.size() > 0;
+    announcesMarkers = allChunks.get() + skippedChunks + records.size() > 0 || position.isPresent();
     try {
       Pass dryRun = new Pass(Optional.empty(), 0, blocksExpected + allChunks.get());
       dryRun.run();
@@ -122,8 +123,7 @@ public final class ArchiveWriter {
    *
    * @param hasContent false to record only that the archive lacks these attachments
    */
-  public ArchiveWriter withHosted(
-      HostedChunks chunks, Predicate<ScopeId> logs, boolean hasContent) {
+  public ArchiveWriter withHosted(HostedChunks chunks, List<ScopeId> logs, boolean hasContent) {
     if (!hasContent) {
       chunks.forEachUpload(logs, (upload, count) -> skippedChunks += count);
       return this;
@@ -136,6 +136,12 @@ public final class ArchiveWriter {
   /** Adds records of the application, and returns this writer. */
   public ArchiveWriter withRecords(List<byte[]> all) {
     records = List.copyOf(all);
+    return this;
+  }
+
+  /** Marks the archive as one of several archives of a backup, and returns this writer. */
+  public ArchiveWriter withPosition(Optional<ArchiveSeries.Position> inSeries) {
+    position = inSeries;
     return this;
   }
 
@@ -160,6 +166,7 @@ public final class ArchiveWriter {
     }
 
     void writeAll(Consumer<Consumer<byte[]>> chunks) {
+      position.ifPresent(one -> add(ArchiveMarker.of(one).encode(manifest)));
       records.forEach(
           one -> add(new ArchiveMarker(ArchiveMarker.Kind.RECORD, 0, one).encode(manifest)));
       chunks.accept(this::addChunk);

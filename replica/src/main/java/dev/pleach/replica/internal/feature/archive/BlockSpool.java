@@ -36,6 +36,7 @@ final class BlockSpool implements AutoCloseable {
   private static final int ID_BYTES = 32;
 
   private final SealingKey key;
+  private final int memoryBytesMax;
 
   /**
    * The runs in memory. A position below the size of this list is an index into the list. Higher
@@ -47,7 +48,13 @@ final class BlockSpool implements AutoCloseable {
   private Optional<FileChannel> file = Optional.empty();
   private long end;
 
-  BlockSpool(Entropy entropy) {
+  /**
+   * Creates a spool.
+   *
+   * @param shares the number of spools that share the limit of the memory
+   */
+  BlockSpool(Entropy entropy, int shares) {
+    memoryBytesMax = MEMORY_BYTES_MAX / shares;
     byte[] bytes = new byte[ID_BYTES];
     entropy.fill(bytes);
     key = SealingKey.of(bytes);
@@ -59,7 +66,7 @@ final class BlockSpool implements AutoCloseable {
   }
 
   void add(BlockRun run) {
-    if (memoryBytes < MEMORY_BYTES_MAX) {
+    if (memoryBytes < memoryBytesMax) {
       inMemory.add(run);
       memoryBytes += run.bytes() + (long) BLOCK_OVERHEAD_BYTES * run.blocks().size();
       end++;

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -60,6 +61,15 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
 
   record Reference(DocumentName document, ChunkSet set) {}
 
+  /**
+   * Describes the search for references to chunk sets.
+   *
+   * @param isSearched selects the scopes to search; the others need no member log
+   * @param onLogUsed is told each database whose member log has decrypted blocks
+   */
+  record ReferenceSearch(
+      Predicate<ScopeId> isSearched, ChunkSet.Finder finder, Consumer<DatabaseId> onLogUsed) {}
+
   private record DocumentCursor(DocumentName name, Iterator<SignedBlock> blocks) {}
 
   private final LocalStore local;
@@ -67,7 +77,7 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
 
   private final Predicate<DocumentName> isWanted;
   private final Predicate<ScopeId> isInScope;
-  private final ChunkSet.Finder finder;
+  private final ReferenceSearch search;
   private final Deque<DocumentId> queue = new ArrayDeque<>();
   private final List<BlockRun> invalidated = new ArrayList<>();
   private final Set<DocumentId> changedDocuments = new HashSet<>();
@@ -90,14 +100,14 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
       Scopes scopes,
       Predicate<ScopeId> isInScope,
       Predicate<DocumentName> isWanted,
-      ChunkSet.Finder finder,
+      ReferenceSearch search,
       Optional<byte[]> from) {
     this.local = local;
     this.scopes = scopes;
 
     this.isInScope = isInScope;
     this.isWanted = isWanted;
-    this.finder = finder;
+    this.search = search;
     this.from = from;
   }
 
@@ -106,10 +116,10 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
       Scopes scopes,
       Predicate<ScopeId> isInScope,
       List<DatabaseId> databases,
-      ChunkSet.Finder finder) {
+      ReferenceSearch search) {
     SnapshotReader reader =
         new SnapshotReader(
-            local, scopes, isInScope, name -> true, finder, Optional.of(new byte[0]));
+            local, scopes, isInScope, name -> true, search, Optional.of(new byte[0]));
     for (DatabaseId database : databases) {
       if (!scopes.scopesOf(database).isEmpty()) {
         scopes.logs().log(database).state().scopes().stream()
@@ -128,7 +138,7 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
             scopes,
             scope -> names.stream().anyMatch(name -> name.scope().equals(scope)),
             name -> names.contains(name) || isRecordOfAny(local, name, ids),
-            bytes -> List.of(),
+            new ReferenceSearch(scope -> false, bytes -> List.of(), database -> {}),
             Optional.empty());
     Set<DocumentId> withRecords = new TreeSet<>(ids);
     names.forEach(
@@ -240,27 +250,38 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
    */
   private long read(DocumentCursor document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
-    ScopeId scope = document.name().scope();
+    long work = 0;
+    while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
+      SignedBlock next = document.blocks().next();
+      blocks.add(next);
+      work += 1 + next.block().length() / (ArchiveFormat.LIST_BYTES_THRESHOLD / BLOCKS_PER_SLICE);
+    }
+    if (!blocks.isEmpty()) {
+      findReferences(document.name(), blocks, slice);
+      (round == 0 ? slice.firstRead() : slice.reread()).add(new BlockRun(document.name(), blocks));
+    }
+    cursor = cursor.filter(one -> one.blocks().hasNext());
+    return work;
+  }
+
+  private void findReferences(DocumentName document, List<SignedBlock> blocks, Slice slice) {
+    ScopeId scope = document.scope();
+    if (!search.isSearched().test(scope)) {
+      return;
+    }
     ScopeAccess access =
         Optional.ofNullable(listedScopes.get(scope))
             .filter(listed -> scopes.find(scope).isEmpty())
             .map(listed -> scopes.logs().accessFor(listed))
             .orElseGet(() -> scopes.access(scope));
     var opener = BlockOpener.views(local.purges()).opener(scope, access);
-    long work = 0;
-    while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
-      SignedBlock next = document.blocks().next();
-      blocks.add(next);
-      finder
-          .in(opener.apply(next.block()).payload())
-          .forEach(set -> slice.sets().add(new Reference(document.name(), set)));
-      work += 1 + next.block().length() / (ArchiveFormat.LIST_BYTES_THRESHOLD / BLOCKS_PER_SLICE);
+    for (SignedBlock block : blocks) {
+      search
+          .finder()
+          .in(opener.apply(block.block()).payload())
+          .forEach(set -> slice.sets().add(new Reference(document, set)));
     }
-    if (!blocks.isEmpty()) {
-      (round == 0 ? slice.firstRead() : slice.reread()).add(new BlockRun(document.name(), blocks));
-    }
-    cursor = cursor.filter(one -> one.blocks().hasNext());
-    return work;
+    scopes.find(scope).flatMap(ScopeMembership::closedDatabase).ifPresent(search.onLogUsed());
   }
 
   private boolean isHidden(DocumentName name) {

@@ -159,11 +159,14 @@ public final class MembershipChangeHandler
       return;
     }
     scheduler.runAfter(UNLOAD_INTERVAL, this::unload);
-    for (LocalMemberLog log : scopes.logs().all()) {
-      if (log.unloadIfUnused()) {
-        scopes.unload(log.database());
-        unlistedByDatabase.remove(log.database());
-      }
+    scopes.logs().all().forEach(this::unloadIfUnused);
+  }
+
+  /** Evicts a member log from memory, unless the log was used since the previous call. */
+  public void unloadIfUnused(LocalMemberLog log) {
+    if (log.unloadIfUnused()) {
+      scopes.unload(log.database());
+      unlistedByDatabase.remove(log.database());
     }
   }
 

@@ -93,7 +93,7 @@ class ArchiveStubsTest {
 
   @Test
   void spool_stubInTemporaryFile_remainsStub() throws IOException {
-    try (BlockSpool spool = new BlockSpool(bytes -> {})) {
+    try (BlockSpool spool = new BlockSpool(bytes -> {}, 1)) {
       spool.add(new BlockRun(name, Collections.nCopies(20_000, second)));
       long position = spool.end();
       spool.add(new BlockRun(name, List.of(stub)));

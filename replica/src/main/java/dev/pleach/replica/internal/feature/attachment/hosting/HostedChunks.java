@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -258,16 +257,21 @@ public final class HostedChunks {
     write(log, id, entry, rows);
   }
 
-  /**
-   * Visits the attachments of the selected databases for an archive, each with its number of
-   * chunks.
-   */
-  public void forEachUpload(Predicate<ScopeId> isSelected, ObjLongConsumer<Upload> visitor) {
+  /** Returns the member logs of the databases that have hosted attachments, in ascending order. */
+  public List<ScopeId> databases() {
+    List<ScopeId> found = new ArrayList<>();
     for (Optional<ScopeId> next = firstDatabase(START);
         next.isPresent();
         next = firstDatabase(keyAfter(next.get()))) {
-      ScopeId log = next.get();
-      for (String hex : isSelected.test(log) ? list(log, "").keySet() : Set.<String>of()) {
+      found.add(next.get());
+    }
+    return found;
+  }
+
+  /** Visits the attachments of some databases for an archive, each with its number of chunks. */
+  public void forEachUpload(List<ScopeId> databases, ObjLongConsumer<Upload> visitor) {
+    for (ScopeId log : databases) {
+      for (String hex : list(log, "").keySet()) {
         Entry entry = entry(log, Digest.parse(hex));
         visitor.accept(new Upload(log, Digest.parse(hex), entry.declaredBytes), entry.chunks);
       }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public final class BlockSpool implements AutoCloseable {
   private final List<BlockRun> runs = new ArrayList<>();
 
-  public BlockSpool(Entropy unused) {}
+  public BlockSpool(Entropy unused, int unusedShares) {}
 
   public long end() {
     return runs.size();
