@@ -1119,7 +1119,7 @@ public final class Pleach implements AutoCloseable {
       throws IOException {
     host.ifPresent(one -> runOnEngineThread(one::flush));
     return new BackupManager(replica, executor, configuration)
-        .backUpAll(databases, this::newHandle, pendingRemovals(), options.entropy(), target);
+        .backUpAll(databases, this::newHandle, pendingRemovals(), options, target);
   }
 
   /** Runs an action on each of some databases, of which only a few are loaded at a time. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -143,6 +144,21 @@ class DataRecipesTest {
       try (NodeProcess restored = recipe.startNext(folder, LOOPBACK)) {
         assertThat(ids(restored, "todos")).containsExactly("hedge");
       }
+    }
+  }
+
+  @Test
+  void backup_intoAFolder_verifiesAndImports() throws IOException {
+    client(alice, "database", "create");
+    create("todos", "{'_id': 'hedge'}");
+    Path backups = Files.createDirectory(folder.resolve("backups"));
+    try (ShellRecipe recipe = ShellRecipe.read("how-to/backup.md", "Many databases")) {
+      List.of("alice", "backups", "copy")
+          .forEach(name -> recipe.replace(name, folder.resolve(name)));
+      recipe.runNext();
+      assertThat(backups.resolve("backup.index")).exists();
+      assertThat(recipe.runNext().output()).contains("todos");
+      assertThat(field(recipe.runNext(), "databases")).containsExactly("1");
     }
   }
 

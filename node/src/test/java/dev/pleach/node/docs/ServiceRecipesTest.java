@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.build.manual.CodeBlocks;
 import dev.pleach.build.manual.Shell;
 import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.replica.Archives;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,38 @@ class ServiceRecipesTest {
       assertThat(node.peerId()).isEqualTo(peerId);
       assertThat(client(node, "doc", "find", "todos").output())
           .contains("before the backup", "after the update");
+    }
+  }
+
+  /** The option makes two databases take the path of more databases than one archive can list. */
+  @Test
+  void backupAndRestore_severalArchives_keepAllDatabases() throws Exception {
+    Files.createDirectories(folder.resolve("backups"));
+    List<String> addresses = new ArrayList<>();
+    try (NodeProcess node = startNode()) {
+      for (int i = 0; i < 2; i++) {
+        String address =
+            client(node, "database", "create", "--private")
+                .values()
+                .get(0)
+                .path("address")
+                .asText();
+        addresses.add(address);
+        client(node, "--database", address, "collection", "create", "todos");
+        client(node, "--database", address, "doc", "insert", "todos", "{\"_id\": \"saved\"}");
+      }
+      runScript("Backup", "runuser() { shift 3; \"$@\" --databases-per-archive 1; }\n");
+    }
+    byte[] backup = Files.readAllBytes(folder.resolve("backups/pleach.car"));
+    assertThat(Archives.documents(backup).refusal().orElseThrow()).contains("several archives");
+
+    runScript("Restore");
+
+    try (NodeProcess node = startNode()) {
+      for (String address : addresses) {
+        assertThat(client(node, "--database", address, "doc", "find", "todos").output())
+            .contains("saved");
+      }
     }
   }
 

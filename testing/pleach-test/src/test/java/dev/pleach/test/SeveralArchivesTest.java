@@ -13,6 +13,7 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.InvalidArchiveException;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.UserSettings;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.TransferProgress;
 import java.io.ByteArrayInputStream;
@@ -96,6 +97,33 @@ class SeveralArchivesTest extends HostFixture {
     assertThat(next.pleach().sync(TIMEOUT).isComplete()).isTrue();
     assertNotes(next, "first", "receipt");
     assertReads(next, photo);
+  }
+
+  @Test
+  void restore_usersWithSettings_keepsTheSettingsAndRevertsNoLaterChange() throws IOException {
+    UserSettings paid = UserSettings.DEFAULT.withBytesMax(5_000_000).withDatabasesMax(9);
+    UserSettings blocked = UserSettings.DEFAULT.withBlocked(true);
+    host.pleach().hosting().updateSettings("ann", any -> paid);
+    host.pleach().hosting().updateSettings("bob", any -> blocked);
+    host.pleach().hosting().updateSettings("deleted", any -> blocked);
+    Database ofBob = network.device("bob").pleach().privateDatabase("app");
+    for (BackupOptions options : List.of(BackupOptions.defaults(), SEVERAL)) {
+      host.pleach().backup(folder, options);
+      host.restore(emptyHost);
+
+      host.pleach().restore(folder);
+
+      assertThat(host.pleach().hosting().settings("ann")).isEqualTo(paid);
+      assertThat(host.pleach().hosting().settings("deleted")).isEqualTo(blocked);
+      ofBob.collection("notes").insertOne(Document.of("text", "while blocked"));
+      network.device("bob").pleach().sync(TIMEOUT);
+      assertThat(ofBob.syncState().isSaved()).isFalse();
+    }
+    host.pleach().hosting().updateSettings("bob", any -> UserSettings.DEFAULT);
+
+    host.pleach().restore(folder);
+
+    assertThat(host.pleach().hosting().settings("bob")).isEqualTo(UserSettings.DEFAULT);
   }
 
   @Test

@@ -11,10 +11,12 @@ import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.PendingRemoval;
+import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
+import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
@@ -91,7 +93,9 @@ public final class BackupManager {
     StoreExport.Report report;
     try (ArchiveSeries series =
         archives.snapshot(content, ArchiveSeries.Plan.SINGLE, options.progress())) {
-      report = series.write(0, listing(List.of(summary), records), buffer(out), options.progress());
+      report =
+          series.write(
+              0, listing(List.of(summary), records, List.of()), buffer(out), options.progress());
     }
     warnAboutArchives(List.of(summary), List.of(report));
     warnings.addAll(
@@ -110,7 +114,7 @@ public final class BackupManager {
       DatabaseRegistry registry,
       Function<DatabaseId, Database> handles,
       List<PendingRemoval> removals,
-      Entropy entropy,
+      PleachOptions node,
       ArchiveTarget target)
       throws IOException {
     executor.writes().awaitEarlierWrites();
@@ -123,13 +127,16 @@ public final class BackupManager {
     List<StoreExport.Report> reports = new ArrayList<>();
     List<Summary> written = new ArrayList<>();
     try (ArchiveSeries series =
-        archives.snapshot(content, plan(groups, entropy), options.progress())) {
+        archives.snapshot(content, plan(groups, node.entropy()), options.progress())) {
       List<ArchiveSeries.Listing> listings = new ArrayList<>();
+      List<byte[]> users = new ArrayList<>();
+      node.store().states().forEach(StoreSchema.HOSTED_USERS, (name, user) -> users.add(user));
       for (List<Summary> group : groups) {
         Map<DatabaseId, byte[]> records = hostingRecords(group);
         // A database that has been deleted meanwhile may lack its documents and its record.
         List<Summary> kept = group.stream().filter(one -> registry.contains(one.id())).toList();
-        listings.add(listing(kept, records));
+        // The users come first, so that a partial restore does not admit a blocked user.
+        listings.add(listing(kept, records, listings.isEmpty() ? users : List.of()));
         written.addAll(kept);
       }
       SeriesProgress progress = new SeriesProgress(options.progress());
@@ -206,7 +213,8 @@ public final class BackupManager {
    * the node's own attachments and the documents of all other scopes.
    */
   private List<List<Summary>> distribute(List<Summary> all) {
-    if (options.databasesPerArchive().isEmpty() && listing(all, Map.of()).fitsOneArchive()) {
+    if (options.databasesPerArchive().isEmpty()
+        && listing(all, Map.of(), List.of()).fitsOneArchive()) {
       return List.of(all);
     }
     List<List<Summary>> groups = new ArrayList<>();
@@ -244,7 +252,7 @@ public final class BackupManager {
   }
 
   private static ArchiveSeries.Listing listing(
-      List<Summary> databases, Map<DatabaseId, byte[]> hosting) {
+      List<Summary> databases, Map<DatabaseId, byte[]> hosting, List<byte[]> users) {
     Map<DatabaseId, InviteSecret> invites = new HashMap<>();
     Map<DatabaseId, String> names = new HashMap<>();
     Set<ScopeId> incomplete = new HashSet<>();
@@ -254,7 +262,8 @@ public final class BackupManager {
       incomplete.addAll(database.incompleteScopes());
     }
     List<DatabaseId> ids = databases.stream().map(Summary::id).toList();
-    List<byte[]> records = ids.stream().map(hosting::get).filter(Objects::nonNull).toList();
+    List<byte[]> records = new ArrayList<>(users);
+    ids.stream().map(hosting::get).filter(Objects::nonNull).forEach(records::add);
     return new ArchiveSeries.Listing(ids, invites, names, incomplete, records);
   }
 

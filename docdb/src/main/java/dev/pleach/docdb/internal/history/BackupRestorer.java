@@ -10,6 +10,8 @@ import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
+import dev.pleach.docdb.internal.store.UserRecord;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.Replica;
@@ -133,6 +135,7 @@ public final class BackupRestorer {
 
   private void restoreArchive(InputStream in, TransferProgress total) throws IOException {
     Map<DatabaseId, HostingRecord> hosted = new HashMap<>();
+    List<UserRecord> users = new ArrayList<>();
     List<ArchiveSeries.Position> positions = new ArrayList<>();
     Decoded<StoreImport.Report> imported =
         archives.take(
@@ -141,12 +144,16 @@ public final class BackupRestorer {
               visitor.unloadIfMany(); // A commit loads a database that is already joined.
               total.at(at, of);
             },
-            bytes -> HostingRecord.decode(bytes).ifPresent(one -> hosted.put(one.database(), one)),
+            bytes -> {
+              HostingRecord.decode(bytes).ifPresent(one -> hosted.put(one.database(), one));
+              UserRecord.decode(bytes).ifPresent(users::add);
+            },
             Optional.of(positions::add));
     if (imported.refusal().isPresent()) {
       throw rejection(imported.refusal().get());
     }
     addPosition(positions.stream().findFirst());
+    users.forEach(user -> putIfAbsent(user.toState()));
     StoreImport.Report report = imported.orThrow();
     List<DatabaseId> ids = report.databases();
     long expected = first.map(ArchiveSeries.Position::databases).orElse((long) ids.size());
@@ -226,16 +233,15 @@ public final class BackupRestorer {
    * before.
    */
   private void restoreHosting(HostingRecord record, boolean wasJoined) {
-    if (executor.await(() -> replica.state(HostingRecord.nameOf(record.database()))).isEmpty()) {
-      executor.await(
-          () ->
-              replica.putState(
-                  new HostingRecord(
-                          record.database(),
-                          record.user(),
-                          record.bytes(),
-                          record.isDeletable() && !wasJoined)
-                      .toState()));
+    boolean isDeletable = record.isDeletable() && !wasJoined;
+    putIfAbsent(
+        new HostingRecord(record.database(), record.user(), record.bytes(), isDeletable).toState());
+  }
+
+  /** A restore never reverts a record that this node has. */
+  private void putIfAbsent(StateRecord record) {
+    if (executor.await(() -> replica.state(record.name())).isEmpty()) {
+      executor.await(() -> replica.putState(record));
     }
   }
 

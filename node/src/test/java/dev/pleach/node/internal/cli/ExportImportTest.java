@@ -93,6 +93,29 @@ class ExportImportTest {
   }
 
   @Test
+  void export_severalArchivesIntoAFolder_verifiesAndImportsOnlyTheCompleteFolder()
+      throws IOException {
+    Path backup = Files.createDirectory(folder.resolve("archive.car"));
+    archive("--databases-per-archive", "1");
+
+    CommandRun verified = CommandRun.of("verify", "--archive", backup.toString());
+    assertThat(verified.exitCode()).as(verified.messages()).isZero();
+    assertThat(verified.values().get(0).findValue("todos").asLong()).isEqualTo(30);
+    assertThat(importInto("two", backup).values().get(0).path("databases").asInt()).isEqualTo(2);
+    assertThat(root(folder.resolve("two"))).isEqualTo(root(folder.resolve("one")));
+
+    List<String> names = Files.readAllLines(backup.resolve("backup.index"));
+    assertThat(names).hasSize(3);
+    CommandRun part = importInto("three", backup.resolve(names.get(1)));
+    assertThat(part.exitCode()).isNotZero();
+    assertThat(part.messages()).contains("only 1 of its 3 archives");
+    Files.delete(backup.resolve(names.get(2)));
+    assertThat(CommandRun.of("verify", "--archive", backup.toString()).exitCode()).isNotZero();
+    assertThat(importInto("four", backup).messages()).contains(names.get(2) + " is missing");
+    assertThat(folder.resolve("four")).doesNotExist();
+  }
+
+  @Test
   void import_onceOrTwice_restoresEqualRoots() {
     Path file = archive();
     for (int round = 0; round < 2; round++) {

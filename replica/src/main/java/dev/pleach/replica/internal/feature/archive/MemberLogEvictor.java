@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  * Must be used only on the engine thread, and not during a commit.
  */
 public final class MemberLogEvictor {
-  private static final int GENERATION_LOGS = 512;
+  /** A node with fewer private databases never has to read a log twice. */
+  private static final int GENERATION_LOGS = 2_048;
 
   private final Consumer<DatabaseId> unloadIfUnused;
   private Set<DatabaseId> older = Set.of();
