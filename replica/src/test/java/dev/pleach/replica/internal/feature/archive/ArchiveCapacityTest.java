@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.member.InviteSecret;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ class ArchiveCapacityTest {
     List<DatabaseId> databases = new ArrayList<>();
     Map<DatabaseId, InviteSecret> invites = new HashMap<>();
     for (int i = 0; i < count; i++) {
-      byte[] id = ByteBuffer.allocate(32).putInt(i).array();
+      byte[] id = Digest.sha256(ByteBuffer.allocate(4).putInt(i).array()).bytes();
       databases.add(isPrivate ? DatabaseId.closed(id) : DatabaseId.of(id));
       if (isPrivate) {
         invites.put(databases.get(i), InviteSecret.of(id));
