@@ -89,6 +89,12 @@ async function checkAttachments() {
 async function checkHosting() {
   await POST('/v2/database/host', { body: { database, address, hostToken } });
   assert.equal((await host.POST('/v2/database/users', { body: {} })).data?.length, 1);
+  const { user } = (await host.POST('/v2/user/list', { body: {} })).data![0];
+  assert.equal((await host.POST('/v2/user/show', { body: { user } })).data?.addresses.length, 1);
+  assert.equal((await host.POST('/v2/user/quota', { body: { user, bytesMax: '2GB' } })).data?.bytesMax, 2e9);
+  assert.equal((await host.POST('/v2/user/block', { body: { user: 'other' } })).data?.blocked, true);
+  assert.deepEqual((await host.POST('/v2/user/delete', { body: { user: 'other' } })).data?.deleted, []);
+  assert.equal((await host.POST('/v2/user/unblock', { body: { user: 'other' } })).data?.blocked, false);
   await POST('/v2/database/unhost', { body: { database, address, hostToken, discardUnsent: true } });
 }
 

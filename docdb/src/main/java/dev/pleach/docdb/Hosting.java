@@ -71,7 +71,7 @@ public final class Hosting {
 
   /** Returns the user whose quota a database uses, or empty if the database is not hosted here. */
   public Optional<String> userOf(DatabaseId database) {
-    return read(accounts -> accounts.userOf(database), Optional.empty());
+    return host.get().flatMap(one -> one.accounts().userOf(database));
   }
 
   /** Returns the settings of a user. An unknown user has {@link UserSettings#DEFAULT}. */

@@ -13,6 +13,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.runtime.HostTokens;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
@@ -21,6 +22,7 @@ import dev.pleach.port.Provider;
 import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreProvider;
+import dev.pleach.replica.SyncReason;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -170,7 +172,7 @@ class PostgresStandbyTest {
         });
   }
 
-  private Future<NodeProcess> standbyOf(String first, String schema, String listen)
+  private Future<NodeProcess> standbyOf(String first, String schema, String listen, String... more)
       throws IOException {
     Path keys = folder.resolve(first).resolve("keys");
     Path copy = Files.createDirectory(folder.resolve("standby")).resolve("keys");
@@ -179,8 +181,9 @@ class PostgresStandbyTest {
         Files.copy(file, copy.resolve(keys.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
       }
     }
-    Future<NodeProcess> standby =
-        threads.submit(() -> start("standby", schema, "--listen", listen));
+    String[] options =
+        Stream.concat(Stream.of("--listen", listen), Stream.of(more)).toArray(String[]::new);
+    Future<NodeProcess> standby = threads.submit(() -> start("standby", schema, options));
     await("the standby waits").atMost(TIMEOUT).until(() -> standbyMessageCount("standby") > 0);
     return standby;
   }
@@ -236,6 +239,46 @@ class PostgresStandbyTest {
       assertThat(ids(next, annDatabase)).containsExactlyInAnyOrderElementsOf(annWrites);
       assertThat(ids(south, benDatabase)).containsExactlyInAnyOrderElementsOf(benWrites);
       assertMovesTo(south, link(next, annDatabase), annDatabase, annWrites);
+    }
+  }
+
+  @Test
+  void activeNodeKilled_standbyKeepsTheBlocksAndQuotasOfUsers() throws Exception {
+    String secret = "a-secret-for-this-test-only-0123";
+    HostTokens tokens = new HostTokens(List.of(secret));
+    NodeProcess north =
+        start("north", "north", "--listen", "/ip4/127.0.0.1/tcp/0", "--host-for", secret);
+    String address = north.address();
+    Future<NodeProcess> standby =
+        standbyOf("north", "north", address.split("/p2p/", 2)[0], "--host-for", secret);
+    try (NodeRuntime device = device("phone")) {
+      Database blocked = device.pleach().createPrivateDatabase("bob");
+      Database deleted = device.pleach().createPrivateDatabase("eve");
+      Database allowed = device.pleach().createPrivateDatabase("ann");
+      blocked.hostAt(address, tokens.issue("bob"));
+      deleted.hostAt(address, tokens.issue("eve"));
+      allowed.hostAt(address, tokens.issue("ann"));
+      north.client().call("user/quota", Json.node("user", "ann", "bytesMax", "7MB"));
+      north.client().call("user/block", Json.node("user", "bob"));
+      north.client().call("user/block", Json.node("user", "eve"));
+      north.client().call("user/delete", Json.node("user", "eve"));
+
+      north.kill();
+      NodeProcess successor = standby.get();
+      blocked.createCollection(THINGS).insertOne(Document.EMPTY);
+      allowed.createCollection(THINGS).insertOne(Document.EMPTY);
+
+      await().atMost(TIMEOUT).until(() -> allowed.syncState().isSaved());
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () -> assertThat(blocked.syncState().reason()).contains(SyncReason.BLOCKED));
+      assertThat(blocked.syncState().isSaved()).isFalse();
+      assertThat(allowed.hostAt(address, tokens.issue("ann")).bytesMax()).isEqualTo(7_000_000);
+      assertThatThrownBy(() -> deleted.hostAt(address, tokens.issue("eve")))
+          .hasMessageContaining("has blocked this user");
+      assertThat(successor.client().call("user/show", Json.node("user", "eve")).path("addresses"))
+          .isEmpty();
     }
   }
 

@@ -18,7 +18,6 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,7 @@ public final class HostAccounts {
   private final HostTerms terms;
   private final NavigableMap<String, UserAccount> users = new TreeMap<>();
   private final Set<UserAccount> fullAccounts = new HashSet<>();
-  private final Map<DatabaseId, HostedDatabase> hosted = new HashMap<>();
+  private final Map<DatabaseId, HostedDatabase> hosted = new ConcurrentHashMap<>();
   private final Set<HostedDatabase> dirty = new HashSet<>();
 
   HostAccounts(
@@ -200,6 +200,7 @@ public final class HostAccounts {
     return List.copyOf(account(user).databases());
   }
 
+  /** Returns the user of a database. Thread-safe, unlike the other methods. */
   public Optional<String> userOf(DatabaseId id) {
     return find(id).map(entry -> entry.user().name());
   }

@@ -49,7 +49,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@code GET /} serves the node's own page. That page is the only page that may send requests,
  * under the same rules, and only to the paths that start with {@link #PAGE}, and to {@link
- * #PAGE_INVITE}. The page itself contains no data, so loading the page needs no token.
+ * #PAGE_INVITE} and {@link #PAGE_USERS}. The page itself contains no data, so loading the page
+ * needs no token.
  *
  * <p>{@link #close} lets active requests complete. New requests then get status 503.
  */
@@ -64,6 +65,9 @@ public final class AdminServer implements AutoCloseable {
 
   /** This path is outside {@link #PAGE}, because a proxy may publish those paths as read-only. */
   static final String PAGE_INVITE = "page-invite";
+
+  /** These paths are outside {@link #PAGE} too, because they name and change users. */
+  static final String PAGE_USERS = "page-users/";
 
   /** The maximum size of a JSON request body, in bytes. */
   public static final int BODY_BYTES_MAX = 32 << 20; // The JSON of a document of 16 MiB must fit.
@@ -436,7 +440,9 @@ public final class AdminServer implements AutoCloseable {
 
   private boolean isFromOwnPage(HttpExchange exchange) {
     String path = exchange.getRequestURI().getPath();
-    return (path.startsWith(PREFIX + PAGE) || path.equals(PREFIX + PAGE_INVITE))
+    return (path.startsWith(PREFIX + PAGE)
+            || path.startsWith(PREFIX + PAGE_USERS)
+            || path.equals(PREFIX + PAGE_INVITE))
         && accessPolicy.isAllowedOrigin(exchange.getRequestHeaders());
   }
 

@@ -93,6 +93,7 @@ public record ApiEntry(
     return isRoute
         && responseKind() != ResponseKind.STREAM
         && !name.startsWith(AdminServer.PAGE)
+        && !name.startsWith(AdminServer.PAGE_USERS)
         && !name.equals(AdminServer.PAGE_INVITE);
   }
 

@@ -14,7 +14,6 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.FieldChange;
 import dev.pleach.docdb.FieldRevision;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.NotHostedException;
@@ -77,8 +76,7 @@ final class DatabaseApi {
         Map.entry("database/list", (in, out) -> list(out)),
         Map.entry("database/host", this::host),
         Map.entry(
-            "database/users",
-            (in, out) -> out.sendEach(pleach.hostedUsers(), DatabaseApi::userJson)),
+            "database/users", (in, out) -> out.sendEach(pleach.hostedUsers(), UserApi::toJson)),
         Map.entry("collection/create", this::createCollection),
         Map.entry("doc/history", this::history),
         Map.entry("doc/diff", this::diff),
@@ -96,7 +94,12 @@ final class DatabaseApi {
 
   private ObjectNode databaseJson(Database database) {
     ObjectNode json = MembersApi.toJson(pleach.replica(), database);
+    return withLocalNames(json, database);
+  }
+
+  private ObjectNode withLocalNames(ObjectNode json, Database database) {
     database.name().ifPresent(name -> json.put(NAME, name));
+    pleach.hosting().userOf(database.id()).ifPresent(user -> json.put("user", user));
     return json;
   }
 
@@ -115,9 +118,8 @@ final class DatabaseApi {
                 : unloadedDatabaseJson(one));
   }
 
-  private static ObjectNode unloadedDatabaseJson(Database database) {
-    ObjectNode json = Json.node("address", database.address());
-    database.name().ifPresent(name -> json.put(NAME, name));
+  private ObjectNode unloadedDatabaseJson(Database database) {
+    ObjectNode json = withLocalNames(Json.node("address", database.address()), database);
     return database.isPrivate() ? json.put("closed", true) : json;
   }
 
@@ -207,7 +209,7 @@ final class DatabaseApi {
     try {
       Database database = database(in);
       ObjectNode result =
-          userJson(
+          UserApi.toJson(
               hasTokenInAddress
                   ? database.hostAt(address)
                   : database.hostAt(address, AdminApi.requiredString(in, "hostToken")));
@@ -230,15 +232,6 @@ final class DatabaseApi {
       collection.retention().ifPresent(one -> found.add(name + ": retention"));
     }
     return found;
-  }
-
-  private static ObjectNode userJson(HostedUser user) {
-    return Json.node(
-        "user", user.name(),
-        "databases", user.databases(),
-        "bytes", user.bytes(),
-        "bytesMax", user.bytesMax(),
-        "full", user.isFull());
   }
 
   private static Optional<String> name(JsonNode in) {

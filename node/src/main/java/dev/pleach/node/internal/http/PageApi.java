@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
@@ -17,6 +18,7 @@ import dev.pleach.docdb.Conflict;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
@@ -57,6 +59,10 @@ final class PageApi {
 
   private static final Duration COUNT_TIME_LIMIT = Duration.ofMillis(500);
   private static final int ATTACHMENTS_MAX = 50;
+
+  /** The maximum number of hosted databases in the status. A busy host has thousands in memory. */
+  private static final int HOSTED_DATABASES_MAX = 64;
+
   private static final int KEY_CHARS = 16;
 
   /** The status omits WebRTC addresses, because a room name gives access to the room. */
@@ -110,8 +116,17 @@ final class PageApi {
         .forEach(listen::add);
     DocumentCounter counter = new DocumentCounter(COUNT_TIME_LIMIT);
     ArrayNode databases = all.putArray("databases");
+    Hosting hosting = node.pleach().hosting();
+    if (hosting.isEnabled()) {
+      all.put("users", hosting.userCount());
+    }
+    all.put("databaseCount", node.pleach().databaseCount());
+    int hosted = 0;
     for (Database database : RequestDatabases.loaded(node.pleach())) {
-      ObjectNode one = databases.addObject().put("key", key(database));
+      if (hosting.userOf(database.id()).isPresent() && ++hosted > HOSTED_DATABASES_MAX) {
+        continue;
+      }
+      ObjectNode one = databases.addObject().put("key", key(database.id()));
       database.name().ifPresent(name -> one.put("databaseName", name));
       if (database.isPrivate()) {
         one.setAll(MembersApi.membership(replica, database));
@@ -199,14 +214,14 @@ final class PageApi {
     return MembersApi.inviteTerms(in);
   }
 
-  private static String key(Database database) {
-    return Digest.sha256(database.id().bytes()).hex().substring(0, KEY_CHARS);
+  static String key(DatabaseId database) {
+    return Digest.sha256(database.bytes()).hex().substring(0, KEY_CHARS);
   }
 
   private Database database(JsonNode in) {
     String key = AdminApi.requiredString(in, "database");
     return node.pleach().databases().stream()
-        .filter(database -> key(database).equals(key))
+        .filter(database -> key(database.id()).equals(key))
         .findFirst()
         .map(RequestDatabases::track)
         .orElseThrow(() -> new Failures.BadInputException("the node has left this database"));

@@ -30,7 +30,8 @@ final class StaticPage {
           "graph",
           "invite",
           "overview",
-          "route");
+          "route",
+          "users");
 
   private static final Map<String, File> FILES = files();
 

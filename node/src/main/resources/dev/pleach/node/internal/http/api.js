@@ -59,6 +59,7 @@ export async function guard(task) {
       sessionStorage.removeItem('token');
       $('invite').close();
       $('diagnosis').close();
+      $('user').close();
       $('main').hidden = true;
       $('enter').hidden = false;
       $('state').textContent = 'locked';

@@ -9,12 +9,14 @@ import { $, draw, make } from './dom.js';
 import { databaseName } from './format.js';
 import { showNode } from './overview.js';
 import { link, place, readLocation } from './route.js';
+import { showUsers } from './users.js';
 
 const PAUSE_MILLIS = 2_000;
 // A node that responds slowly is polled less often, so that polling uses at most a twentieth of its time.
 const PAUSE_FACTOR = 20;
-// The index of a view is the number of parts in its link.
-const VIEWS = ['overview', 'database', 'collection', 'document'];
+// The index of a view is the number of parts in its link. The users have the link "#/users".
+const VIEWS = ['overview', 'database', 'collection', 'document', 'users'];
+const currentView = () => (place.parts[0] === 'users' ? 'users' : VIEWS[place.parts.length]);
 
 let databases = [];
 
@@ -25,7 +27,7 @@ function currentDatabaseName() {
 
 function showPath() {
   const { parts } = place;
-  const names = ['Overview', currentDatabaseName(), ...parts.slice(1)];
+  const names = ['Overview', currentView() === 'users' ? 'Users' : currentDatabaseName(), ...parts.slice(1)];
   $('path').hidden = parts.length === 0;
   draw('path', [parts, names], () => names.map((name, i) =>
     make('span', {}, i < parts.length ? make('a', { href: link(...parts.slice(0, i)), textContent: name }) : name)));
@@ -45,15 +47,22 @@ function go() {
   showPath();
 }
 
-async function refresh() {
+async function showStatus() {
   const node = await ask('page/status');
   databases = node.databases;
   showNode(node);
+}
+
+async function refresh() {
+  // The status of a host with many connected devices is too large to be loaded for each key of a search.
+  const isUsersView = currentView() === 'users';
+  await (isUsersView ? showUsers() : showStatus());
+  $('state').hidden = isUsersView;
   showPath();
   $('main').hidden = false;
   $('enter').hidden = true;
   const asked = place;
-  const current = VIEWS[place.parts.length];
+  const current = currentView();
   if (current === 'database') await showDatabase(currentDatabaseName());
   if (current === 'collection') await showCollection();
   if (current === 'document') await showDocument();
@@ -82,6 +91,8 @@ $('enter').onsubmit = (event) => {
 };
 $('diagnose').onclick = openDiagnosis;
 $('sought').oninput = () => { selectFirstPage(); follow(); };
+$('user-search').oninput = follow;
+$('user').onclose = follow;
 $('before').onclick = () => { movePage(-1); follow(); };
 $('after').onclick = () => { movePage(1); follow(); };
 document.onvisibilitychange = () => { if (!document.hidden) follow(); };

@@ -86,6 +86,9 @@ export function showNode(node) {
   chip.className = !sharing.length ? '' : behind || unsynced ? 'bad' : 'good';
   $('self').textContent = node.peerId;
   $('author').textContent = `In public databases, other nodes show this node as “Author ${shortKey(node.author)}”.`;
+  $('hosting').hidden = node.users === undefined;
+  $('users-link').textContent = 'Manage ' + many(node.users ?? 0, 'user');
+  $('more-databases').textContent = node.databaseCount > node.databases.length ? `This list shows ${node.databases.length} of ${many(node.databaseCount, 'database')}.` : '';
   draw('addresses', node.listen, () => node.listen.length
     ? node.listen.map(addressRow)
     : [make('li', { className: 'quiet', textContent: 'This node has no TCP, WebSocket or relay address. Start the node with --listen, so that peers can dial the node.' })]);

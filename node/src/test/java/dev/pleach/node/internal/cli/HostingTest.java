@@ -2,6 +2,7 @@ package dev.pleach.node.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
@@ -75,8 +76,9 @@ class HostingTest {
       assertThat(run(alice, "database", "host", host.address(), token).output())
           .contains("\"bytesMax\":5000000");
 
-      assertThat(run(host, "database", "list").output())
-          .isEqualTo(run(alice, "database", "list").output());
+      ObjectNode database = (ObjectNode) run(alice, "database", "list").values().get(0);
+      assertThat(run(host, "database", "list").values())
+          .containsExactly(database.put("user", "alice"));
       assertThat(run(host, "database", "users").values())
           .extracting(one -> one.path("user").asText())
           .containsExactly("alice");

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodePageTest {
   private static final Path SCREENSHOTS =
       Path.of(System.getProperty("pleach.root", "..")).resolve("node/target");
-  private static final String HTML_INJECTION = "<img src=x onerror=document.title='run'>";
+  static final String HTML_INJECTION = "<img src=x onerror=document.title='run'>";
 
   @TempDir private Path folder;
 
@@ -49,7 +49,7 @@ class NodePageTest {
     return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), options);
   }
 
-  private static String text(String id) {
+  static String text(String id) {
     return "document.getElementById('" + id + "').innerText";
   }
 
@@ -364,7 +364,7 @@ class NodePageTest {
   /**
    * Refreshes the data until an element contains a text, because the page rarely polls a busy node.
    */
-  private static void awaitRefreshed(BrowserTab tab, String selector, String expected) {
+  static void awaitRefreshed(BrowserTab tab, String selector, String expected) {
     String refreshAndRead =
         "(document.dispatchEvent(new Event('visibilitychange')), document.querySelector('"
             + selector
@@ -374,7 +374,7 @@ class NodePageTest {
         .untilAsserted(() -> assertThat(tab.evaluateToString(refreshAndRead)).contains(expected));
   }
 
-  private static void click(BrowserTab tab, String selector) throws Exception {
+  static void click(BrowserTab tab, String selector) throws Exception {
     String element = "document.querySelector('" + selector + "')";
     tab.awaitValue(element + ".checkVisibility()", "true");
     tab.evaluateToString(element + ".click()");
@@ -387,7 +387,7 @@ class NodePageTest {
   }
 
   /** Asserts that the page fits the width of a phone and of a desktop, and saves screenshots. */
-  private static void checkLayout(BrowserTab tab, String name) throws Exception {
+  static void checkLayout(BrowserTab tab, String name) throws Exception {
     for (int width : new int[] {375, 1280}) {
       tab.sendCommand(
           "Emulation.setDeviceMetricsOverride",

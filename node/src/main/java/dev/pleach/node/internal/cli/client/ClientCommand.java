@@ -48,6 +48,7 @@ public final class ClientCommand extends CommandGroup {
                     DocCommands.class,
                     IndexCommands.class,
                     SubscriptionCommands.class,
+                    UserCommands.class,
                     P2pGroup.class));
   }
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
  * Parses the value of a size option into bytes. The value is one argument, or two arguments as in
  * {@code --max-storage 2 GB}.
  */
-final class SizeOptionParser implements IParameterConsumer {
+public final class SizeOptionParser implements IParameterConsumer {
   @Override
   public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
     String size = arguments.isEmpty() ? "" : arguments.pop();
