@@ -1,4 +1,4 @@
-package dev.pleach.docdb.internal.history;
+package dev.pleach.docdb.internal.backup;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentName;

@@ -1,0 +1,2 @@
+/** Writes and restores the backups of databases and nodes. */
+package dev.pleach.docdb.internal.backup;
