@@ -1160,14 +1160,11 @@ public final class Pleach implements AutoCloseable {
    * #restore(InputStream)}.
    */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    BackupRestorer restorer =
-        new BackupRestorer(replica, executor, databases, this::joinRestored, progress);
-    try {
-      return restorer.restore(in);
-    } finally {
-      // A backup that is rejected later may already have restored some hosted databases.
-      host.filter(any -> !closed.get()).ifPresent(one -> runOnEngineThread(one::load));
-    }
+    Consumer<String> reloadUser =
+        user -> host.ifPresent(one -> runOnEngineThread(() -> one.accounts().reloadUser(user)));
+    return new BackupRestorer(
+            replica, executor, databases, this::joinRestored, reloadUser, progress)
+        .restore(in);
   }
 
   /**
@@ -1178,6 +1175,7 @@ public final class Pleach implements AutoCloseable {
     executor.await(() -> replica.syncStates().expectData(JoinedDatabase.commonScopeOf(database)));
     secret.ifPresent(one -> acceptInvite(database, one, ""));
     Database joined = joinDatabase(database);
+    host.ifPresent(one -> runOnEngineThread(() -> one.accounts().reloadDatabase(database)));
     joined.joinStoredCollections();
     return joined;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -19,12 +20,15 @@ import dev.pleach.docdb.UserSettings;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.simulator.CrashPoint;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -333,5 +337,97 @@ class HostedUsersTest {
     assertThat(database.syncState().isSaved()).isFalse();
     assertThat(host.pleach().databaseCount()).isZero();
     assertThat(hosting().user("bob")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void block_hostWithManyUnloadedDatabases_loadsNoneAndRefusesOnlyThatUser(boolean isPrivate) {
+    for (int i = 0; i < 70; i++) {
+      host.pleach().createPrivateDatabase("operator").release();
+    }
+    Database database = signUp(bob, isPrivate);
+    Database other = signUp(ann, isPrivate);
+    network.pass(RETRY);
+    host.restart();
+    network.pass(RETRY);
+
+    setBlocked("bob", true);
+
+    assertThat(hosting().databasesOf("bob")).containsExactly(database.id());
+    assertThat(host.pleach().loadedDatabases()).isEmpty();
+    assertBlocked(database, "second");
+    assertSaves(other, "second");
+    setBlocked("bob", false);
+    assertSaves(database, "third");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void deleteDatabases_hostCrashesAtAnyWrite_finishesWhenRepeated(boolean isPrivate) {
+    Database database = signUp(bob, isPrivate);
+    setBlocked("bob", true);
+    DeviceSnapshot before = host.snapshot();
+    host.restore(before);
+    long writesBefore = host.writeCount();
+    hosting().deleteDatabases("bob");
+    long writes = host.writeCount() - writesBefore;
+    assertThat(writes).isGreaterThan(1);
+    for (int write = 1; write <= writes; write++) {
+      host.restore(before);
+      host.crashAtWrite(write, CrashPoint.AFTER_COMMIT);
+      assertThatThrownBy(() -> hosting().deleteDatabases("bob")).isNotNull();
+      host.start();
+      network.pass(Duration.ofSeconds(10));
+
+      hosting().deleteDatabases("bob");
+
+      assertThat(host.pleach().databaseCount()).as("write %d", write).isZero();
+      assertThat(network.await(host.pleach().replica().status()).documents()).isZero();
+      assertThat(notes(database).countDocuments()).isEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deleteDatabases_atAnyStepOfASignUp_leavesNoDatabaseWithoutUser(boolean isPrivate) {
+    Queue<CompletableFuture<Optional<String>>> logins = new ArrayDeque<>();
+    TestDevice slow = network.device("slow");
+    slow.pleach()
+        .hostFor(
+            new HostTerms(
+                (peer, token) -> {
+                  CompletableFuture<Optional<String>> login = new CompletableFuture<>();
+                  logins.add(login);
+                  return login;
+                },
+                QUOTA,
+                2));
+    Hosting hosting = slow.pleach().hosting();
+    for (int steps = 0; steps < 10; steps++) {
+      Database database =
+          isPrivate ? bob.pleach().createPrivateDatabase("bob") : bob.pleach().createDatabase();
+      Queue<Runnable> deviceSteps = new ArrayDeque<>();
+      var unused = ApiBridge.hostAt(database, slow.address().text(), "bob", deviceSteps::add);
+      while (logins.isEmpty()) {
+        network.pass(Duration.ofSeconds(1));
+        Optional.ofNullable(deviceSteps.poll()).ifPresent(Runnable::run);
+      }
+      logins.remove().complete(Optional.of("bob"));
+      // Each call lets the host run a few tasks.
+      while (hosting.databasesOf("bob").isEmpty()) {
+        assertThat(logins).isEmpty();
+      }
+      for (int i = 0; i < steps; i++) {
+        assertThat(hosting.userCount()).isOne();
+      }
+
+      assertThat(hosting.deleteDatabases("bob")).containsExactly(database.id());
+      network.pass(TIMEOUT);
+
+      assertThat(slow.pleach().databaseCount()).as("after %d steps", steps).isZero();
+      assertThat(network.await(slow.pleach().replica().status()).scopes()).isZero();
+    }
   }
 }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +43,7 @@ public final class BackupRestorer {
   private final DatabaseRegistry registry;
   private final BiFunction<DatabaseId, Optional<InviteSecret>, Database> join;
   private final TransferProgress progress;
+  private final Consumer<String> onUserRestored;
   private final Archives archives;
   private final DatabaseVisitor visitor;
   private final List<Database> databases = new ArrayList<>();
@@ -61,18 +63,21 @@ public final class BackupRestorer {
    * Creates a restorer.
    *
    * @param join joins a database, with the secret of an invite if there is one
+   * @param onUserRestored receives the name of each user whose settings the backup contains
    */
   public BackupRestorer(
       Replica replica,
       EngineInvoker executor,
       DatabaseRegistry registry,
       BiFunction<DatabaseId, Optional<InviteSecret>, Database> join,
+      Consumer<String> onUserRestored,
       TransferProgress progress) {
     executor.requireNotOnEngineThread();
     this.replica = replica;
     this.executor = executor;
     this.registry = registry;
     this.join = join;
+    this.onUserRestored = onUserRestored;
     this.progress = progress;
     this.archives = new Archives(replica);
     this.visitor = new DatabaseVisitor(registry, archives);
@@ -153,7 +158,10 @@ public final class BackupRestorer {
       throw rejection(imported.refusal().get());
     }
     addPosition(positions.stream().findFirst());
-    users.forEach(user -> putIfAbsent(user.toState()));
+    for (UserRecord user : users) {
+      putIfAbsent(user.toState());
+      onUserRestored.accept(user.user());
+    }
     StoreImport.Report report = imported.orThrow();
     List<DatabaseId> ids = report.databases();
     long expected = first.map(ArchiveSeries.Position::databases).orElse((long) ids.size());

@@ -25,10 +25,8 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,12 +56,6 @@ public final class DatabaseHost {
   private final Scheduler authenticator;
   private final HostAccounts accounts;
 
-  /**
-   * The end of the running joins of each database. The operator's deletion waits for a join, which
-   * would otherwise bring the database back without a user. These stages never fail.
-   */
-  private final Map<DatabaseId, CompletionStage<Void>> joins = new HashMap<>();
-
   public DatabaseHost(
       Replica replica,
       EngineInvoker executor,
@@ -84,13 +76,8 @@ public final class DatabaseHost {
     this.authenticator = Tasks.newWorker(replica.scheduler(), "pleach-host-users");
   }
 
-  /** Reads the hosted databases from the store, at the start and after a restore. */
-  public void load() {
-    accounts.load();
-  }
-
   public CompletionStage<Void> start() {
-    load();
+    accounts.load();
     return replica
         .limit(
             scope ->
@@ -150,10 +137,8 @@ public final class DatabaseHost {
     return SequentialRunner.run(
             all,
             id ->
-                executor
-                    .compose(() -> afterJoins(id))
-                    .thenCompose(
-                        joined -> deleter.delete(id, UnsentChanges.DISCARD, Optional.of(this)))
+                deleter
+                    .delete(id, UnsentChanges.DISCARD, Optional.of(this))
                     .thenAccept(isDeleted -> {}))
         .thenApply(done -> all);
   }
@@ -258,7 +243,7 @@ public final class DatabaseHost {
       LOG.info("hosting another database for '{}'", requester.name());
     }
     UserAccount owner = accounts.find(id).map(HostedDatabase::user).orElse(requester);
-    return trackJoin(id, join(invite))
+    return join(invite)
         .thenCompose(
             done ->
                 executor.call(
@@ -373,17 +358,6 @@ public final class DatabaseHost {
     return prefetcher
         .filter(one -> one.isFetching(scope -> databases.databaseOf(scope).equals(Optional.of(id))))
         .isPresent();
-  }
-
-  private CompletionStage<Void> trackJoin(DatabaseId id, CompletionStage<Void> join) {
-    CompletionStage<Void> ended = afterJoins(id).thenCompose(done -> join).exceptionally(e -> null);
-    joins.put(id, ended);
-    var unused = ended.thenRun(() -> replica.scheduler().run(() -> joins.remove(id, ended)));
-    return join;
-  }
-
-  private CompletionStage<Void> afterJoins(DatabaseId id) {
-    return joins.getOrDefault(id, CompletableFuture.completedFuture(null));
   }
 
   private CompletionStage<Void> join(Invite invite) {

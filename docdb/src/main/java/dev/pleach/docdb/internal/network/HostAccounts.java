@@ -75,6 +75,18 @@ public final class HostAccounts {
     store.states().forEach(StoreSchema.HOSTED_DATABASES, this::resume);
   }
 
+  /** Reads the settings of one user after a restore. */
+  public void reloadUser(String user) {
+    String name = UserRecord.nameOf(user);
+    store.states().get(name).ifPresent(value -> apply(UserRecord.decode(name, value)));
+  }
+
+  /** Reads the user and the size of one database after a restore. */
+  public void reloadDatabase(DatabaseId id) {
+    String name = HostingRecord.nameOf(id);
+    store.states().get(name).ifPresent(value -> resume(name, value));
+  }
+
   /**
    * Restores a hosted database from its record. A database that was left no longer belongs to a
    * user, and is skipped.

@@ -5,8 +5,6 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.UserSettings;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.Store;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,13 +17,6 @@ import java.util.Optional;
 public record UserRecord(String user, UserSettings settings) {
   public static String nameOf(String user) {
     return StoreSchema.HOSTED_USERS + MetadataRecords.hash(user);
-  }
-
-  /** Returns the values of all records, for an archive. */
-  public static List<byte[]> readAll(Store store) {
-    List<byte[]> values = new ArrayList<>();
-    store.states().forEach(StoreSchema.HOSTED_USERS, (name, value) -> values.add(value));
-    return values;
   }
 
   public StateRecord toState() {

@@ -85,6 +85,9 @@ class ChatYear extends Year<ChatApp> {
   @Override
   void spendDay() {
     host.beginDay();
+    if (host.isUp()) {
+      manageUsers();
+    }
     devices.suspendUntil(world.between(8, 20));
     members.drawEvents();
     for (String user : phones.users()) {
@@ -97,6 +100,15 @@ class ChatYear extends Year<ChatApp> {
         work.writeSome(phone);
         goOffline(List.of(phone));
       }
+    }
+  }
+
+  /** The days are fixed, so that even a short run includes the operator's work. */
+  private void manageUsers() {
+    List<String> users = phones.users();
+    host.changeQuota(users.get(world.day() % users.size()), Rates.Chat.FREE_QUOTA_BYTES);
+    if (world.day() % Rates.Chat.DAYS_BETWEEN_BLOCKS == Rates.Chat.FIRST_DAY_WITH_BLOCKS) {
+      host.blockUsers(users);
     }
   }
 
@@ -291,7 +303,7 @@ class ChatYear extends Year<ChatApp> {
 
   @Override
   void finish() {
-    host.simulated.start();
+    host.endOutage();
     // The first round delivers the last writes, and the second round shows them to everybody.
     for (Device<ChatApp> phone : devices.all()) {
       connect(List.of(phone));

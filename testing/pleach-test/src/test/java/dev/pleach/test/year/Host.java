@@ -1,7 +1,10 @@
 package dev.pleach.test.year;
 
 import dev.pleach.docdb.HostTerms;
+import dev.pleach.docdb.HostedUser;
+import dev.pleach.docdb.Hosting;
 import dev.pleach.test.TestDevice;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,6 +22,7 @@ final class Host {
   final TestDevice simulated;
   final Copy copy = new Copy("host");
   private final World world;
+  private List<String> blockedUsers = List.of();
 
   /** Creates a host for one customer, who has the {@link #TOKEN}. */
   Host(World world) {
@@ -34,17 +38,47 @@ final class Host {
     return simulated.address().toString();
   }
 
+  /** Starts the host, and unblocks its users. */
+  void endOutage() {
+    simulated.start();
+    blockedUsers.forEach(user -> setBlocked(user, false));
+    blockedUsers = List.of();
+  }
+
   /** Ends yesterday's outage, and draws today's outage. */
   void beginDay() {
-    simulated.start();
+    endOutage();
     if (world.happensToday(Rates.HOST_OUTAGES_PER_YEAR)) {
       world.findings.countEvent("host outages", simulated);
       simulated.crash();
     }
   }
 
+  /**
+   * Blocks all users until the next day. The host keeps running, and the devices must behave as in
+   * an outage.
+   */
+  void blockUsers(List<String> users) {
+    world.findings.countEvent("days with blocked users", simulated);
+    blockedUsers = List.copyOf(users);
+    users.forEach(user -> setBlocked(user, true));
+  }
+
+  private void setBlocked(String user, boolean isBlocked) {
+    simulated.pleach().hosting().updateSettings(user, settings -> settings.withBlocked(isBlocked));
+  }
+
+  /** Sets the quota of a user to the current usage plus some bytes. */
+  void changeQuota(String user, long freeBytes) {
+    world.findings.countEvent("quota changes", simulated);
+    Hosting hosting = simulated.pleach().hosting();
+    long used = hosting.user(user).map(HostedUser::bytes).orElse(0L);
+    hosting.updateSettings(user, settings -> settings.withBytesMax(used + freeBytes));
+  }
+
+  /** Returns true if the host runs, and serves its users. */
   boolean isUp() {
-    return simulated.isRunning();
+    return simulated.isRunning() && blockedUsers.isEmpty();
   }
 
   /** Returns the host's device, unless the host is down. */

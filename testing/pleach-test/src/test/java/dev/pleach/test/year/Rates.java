@@ -121,6 +121,10 @@ final class Rates {
 
   /** The rates of the messenger. A session is one use of the application with a connection. */
   static final class Chat {
+    static final long FREE_QUOTA_BYTES = 100_000_000;
+    static final int FIRST_DAY_WITH_BLOCKS = 4;
+    static final int DAYS_BETWEEN_BLOCKS = 30;
+
     private Chat() {}
 
     static final int MEMBERS = 30;
