@@ -199,6 +199,27 @@ class HostedAttachmentsTest {
   }
 
   @Test
+  void blockedUser_canNeitherDownloadNorUploadUntilUnblocked() throws IOException {
+    TestDevice cat = team.join("cat", Role.READ, "*");
+    Attachment photo = attach(ann, "photo", PHOTO_BYTES);
+    hostWithQuota(1_000_000);
+    meetHost(cat);
+    long bytes = host.pleach().hosting().user("ann").orElseThrow().bytes();
+
+    host.pleach().hosting().updateSettings("ann", settings -> settings.withBlocked(true));
+    attach(ann, "later", PHOTO_BYTES);
+    meetHost(ann);
+
+    assertThat(canDownload(cat, photo)).isFalse();
+    assertThat(team.database(ann).syncState().isSaved()).isFalse();
+    assertThat(host.pleach().hosting().user("ann").orElseThrow().bytes()).isEqualTo(bytes);
+    host.pleach().hosting().updateSettings("ann", settings -> settings.withBlocked(false));
+    assertThat(canDownload(cat, photo)).isTrue();
+    meetHost(ann);
+    assertThat(team.database(ann).syncState().isSaved()).isTrue();
+  }
+
+  @Test
   void stopHostingAt_deletesTheAttachments() throws IOException {
     attach(ann, "photo", PHOTO_BYTES);
     hostWithQuota(1_000_000);

@@ -112,6 +112,7 @@ class HostedUsersTest {
     assertThat(database.syncState().isSaved()).isFalse();
     assertThat(database.syncState().reason()).contains(SyncReason.BLOCKED);
     SyncResult result = database.sync(TIMEOUT);
+    assertThat(result.outcome()).isEqualTo(SyncResult.Outcome.NO_PEER);
     assertThat(result.isDelivered()).isFalse();
     assertThat(result.unreachable()).containsValue(SyncReason.BLOCKED.remedy());
   }

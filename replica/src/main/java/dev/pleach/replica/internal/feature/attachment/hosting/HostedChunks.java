@@ -85,12 +85,14 @@ public final class HostedChunks {
 
   private final Store store;
   private final Function<ScopeId, Optional<LocalMemberLog>> logs;
+  private final Predicate<ScopeId> isBlocked;
 
   /** Caches the charged size of each database that has changed since the start. */
   private final Map<ScopeId, Long> totals = new HashMap<>();
 
   public HostedChunks(Store store, Scopes scopes) {
     this.store = store;
+    this.isBlocked = scopes::isBlocked;
     this.logs =
         log ->
             scopes
@@ -104,6 +106,7 @@ public final class HostedChunks {
   public HostedChunks(Store store) {
     this.store = store;
     this.logs = any -> Optional.empty();
+    this.isBlocked = any -> false;
   }
 
   /** Returns a peer's current role, or empty unless the scope is a joined member log. */
@@ -111,8 +114,14 @@ public final class HostedChunks {
     return logs.apply(log).flatMap(found -> found.state().role(peer.key()));
   }
 
-  /** Returns true if a peer has a right, or is another host of the database. */
+  /**
+   * Returns true if a peer has a right, or is another host of the database. No peer has a right
+   * while the user of the database is blocked.
+   */
   boolean allows(PeerId peer, ScopeId log, Predicate<Role> right) {
+    if (isBlocked.test(log)) {
+      return false;
+    }
     return roleOf(peer, log).filter(right).isPresent()
         || logs.apply(log)
             .filter(found -> new Hosts(found.state()).mayExchange(found.self(), peer.key()))
