@@ -267,7 +267,7 @@ public final class UserMover {
         var unused =
             executor.call(
                 () -> {
-                  host.load();
+                  host.accounts().reloadDatabase(id);
                   return true;
                 });
         throw e;
