@@ -1284,7 +1284,11 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public CompletionStage<Void> limit(Function<ScopeMembership, Optional<Quota>> quotas) {
-    return run(() -> engine.quotas().set(quotas));
+    return run(
+        () -> {
+          engine.quotas().set(quotas);
+          engine.network().updater().markAsHost();
+        });
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
-import dev.pleach.dag.SigningKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -422,7 +421,7 @@ public final class Accounts {
   }
 
   private Stream<DeviceRecord> invites(byte[] secret) {
-    return state.invitesWith(SigningKey.ofSeed(secret).publicKey()).stream()
+    return state.invitesWith(InviteKeys.of(secret)).stream()
         .map(id -> Objects.requireNonNull(state.invites().get(id)));
   }
 }

@@ -8,7 +8,6 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
-import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
 import java.nio.charset.StandardCharsets;
@@ -256,7 +255,7 @@ public final class MemberLog {
   @InternalApi
   public boolean hadRoleSince(PublicKey device, List<Cid> entries, byte[] inviteSeed) {
     List<Cid> known = new ArrayList<>(entries);
-    known.addAll(now().invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()));
+    known.addAll(now().invitesWith(InviteKeys.of(inviteSeed)));
     known.removeIf(entry -> !contains(entry));
     // The value is true for the known entries and their ancestors.
     TreeMap<EntryNode, Boolean> pending = new TreeMap<>();

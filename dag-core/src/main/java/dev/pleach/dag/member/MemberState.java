@@ -6,7 +6,6 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
-import dev.pleach.dag.SigningKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -474,7 +473,7 @@ public final class MemberState {
    * @param inviteSeed the secret of the invite
    */
   public OptionalLong expiry(byte[] inviteSeed) {
-    return invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()).stream()
+    return invitesWith(InviteKeys.of(inviteSeed)).stream()
         .map(invite -> requireInvite(invite).expiresMillis())
         .flatMapToLong(OptionalLong::stream)
         .max();
@@ -489,7 +488,7 @@ public final class MemberState {
     DeviceRecord own = devices.get(device);
     return own != null
         && role(device).isPresent()
-        && invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()).stream()
+        && invitesWith(InviteKeys.of(inviteSeed)).stream()
             .map(this::requireInvite)
             .filter(row -> row.isActive() && !row.isSpent() && row.member().equals(own.member()))
             .anyMatch(
@@ -594,6 +593,6 @@ public final class MemberState {
    * revoked.
    */
   public boolean hasInvite(byte[] secret) {
-    return !invitesWith(SigningKey.ofSeed(secret).publicKey()).isEmpty();
+    return !invitesWith(InviteKeys.of(secret)).isEmpty();
   }
 }

@@ -3,7 +3,6 @@ package dev.pleach.dag.member;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
-import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import java.util.List;
 import java.util.Objects;
@@ -144,8 +143,7 @@ public final class ReceivedJoin {
         entry instanceof Entry.Invite member
             ? member.key()
             : entry instanceof Entry.InviteDevice own ? own.key() : null;
-    return key != null
-        && secrets.stream().anyMatch(secret -> SigningKey.ofSeed(secret).publicKey().equals(key));
+    return key != null && secrets.stream().anyMatch(secret -> InviteKeys.of(secret).equals(key));
   }
 
   private Cid accountOf(DeviceRecord row) {

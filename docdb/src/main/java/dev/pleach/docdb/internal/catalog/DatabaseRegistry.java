@@ -426,7 +426,9 @@ public final class DatabaseRegistry {
       Lease lease = acquire(id);
       joinedIds.remove(id);
       LoadedDatabase entry = Objects.requireNonNull(loaded.remove(id));
-      databaseByScope.values().removeIf(id::equals);
+      if (!id.isPrivate()) {
+        databaseByScope.values().removeIf(id::equals);
+      }
       return lease
           .joined()
           .thenCompose(

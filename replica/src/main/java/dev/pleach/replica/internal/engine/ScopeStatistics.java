@@ -39,6 +39,11 @@ public final class ScopeStatistics {
   }
 
   long totalDocumentCount() {
-    return stored.scopes().stream().mapToLong(this::documentCount).sum();
+    long hidden =
+        local.hidden().scopes().stream()
+            .filter(scope -> stored.scope(scope).isPresent())
+            .mapToLong(scope -> local.hidden().in(scope).size())
+            .sum();
+    return Math.max(0, stored.documentCount() - purges.recordCount() - hidden);
   }
 }

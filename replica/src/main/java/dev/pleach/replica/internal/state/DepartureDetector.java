@@ -139,7 +139,12 @@ final class DepartureDetector implements PeerListener, ReplicatorListener {
 
   /** Records that a peer has no data of a database. */
   void withdraw(PeerId peer, ScopeId commonScope) {
-    for (ScopeId scope : List.copyOf(scopes.all().keySet())) {
+    List<ScopeId> candidates =
+        scopes
+            .logOf(commonScope)
+            .map(log -> scopes.scopesOf(log.database()))
+            .orElseGet(() -> List.copyOf(scopes.all().keySet()));
+    for (ScopeId scope : candidates) {
       if (stored.lastAgreement(peer, scope).isPresent()
           && commonScopes.apply(scope).equals(commonScope)) {
         stored.withdrawAgreement(peer, scope, links.shares(peer, scope));

@@ -159,12 +159,12 @@ public final class MembershipChangeHandler
       return;
     }
     scheduler.runAfter(UNLOAD_INTERVAL, this::unload);
-    scopes.logs().all().forEach(this::unloadIfUnused);
+    scopes.logs().inMemory().forEach(this::unloadIfUnused);
   }
 
   /** Evicts a member log from memory, unless the log was used since the previous call. */
   public void unloadIfUnused(LocalMemberLog log) {
-    if (log.unloadIfUnused()) {
+    if (scopes.logs().unloadIfUnused(log)) {
       scopes.unload(log.database());
       unlistedByDatabase.remove(log.database());
     }
@@ -221,9 +221,10 @@ public final class MembershipChangeHandler
   /** Reloads a member log that was deleted. A log is the only document of its scope. */
   private void onDiscarded(CommitEvent change) {
     if (change.documents().size() == 1) {
-      scopes.logs().all().stream()
-          .filter(log -> log.name().scope().equals(change.scope()))
-          .forEach(
+      scopes
+          .logs()
+          .findIn(change.scope())
+          .ifPresent(
               log -> {
                 log.invalidate();
                 syncedLogs.remove(log.database());

@@ -69,7 +69,6 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
   private final JobRunner.Handle delayedStart;
   private final Set<Target> listed = new LinkedHashSet<>();
   private final Set<Target> toCheck = new LinkedHashSet<>();
-  private final Set<ScopeId> joined = new LinkedHashSet<>();
 
   /** The scopes whose change log is being read, each with the position of the next page. */
   private final Map<ScopeId, Position> scans = new LinkedHashMap<>();
@@ -77,8 +76,11 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
   /** The results that are not stored yet. The value is true if the document lacks a value. */
   private final Map<Target, Boolean> unsaved = new HashMap<>();
 
-  /** The scopes that have had a check since their state record was written. */
-  private final Set<ScopeId> checkedScopes = new LinkedHashSet<>();
+  /**
+   * The scopes that have had a change or a check since their state record was written. A record
+   * that is lost only lets the next start check more changes.
+   */
+  private Set<ScopeId> changedScopes = new LinkedHashSet<>();
 
   MissingValueTracker(
       EngineExecutor executor,
@@ -107,6 +109,9 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
         .store()
         .indexes()
         .scan(TABLE, new byte[0], new byte[0], (key, value) -> listed.add(Target.ofKey(key)));
+    local.purges().scopes().stream()
+        .filter(scope -> scopes.find(scope).isPresent())
+        .forEach(this::scanUncheckedChanges);
   }
 
   /** Completes with the documents, after the outstanding checks. */
@@ -123,22 +128,33 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
 
   @Override
   public void scopeJoined(ScopeId scope) {
-    joined.add(scope);
-    if (hasPurges(scope) && checkedUpTo(scope) != commitSequence()) {
-      scans.put(scope, ChangeLog.positionAfter(checkedUpTo(scope)));
+    if (hasPurges(scope)) {
+      scanUncheckedChanges(scope);
+    }
+  }
+
+  private void scanUncheckedChanges(ScopeId scope) {
+    Position checked = ChangeLog.positionAfter(checkedUpTo(scope));
+    if (!new ChangeLog(local.store().indexes()).changes(scope, checked, 1).documents().isEmpty()) {
+      scans.put(scope, checked);
       delayedStart.startAfter(CHECK_DELAY);
     }
   }
 
   /** Returns the records that let the next start skip the changes that have needed no check. */
   List<StateRecord> startupRecords() {
-    return hasWork() || !unsaved.isEmpty() ? List.of() : progressRecords(joined);
+    if (hasWork() || !unsaved.isEmpty()) {
+      return List.of();
+    }
+    List<StateRecord> records = progressRecords();
+    changedScopes = new LinkedHashSet<>();
+    return records;
   }
 
-  private List<StateRecord> progressRecords(Set<ScopeId> checked) {
+  private List<StateRecord> progressRecords() {
     long sequence = commitSequence();
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(sequence).array();
-    return checked.stream()
+    return changedScopes.stream()
         .filter(scope -> scopes.find(scope).isPresent())
         .filter(scope -> hasPurges(scope) && checkedUpTo(scope) != sequence)
         .map(scope -> StateRecord.put(recordName(scope), value))
@@ -168,6 +184,7 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
 
   @Override
   public void changed(CommitEvent change) {
+    changedScopes.add(change.scope());
     boolean mayLackValue =
         switch (change.cause()) {
           case COMMITTED -> change.from().isPresent();
@@ -208,7 +225,7 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
       scans.remove(scope);
     } else {
       scans.put(scope, page.next());
-      checkedScopes.add(scope);
+      changedScopes.add(scope);
     }
   }
 
@@ -229,7 +246,7 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
       if (lacksValue ? listed.add(target) : listed.remove(target)) {
         unsaved.put(target, lacksValue);
       }
-      checkedScopes.add(target.scope());
+      changedScopes.add(target.scope());
     }
     save();
     return hasWork();
@@ -245,13 +262,13 @@ final class MissingValueTracker implements CommitListener, ScopeListener {
                     target.key(),
                     lacksValue ? Optional.of(new byte[0]) : Optional.empty())));
     try {
-      List<StateRecord> progress = hasWork() ? List.of() : progressRecords(checkedScopes);
+      List<StateRecord> progress = hasWork() ? List.of() : progressRecords();
       if (!rows.isEmpty() || !progress.isEmpty()) {
         local.store().commit(new Batch(List.of(), List.of(), rows, progress));
       }
       unsaved.clear();
       if (!hasWork()) {
-        checkedScopes.clear();
+        changedScopes = new LinkedHashSet<>();
       }
     } catch (StoreException e) {
       LOG.debug("the list of documents that lack a purged value is not stored", e);

@@ -131,7 +131,7 @@ public final class PurgeService implements ScopeListener {
     retentions =
         new RetentionScheduler(
             ports, executor, local, committer, scopes, gate, this::writeAndApply);
-    catalog = new RecordCatalog(jobs, local, applier);
+    catalog = new RecordCatalog(jobs, local, scopes, applier);
     revokedPurges = new RevokedPurgeTracker(scopes, histories, events);
     attestation = jobs.register(JobRunner.Policy.CONTINUOUS, this::attest);
   }
@@ -153,7 +153,6 @@ public final class PurgeService implements ScopeListener {
   /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
     missingValues.resume();
-    scopes.all().keySet().forEach(missingValues::scopeJoined);
     applier.enqueueUnfinished(new byte[0]);
     catalog.resume();
     retentions.resume();
@@ -179,6 +178,11 @@ public final class PurgeService implements ScopeListener {
   /** Returns the number of purge records among the documents of a scope. */
   public long recordCount(ScopeId scope) {
     return catalog.count(scope);
+  }
+
+  /** Returns the number of purge records among the documents of all joined scopes. */
+  public long recordCount() {
+    return catalog.total();
   }
 
   /** Returns the job that checks the records of a scope after rights have changed. */

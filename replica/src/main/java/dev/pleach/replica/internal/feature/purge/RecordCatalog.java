@@ -9,8 +9,10 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
+import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
@@ -27,28 +29,31 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Counts the stored purge records, and indexes the records that an earlier release has stored. Such
- * a release forwards records like any other document, but does not index them. Must be used only on
- * the engine thread.
+ * Counts the purge records of the joined scopes, and indexes the records that an earlier release
+ * has stored. Such a release forwards records like any other document, but does not index them.
+ * Must be used only on the engine thread.
  *
  * <p>The state record {@code purges-indexed} contains the commit sequence number (8 bytes) at the
  * last idle time or shutdown. If the store has changed since, all documents are checked.
  */
-final class RecordCatalog implements CommitListener {
+final class RecordCatalog implements CommitListener, ScopeListener {
   private static final String RECORD = StoreSchema.Records.INDEXED_PURGES;
   private static final int PAGE_SIZE = 1_024;
 
   private final JobRunner jobs;
   private final LocalStore local;
+  private final Scopes scopes;
   private final PurgeApplier applier;
   private final Map<ScopeId, Long> counts = new HashMap<>();
 
   /** The scopes whose records must be counted again. The empty value stands for all scopes. */
   private final Set<Optional<ScopeId>> stale = new HashSet<>(Set.of(Optional.empty()));
 
+  private long total;
   private boolean isComplete;
 
-  RecordCatalog(JobRunner jobs, LocalStore local, PurgeApplier applier) {
+  RecordCatalog(JobRunner jobs, LocalStore local, Scopes scopes, PurgeApplier applier) {
+    this.scopes = scopes;
     this.jobs = jobs;
     this.local = local;
     this.applier = applier;
@@ -129,23 +134,52 @@ final class RecordCatalog implements CommitListener {
     }
   }
 
-  /** Returns the number of purge records in a scope. */
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    recount(Optional.of(scope));
+  }
+
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    forget(scope);
+  }
+
+  /** Returns the number of purge records in a joined scope. */
   long count(ScopeId scope) {
+    refresh();
+    return counts.getOrDefault(scope, 0L);
+  }
+
+  /** Returns the number of purge records in all joined scopes. */
+  long total() {
+    refresh();
+    return total;
+  }
+
+  private void refresh() {
     if (!stale.isEmpty()) {
       stale.forEach(this::recount);
       stale.clear();
     }
-    return counts.getOrDefault(scope, 0L);
+  }
+
+  private void forget(ScopeId scope) {
+    total -= Optional.ofNullable(counts.remove(scope)).orElse(0L);
   }
 
   private void recount(Optional<ScopeId> scope) {
-    scope.ifPresentOrElse(counts::remove, counts::clear);
+    scope.ifPresentOrElse(this::forget, () -> List.copyOf(counts.keySet()).forEach(this::forget));
     byte[] prefix = scope.map(ScopeId::bytes).orElse(new byte[0]);
     List<PurgeIndex.Entry> page = local.purges().page(prefix, prefix, PAGE_SIZE);
     while (!page.isEmpty()) {
       page.stream()
           .filter(entry -> entry.state() != PurgeIndex.State.DELETED)
-          .forEach(entry -> counts.merge(entry.scope(), 1L, Long::sum));
+          .filter(entry -> scopes.find(entry.scope()).isPresent())
+          .forEach(
+              entry -> {
+                counts.merge(entry.scope(), 1L, Long::sum);
+                total++;
+              });
       page = local.purges().page(prefix, PurgeIndex.keyAfter(page.get(page.size() - 1)), PAGE_SIZE);
     }
   }

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -88,21 +89,21 @@ public final class LocalMemberLog {
 
   private boolean isUsed;
   private boolean wasLoaded;
-  private final Runnable onFirstLoad;
+  private final Consumer<Boolean> onLoad;
 
   /**
    * Creates the object without reading the store, because the code that handles a store failure
    * must be able to obtain a log.
    *
-   * @param onFirstLoad runs after the log has been loaded for the first time
+   * @param onLoad runs after each load, and receives true for the first load
    */
   LocalMemberLog(
       DatabaseId database,
       ReplicaPorts ports,
       Supplier<AuthorId> author,
       BlockReader blocks,
-      Runnable onFirstLoad) {
-    this.onFirstLoad = onFirstLoad;
+      Consumer<Boolean> onLoad) {
+    this.onLoad = onLoad;
     this.database = database;
     this.name = ScopeMembership.memberLog(database).memberLogName();
     this.catalogue = scope(CollectionSecret.catalogue(database));
@@ -132,7 +133,7 @@ public final class LocalMemberLog {
    *
    * @return true if this call evicted the entries
    */
-  public boolean unloadIfUnused() {
+  boolean unloadIfUnused() {
     boolean shouldUnload = !isUsed && !needsReload;
     isUsed = false;
     if (shouldUnload) {
@@ -162,10 +163,9 @@ public final class LocalMemberLog {
     needsReload = false;
     isStateStale = false;
     recomputeState();
-    if (!wasLoaded) {
-      wasLoaded = true;
-      onFirstLoad.run();
-    }
+    boolean isFirst = !wasLoaded;
+    wasLoaded = true;
+    onLoad.accept(isFirst);
   }
 
   boolean wasLoaded() {
@@ -247,7 +247,7 @@ public final class LocalMemberLog {
 
   /** Returns a log with earlier rights, which is only for merging documents in the current task. */
   LocalMemberLog withRights(RightsSnapshot earlier) {
-    LocalMemberLog copy = new LocalMemberLog(database, ports, author, blocks, () -> {});
+    LocalMemberLog copy = new LocalMemberLog(database, ports, author, blocks, isFirst -> {});
     copy.log = log();
     copy.currentState = earlier.state;
     copy.keys = earlier.keys;

@@ -2,12 +2,14 @@ package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,11 @@ public final class MemberLogs {
   private final LocalStore local;
   private final BlockViews views;
   private final Map<DatabaseId, LocalMemberLog> logs = new TreeMap<>();
+  private final Map<ScopeId, LocalMemberLog> byScope = new HashMap<>();
+
+  /** The logs whose entries are in memory. On a host, these logs are a small part of all logs. */
+  private final Map<DatabaseId, LocalMemberLog> inMemory = new TreeMap<>();
+
   private final ReplicaEvents events;
 
   public MemberLogs(
@@ -55,15 +62,41 @@ public final class MemberLogs {
 
   /** Returns the log of a private database. The local copy of the log may still be empty. */
   public LocalMemberLog log(DatabaseId database) {
-    return logs.computeIfAbsent(
-        database,
-        id ->
-            new LocalMemberLog(
-                id,
-                ports,
-                author,
-                local.blocks(),
-                () -> events.notifyMemberLogListeners(any -> any.memberLogLoaded(id))));
+    return logs.computeIfAbsent(database, this::create);
+  }
+
+  private LocalMemberLog create(DatabaseId database) {
+    LocalMemberLog log =
+        new LocalMemberLog(
+            database, ports, author, local.blocks(), isFirst -> onLoaded(database, isFirst));
+    byScope.put(log.name().scope(), log);
+    return log;
+  }
+
+  private void onLoaded(DatabaseId database, boolean isFirst) {
+    inMemory.put(database, log(database));
+    if (isFirst) {
+      events.notifyMemberLogListeners(any -> any.memberLogLoaded(database));
+    }
+  }
+
+  /** Returns the log that a scope contains, if that log has been requested. */
+  public Optional<LocalMemberLog> findIn(ScopeId scope) {
+    return Optional.ofNullable(byScope.get(scope));
+  }
+
+  /** Returns a copy of the list of the logs whose entries are in memory. */
+  public List<LocalMemberLog> inMemory() {
+    return List.copyOf(inMemory.values());
+  }
+
+  /** Evicts the entries of a log and returns true, unless they were used since the last call. */
+  public boolean unloadIfUnused(LocalMemberLog log) {
+    boolean isUnloaded = log.unloadIfUnused();
+    if (isUnloaded) {
+      inMemory.remove(log.database());
+    }
+    return isUnloaded;
   }
 
   /** Returns the databases whose logs have been loaded. */

@@ -67,6 +67,11 @@ public final class LinkUpdater implements CommitListener {
     events.notifySyncStateListeners(listener -> listener.scopeStatesChanged(scopes));
   }
 
+  /** Advertises scopes only on request as soon as this replica has many private databases. */
+  public void markAsHost() {
+    advertiser.markAsHost();
+  }
+
   /** Updates the links after a scope was joined or left. */
   public void scopeChanged(ScopeId scope) {
     advertiser.joined(scope);

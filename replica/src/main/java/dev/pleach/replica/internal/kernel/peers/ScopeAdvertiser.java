@@ -47,6 +47,7 @@ final class ScopeAdvertiser {
   private final Map<ScopeId, Set<PeerLink>> byScope = new LinkedHashMap<>();
 
   private long version;
+  private boolean isHost;
 
   ScopeAdvertiser(ReplicaPorts ports, EngineExecutor executor, StoredReplica replica) {
     this.ports = ports;
@@ -117,9 +118,19 @@ final class ScopeAdvertiser {
     }
   }
 
+  /**
+   * Applies the budget of a host. Each peer of a host has only a few of its databases, whereas
+   * advertising all scopes would load and hash the member log of every database.
+   */
+  void markAsHost() {
+    isHost = true;
+    keepWithinBudget();
+  }
+
   private boolean isOverBudget() {
     long scopes = replica.scopes().size();
-    return scopes > MAX_ALWAYS_ADVERTISED && scopes * switchable.size() > PAIRS_MAX;
+    long pairsMax = isHost && replica.memberLogCount() > MAX_ALWAYS_ADVERTISED ? 0 : PAIRS_MAX;
+    return scopes > MAX_ALWAYS_ADVERTISED && scopes * switchable.size() > pairsMax;
   }
 
   private RequestedScopes switchToOnRequest(PeerLink link) {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.kernel.scope;
 
+import com.google.common.collect.Sets;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.Symbols;
@@ -13,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
@@ -44,7 +47,15 @@ final class ScopeSummaryStore {
   /** The records in the store. A record with unknown or outdated content has no digest. */
   private final Map<ScopeId, Written> written = new HashMap<>();
 
+  /** The sum of the checksums in {@link #written}. */
+  private long checksums;
+
   private byte[] writtenCheck = new byte[0];
+
+  /** The scopes whose records may be outdated, unless {@link #mustExamineAll} is true. */
+  private Set<ScopeId> changed = new LinkedHashSet<>();
+
+  private boolean mustExamineAll = true;
 
   private record Written(Optional<Sum128> digest, boolean hasSketch, long checksum) {
     static final Written UNKNOWN = new Written(Optional.empty(), false, 0);
@@ -52,6 +63,10 @@ final class ScopeSummaryStore {
     static Written of(ScopeId scope, SavedSummary summary, byte[] value) {
       return new Written(
           Optional.of(summary.digest()), summary.sketch().isPresent(), checksumOf(scope, value));
+    }
+
+    boolean matches(JoinedScope scope) {
+      return digest.equals(Optional.of(scope.digest())) && (hasSketch || !scope.savesSketch());
     }
   }
 
@@ -85,7 +100,7 @@ final class ScopeSummaryStore {
           if (areValid) {
             SavedSummary summary = read(value);
             loaded.put(scope, summary);
-            written.put(scope, Written.of(scope, summary, value));
+            setWritten(scope, Optional.of(Written.of(scope, summary, value)));
           } else {
             written.put(scope, Written.UNKNOWN);
           }
@@ -108,49 +123,73 @@ final class ScopeSummaryStore {
     loaded.clear();
   }
 
-  /** Passes the records that update the store to a function that commits the records or throws. */
+  /** Lets the next save examine a scope that was joined or left, or whose summary has changed. */
+  void markChanged(ScopeId scope) {
+    if (!mustExamineAll) {
+      changed.add(scope);
+    }
+  }
+
+  /**
+   * Passes the records that update the store to a function that commits the records or throws.
+   *
+   * @param joined all joined scopes, or none while their summaries may be wrong
+   */
   void save(
       Map<ScopeId, JoinedScope> joined, long commitSequence, Consumer<List<StateRecord>> commit) {
+    Set<ScopeId> examined =
+        mustExamineAll || joined.isEmpty()
+            ? Sets.union(written.keySet(), joined.keySet())
+            : changed;
     List<StateRecord> records = new ArrayList<>();
-    Map<ScopeId, Written> next = new HashMap<>();
-    joined.forEach(
-        (id, scope) -> {
-          Written state = written.getOrDefault(id, Written.UNKNOWN);
-          if (!state.digest().equals(Optional.of(scope.digest()))
-              || (!state.hasSketch() && scope.savesSketch())) {
-            SavedSummary summary = scope.savedSummary();
-            byte[] value = encode(commitSequence, summary);
-            records.add(StateRecord.put(RECORD + id.hex(), value));
-            state = Written.of(id, summary, value);
-          }
-          next.put(id, state);
-        });
-    written.keySet().stream()
-        .filter(id -> !joined.containsKey(id))
-        .forEach(id -> records.add(StateRecord.delete(RECORD + id.hex())));
-    byte[] check =
-        toCheck(commitSequence, next.values().stream().mapToLong(Written::checksum).sum());
+    Map<ScopeId, Optional<Written>> updates = new HashMap<>();
+    for (ScopeId id : examined) {
+      JoinedScope scope = joined.get(id);
+      if (scope == null && written.containsKey(id)) {
+        records.add(StateRecord.delete(RECORD + id.hex()));
+        updates.put(id, Optional.empty());
+      } else if (scope != null && !written.getOrDefault(id, Written.UNKNOWN).matches(scope)) {
+        SavedSummary summary = scope.savedSummary();
+        byte[] value = encode(commitSequence, summary);
+        records.add(StateRecord.put(RECORD + id.hex(), value));
+        updates.put(id, Optional.of(Written.of(id, summary, value)));
+      }
+    }
+    updates.forEach(this::setWritten);
+    byte[] check = toCheck(commitSequence, checksums);
     if (!records.isEmpty() || (!joined.isEmpty() && !Arrays.equals(check, writtenCheck))) {
       records.add(StateRecord.put(CHECK, check));
     }
+    changed = new LinkedHashSet<>();
+    mustExamineAll = joined.isEmpty();
     try {
       commit.accept(records);
     } catch (StoreException e) {
-      written.putAll(next); // The failed commit may have reached the store.
-      written.replaceAll((id, state) -> Written.UNKNOWN);
+      updates.keySet().forEach(this::markUnknown); // The failed commit may have reached the store.
       throw e;
     }
-    written.clear();
-    written.putAll(next);
     writtenCheck = check;
+  }
+
+  private void setWritten(ScopeId scope, Optional<Written> state) {
+    Written before = state.isPresent() ? written.put(scope, state.get()) : written.remove(scope);
+    checksums += state.map(Written::checksum).orElse(0L) - (before == null ? 0 : before.checksum());
+  }
+
+  private void markUnknown(ScopeId scope) {
+    setWritten(scope, Optional.of(Written.UNKNOWN));
+    markChanged(scope);
   }
 
   /**
    * Returns the deletion of a scope's record, if there is a record. The caller's commit may fail.
    */
   Optional<StateRecord> deletion(ScopeId scope) {
-    return Optional.ofNullable(written.replace(scope, Written.UNKNOWN))
-        .map(any -> StateRecord.delete(RECORD + scope.hex()));
+    if (!written.containsKey(scope)) {
+      return Optional.empty();
+    }
+    markUnknown(scope);
+    return Optional.of(StateRecord.delete(RECORD + scope.hex()));
   }
 
   private static SavedSummary read(byte[] value) {

@@ -86,7 +86,7 @@ public final class SelectedReplica implements ReplicaView {
     }
     return selection.isAll() && !replica.isRestricted() && limits.isEmpty()
         ? replica.scopes()
-        : replica.scopes().stream().filter(this::isVisible).map(limits::view).toList();
+        : replica.scopesOf(selection).stream().filter(this::isVisible).map(limits::view).toList();
   }
 
   @Override

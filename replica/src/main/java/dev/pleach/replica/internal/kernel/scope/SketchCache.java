@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -23,9 +24,15 @@ final class SketchCache {
   static final int SMALL_SCOPE_DOCUMENTS = 100;
 
   private final Map<ScopeId, ScopeSummary> cached = new LinkedHashMap<>(16, 0.75f, true);
+  private final Consumer<ScopeId> onRetained;
   private Optional<Scan> lastScan = Optional.empty();
 
   private record Scan(ScopeId scope, Sum128 digest, Symbols symbols) {}
+
+  /** Creates a cache that notifies a listener of each scope that begins to retain a sketch. */
+  SketchCache(Consumer<ScopeId> onRetained) {
+    this.onRetained = onRetained;
+  }
 
   /**
    * Records that a scope's sketch was built or used, and evicts the least recently used sketch if
@@ -37,7 +44,9 @@ final class SketchCache {
       cached.remove(scope.id());
       return;
     }
-    cached.put(scope.id(), summary);
+    if (cached.put(scope.id(), summary) == null) {
+      onRetained.accept(scope.id());
+    }
     if (cached.size() > SKETCHES_MAX) {
       Iterator<ScopeSummary> oldest = cached.values().iterator();
       oldest.next().dropSketch();

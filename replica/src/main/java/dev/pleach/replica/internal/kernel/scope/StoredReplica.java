@@ -43,7 +43,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -60,8 +62,8 @@ public final class StoredReplica implements ReplicaView {
   private final CorruptionTracker corruption;
   private final Tombstones tombstones;
 
-  private final SketchCache sketches = new SketchCache();
   private final ScopeSummaryStore summaries = new ScopeSummaryStore();
+  private final SketchCache sketches = new SketchCache(summaries::markChanged);
   private final SortedMap<ScopeId, JoinedScope> joined = new TreeMap<>();
   private final List<JoinedScope> sketchDue = new ArrayList<>();
   private final Scopes memberships;
@@ -80,6 +82,7 @@ public final class StoredReplica implements ReplicaView {
   private final Map<ScopeId, Long> inLocalFolder = new HashMap<>();
 
   private final ScopeCompleteness completeness;
+  private long documentCount;
 
   /**
    * Creates the view of a replica that has joined no scope yet.
@@ -114,7 +117,8 @@ public final class StoredReplica implements ReplicaView {
   private final class CorruptDocumentFilter implements CommitListener, CorruptionListener {
     @Override
     public void documentCorrupted(ScopeId id, DocumentId document) {
-      Optional.ofNullable(joined.get(id)).ifPresent(scope -> scope.exclude(document));
+      Optional.ofNullable(joined.get(id))
+          .ifPresent(scope -> update(scope, () -> scope.exclude(document)));
     }
 
     @Override
@@ -123,7 +127,7 @@ public final class StoredReplica implements ReplicaView {
       JoinedScope scope =
           change.cause() == ChangeCause.REPAIRED ? joined.get(change.scope()) : null;
       if (scope != null) {
-        scope.include(change.document());
+        update(scope, () -> scope.include(change.document()));
       }
     }
   }
@@ -165,6 +169,18 @@ public final class StoredReplica implements ReplicaView {
                 .filter(
                     database -> memberships.scopesOf(database).stream().anyMatch(selection::covers))
                 .isPresent());
+  }
+
+  /** Returns the joined scopes that {@link #isSelected} accepts, in the order of their ids. */
+  Collection<? extends ScopeView> scopesOf(Selection selection) {
+    if (selection.isAll()) {
+      return scopes();
+    }
+    SortedSet<ScopeId> ids = new TreeSet<>(selection.scopes());
+    for (ScopeId id : selection.scopes()) {
+      memberships.logOf(id).ifPresent(log -> ids.add(log.name().scope()));
+    }
+    return ids.stream().flatMap(id -> scope(id).stream()).toList();
   }
 
   public int memberLogCount() {
@@ -422,9 +438,10 @@ public final class StoredReplica implements ReplicaView {
    */
   public long changedSinceAgreed(PublicKey peer, Selection selection) {
     int count = 0;
-    for (ScopeId scope : joined.keySet()) {
+    for (ScopeView view : scopesOf(selection)) {
+      ScopeId scope = view.id();
       int left = Replicator.BEHIND_MAX - count;
-      if (isSelected(selection, scope) && selection.direction() != Direction.PULL && left > 0) {
+      if (selection.direction() != Direction.PULL && left > 0) {
         Position agreed =
             agreements.find(peer, scope).map(ChangeLog::positionAfter).orElse(Position.START);
         count += changeLog.changes(scope, agreed, left).documents().size();
@@ -459,8 +476,7 @@ public final class StoredReplica implements ReplicaView {
       if (membership.isMemberLog()) {
         memberLogs.add(id);
       }
-      joined.put(
-          id,
+      JoinedScope scope =
           new JoinedScope(
               store,
               rows,
@@ -470,7 +486,10 @@ public final class StoredReplica implements ReplicaView {
               sketches,
               id,
               membership.secret(),
-              summaries.take(id)));
+              summaries.take(id));
+      joined.put(id, scope);
+      documentCount += scope.documentCount();
+      summaries.markChanged(id);
     }
   }
 
@@ -481,7 +500,8 @@ public final class StoredReplica implements ReplicaView {
 
   public void leave(ScopeId id) {
     agreements.onScopeChanged(id);
-    joined.remove(id);
+    Optional.ofNullable(joined.remove(id)).ifPresent(left -> documentCount -= left.documentCount());
+    summaries.markChanged(id);
     inLocalFolder.remove(id);
     sketches.evict(id);
   }
@@ -493,11 +513,26 @@ public final class StoredReplica implements ReplicaView {
   public void onHeadsChanged(ScopeId id, DocumentId document, Frontier before, Frontier after) {
     JoinedScope scope = joined.get(id);
     if (scope != null) {
-      scope.onHeadsChanged(document, before, after);
+      update(scope, () -> scope.onHeadsChanged(document, before, after));
       if (scope.isSketchDue()) {
         sketchDue.add(scope);
       }
     }
+  }
+
+  private void update(JoinedScope scope, Runnable change) {
+    summaries.markChanged(scope.id());
+    documentCount -= scope.documentCount();
+    try {
+      change.run();
+    } finally {
+      documentCount += scope.documentCount();
+    }
+  }
+
+  /** Returns the number of documents in all joined scopes. */
+  public long documentCount() {
+    return documentCount;
   }
 
   /**
@@ -553,7 +588,7 @@ public final class StoredReplica implements ReplicaView {
                       signedDescendants,
                       corruption,
                       tombstones,
-                      new SketchCache(),
+                      new SketchCache(any -> {}),
                       id,
                       secret,
                       Optional.empty())

@@ -190,6 +190,20 @@ public final class PurgeIndex {
     return found;
   }
 
+  /** Returns the scopes that have an entry, with one scan for each of them. */
+  public List<ScopeId> scopes() {
+    List<ScopeId> found = new ArrayList<>();
+    List<Entry> next = page(new byte[0], new byte[0], 1);
+    while (!next.isEmpty()) {
+      ScopeId scope = next.get(0).scope();
+      found.add(scope);
+      byte[] afterScope = Arrays.copyOf(scope.bytes(), 3 * ID_BYTES + 1);
+      Arrays.fill(afterScope, ID_BYTES, afterScope.length, (byte) 0xff);
+      next = page(new byte[0], afterScope, 1);
+    }
+    return found;
+  }
+
   /** Returns the key that follows an entry. */
   public static byte[] keyAfter(Entry entry) {
     return Arrays.copyOf(entry.key(), 3 * ID_BYTES + 1);
