@@ -1,6 +1,7 @@
 package dev.pleach.benchmark;
 
 import dev.pleach.benchmark.crowd.CrowdFigures;
+import dev.pleach.benchmark.crowd.TenantFigures;
 import dev.pleach.benchmark.databases.DatabaseComparison;
 import dev.pleach.benchmark.jmh.JmhOptions;
 import dev.pleach.benchmark.peers.PeersRun;
@@ -33,6 +34,7 @@ public final class Benchmarks {
           PeersRun.COMMAND,
           ReplicationFigures.COMMAND,
           CrowdFigures.COMMAND,
+          TenantFigures.COMMAND,
           GrowthFigures.COMMAND,
           IdleFigures.COMMAND);
 

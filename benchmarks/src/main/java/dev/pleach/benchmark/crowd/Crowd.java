@@ -52,7 +52,9 @@ final class Crowd implements AutoCloseable {
 
     void connectDevice(SimulatedPhone.Disk disk) {
       Invite invite = new Invite(CrowdData.id(database), List.of(node));
-      SimulatedPhone next = new SimulatedPhone(disk, invite, sockets.forDevice(), engines, faults);
+      SimulatedPhone next =
+          new SimulatedPhone(
+              disk, pleach -> pleach.join(invite), sockets.forDevice(), engines, faults);
       phone = Optional.of(next);
       next.awaitInSync();
     }
@@ -108,7 +110,7 @@ final class Crowd implements AutoCloseable {
                     CompletableFuture<Long> arrival = other.phone.orElseThrow().expectDocument(id);
                     try {
                       long startNanos = System.nanoTime();
-                      writer.awaitAcknowledgement(writer.insert(id));
+                      writer.awaitAcknowledgement(writer.insert(CrowdData.document(id)));
                       acknowledged.accept(slot.database);
                       listener.onInterval(startNanos, SimulatedPhone.await(arrival));
                     } finally {
@@ -116,7 +118,7 @@ final class Crowd implements AutoCloseable {
                     }
                   });
           if (!wasMeasured) {
-            writer.awaitAcknowledgement(writer.insert(id));
+            writer.awaitAcknowledgement(writer.insert(CrowdData.document(id)));
             acknowledged.accept(slot.database);
           }
         });

@@ -75,12 +75,17 @@ final class MeasuredNode implements AutoCloseable {
     return folder.resolve("node.log");
   }
 
-  private static String find(String text, String pattern) {
+  /** Returns the first group of the first match, and throws if there is no match. */
+  static String find(String text, String pattern) {
     Matcher found = Pattern.compile(pattern).matcher(text);
     if (!found.find()) {
       throw new IllegalStateException("no match for " + pattern + " in " + text);
     }
     return found.group(1);
+  }
+
+  ProcessHandle process() {
+    return process.toHandle();
   }
 
   double startSeconds() {
@@ -132,24 +137,28 @@ final class MeasuredNode implements AutoCloseable {
    * result is 0 on systems other than Linux.
    */
   double resident(boolean isPeak) throws IOException {
-    return status(isPeak ? "VmHWM" : "VmRSS") * 1_024 / MEGABYTE;
+    return resident(process(), isPeak);
+  }
+
+  static double resident(ProcessHandle process, boolean isPeak) throws IOException {
+    return status(process, isPeak ? "VmHWM" : "VmRSS") * 1_024 / MEGABYTE;
   }
 
   long threads() throws IOException {
-    return status("Threads");
+    return status(process(), "Threads");
   }
 
   int openFiles() {
-    String[] all = proc("fd").toFile().list();
+    String[] all = proc(process(), "fd").toFile().list();
     return all == null ? 0 : all.length;
   }
 
-  private Path proc(String name) {
+  private static Path proc(ProcessHandle process, String name) {
     return Path.of("/proc", "" + process.pid(), name);
   }
 
-  private long status(String field) throws IOException {
-    Path status = proc("status");
+  private static long status(ProcessHandle process, String field) throws IOException {
+    Path status = proc(process, "status");
     return Files.exists(status)
         ? Long.parseLong(find(Files.readString(status), field + ":\\s*(\\d+)"))
         : 0;

@@ -10,7 +10,7 @@ import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WriteResult;
@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Simulates a phone while its app is open. The phone is a complete {@link Pleach} instance over
@@ -51,10 +52,10 @@ final class SimulatedPhone implements AutoCloseable {
   private final Pleach pleach;
   private final Database database;
 
-  /** Opens the device and starts to dial the node of the invite. */
+  /** Opens the device and its database, which starts to dial the node. */
   SimulatedPhone(
       Disk disk,
-      Invite invite,
+      Function<Pleach, Database> database,
       Sockets sockets,
       ScheduledExecutorService threads,
       Consumer<String> faults) {
@@ -77,11 +78,15 @@ final class SimulatedPhone implements AutoCloseable {
                 .scheduler(engineExecutor)
                 .transport(transport)
                 .build());
-    this.database = pleach.join(invite);
+    this.database = database.apply(pleach);
   }
 
   Disk disk() {
     return disk;
+  }
+
+  Database database() {
+    return database;
   }
 
   boolean isConnected() {
@@ -97,8 +102,8 @@ final class SimulatedPhone implements AutoCloseable {
     return database.collection(CrowdData.COLLECTION);
   }
 
-  WriteResult insert(String id) {
-    return todos().insertOne(CrowdData.document(id));
+  WriteResult insert(Document document) {
+    return todos().insertOne(document);
   }
 
   /** Waits until the node has acknowledged that a write is stored durably. */
