@@ -84,6 +84,14 @@ class CostCountersTest {
     System.out.println(Files.readString(folder.resolve("output.log")));
   }
 
+  @Test
+  @Tag("long")
+  @Tag("integration")
+  void host_amongManyTenants_worksAsAmongFew() throws Exception {
+    runJava("-Dpleach.signatures.remembered=10000", TenantScenarios.class.getName());
+    System.out.println(Files.readString(folder.resolve("output.log")));
+  }
+
   private void countLoadedClasses(Costs costs) throws Exception {
     runJava(
         "-Djava.io.tmpdir=" + folder,

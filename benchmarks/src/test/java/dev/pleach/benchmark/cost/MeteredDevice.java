@@ -2,7 +2,6 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
-import com.sun.management.ThreadMXBean;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.benchmark.support.StoreMeter;
 import dev.pleach.dag.member.Role;
@@ -16,29 +15,33 @@ import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedKeys;
 import dev.pleach.simulator.SimulatedNetwork;
 import dev.pleach.simulator.SimulatedProcess;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
 
 /** A device of a {@link MeteredNetwork}, whose store survives a restart. Not thread-safe. */
 final class MeteredDevice {
   static final String COLLECTION = "items";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final Store store = InMemStore.create();
   private final StoreMeter meter = new StoreMeter();
+  private final LongAdder allocatedBytes = new LongAdder();
   private final MeteredNetwork network;
   private final SeededRandom random;
   private final SimulatedKeys keys;
+  private final UnaryOperator<PleachOptions.Builder> options;
   private SimulatedProcess process;
   private Pleach pleach;
 
   /** The work of an operation. The allocation includes the other devices of the network. */
   record Work(long reads, long writtenRows, long allocatedBytes) {}
 
-  MeteredDevice(MeteredNetwork network, SeededRandom random) {
+  MeteredDevice(
+      MeteredNetwork network, SeededRandom random, UnaryOperator<PleachOptions.Builder> options) {
+    this.options = options;
     this.network = network;
     this.random = random;
     this.keys = SimulatedKeys.draw(random);
@@ -47,7 +50,11 @@ final class MeteredDevice {
 
   void start() {
     process = network.newProcess(keys.peer());
-    pleach = network.open(process, PleachOptions.builder(meter.wrap(store), keys).entropy(random));
+    pleach =
+        network.open(
+            process,
+            options.apply(PleachOptions.builder(meter.wrap(store), keys).entropy(random)),
+            allocatedBytes);
   }
 
   void close() {
@@ -109,11 +116,20 @@ final class MeteredDevice {
         after.allocatedBytes() - before.allocatedBytes());
   }
 
+  /**
+   * Measures an operation and a period after it, with only the allocation of this device's tasks.
+   */
+  Work measureOwn(Runnable operation, Duration period) {
+    long before = allocatedBytes.sum();
+    Work all = measure(List.of(this), operation, period);
+    return new Work(all.reads(), all.writtenRows(), allocatedBytes.sum() - before);
+  }
+
   private static Work totalOf(List<MeteredDevice> devices) {
     return new Work(
         devices.stream().mapToLong(device -> device.meter.reads()).sum(),
         devices.stream().mapToLong(device -> device.meter.writtenRows()).sum(),
-        THREADS.getCurrentThreadAllocatedBytes());
+        MeteredNetwork.allocatedBytes());
   }
 
   /** Returns the size of every table after the pending background work. */

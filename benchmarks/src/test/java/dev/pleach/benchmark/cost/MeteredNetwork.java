@@ -2,6 +2,7 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
+import com.sun.management.ThreadMXBean;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.ForwardingScheduler;
@@ -15,6 +16,7 @@ import dev.pleach.simulator.SimulatedProcess;
 import dev.pleach.simulator.Timeline;
 import dev.pleach.simulator.Traffic;
 import dev.pleach.test.BroadcastFixture;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,7 +24,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs devices on the calling thread in virtual time, with a fixed seed, and counts their timers
@@ -31,6 +35,8 @@ import java.util.function.Consumer;
 final class MeteredNetwork {
   /** A period that exceeds the delay of all background work that follows a write. */
   static final Duration SETTLING_TIME = Duration.ofMinutes(1);
+
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final SeededRandom random = SeededRandom.of(1);
   private final Timeline timeline = new Timeline();
@@ -53,18 +59,31 @@ final class MeteredNetwork {
 
   /** Starts a device with an empty store. */
   MeteredDevice newDevice(String name) {
-    return new MeteredDevice(this, random.split(name));
+    return newDevice(name, options -> options);
+  }
+
+  MeteredDevice newDevice(String name, UnaryOperator<PleachOptions.Builder> options) {
+    return new MeteredDevice(this, random.split(name), options);
   }
 
   SimulatedProcess newProcess(PeerId peer) {
     return new SimulatedProcess(network, peer, failures::add);
   }
 
-  /** Opens Pleach with the scheduler, the clocks and the transport of a process. */
-  Pleach open(SimulatedProcess process, PleachOptions.Builder options) {
+  /** Returns the bytes that all devices and the test have allocated. */
+  static long allocatedBytes() {
+    return THREADS.getCurrentThreadAllocatedBytes();
+  }
+
+  /**
+   * Opens Pleach with the scheduler, the clocks and the transport of a process.
+   *
+   * @param allocation receives the bytes that the tasks of the process allocate
+   */
+  Pleach open(SimulatedProcess process, PleachOptions.Builder options, LongAdder allocation) {
     return Pleach.open(
         options
-            .scheduler(new CountingScheduler(process.scheduler()))
+            .scheduler(new CountingScheduler(process.scheduler(), allocation))
             .clocks(timeline, new SimulatedClock(timeline, Duration.ZERO))
             .transport(broadcasts.transport(process, this::countFrame))
             .build());
@@ -103,8 +122,10 @@ final class MeteredNetwork {
 
   private final class CountingScheduler implements ForwardingScheduler {
     private final Scheduler inner;
+    private final LongAdder allocation;
 
-    CountingScheduler(Scheduler inner) {
+    CountingScheduler(Scheduler inner, LongAdder allocation) {
+      this.allocation = allocation;
       this.inner = inner;
     }
 
@@ -119,13 +140,24 @@ final class MeteredNetwork {
           delay,
           () -> {
             timers += delay.isZero() ? 0 : 1;
-            task.run();
+            runMetered(task);
           });
     }
 
     @Override
+    public void run(Runnable task) {
+      inner.run(() -> runMetered(task));
+    }
+
+    private void runMetered(Runnable task) {
+      long before = allocatedBytes();
+      task.run();
+      allocation.add(allocatedBytes() - before);
+    }
+
+    @Override
     public Scheduler newWorker(String name, Consumer<Throwable> onFailure) {
-      return new CountingScheduler(inner.newWorker(name, onFailure));
+      return new CountingScheduler(inner.newWorker(name, onFailure), allocation);
     }
   }
 }
