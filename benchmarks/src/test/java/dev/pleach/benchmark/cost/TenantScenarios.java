@@ -148,6 +148,9 @@ final class TenantScenarios {
     measure(
         "deletion of a tenant",
         () -> verify(host.pleach().deleteDatabase(id, UnsentChanges.DISCARD)));
+
+    String user = "user" + (users - 2);
+    measure("move of a tenant", () -> host.pleach().hosting().move(user, otherShard.address(), user));
     phone.close();
   }
 

@@ -145,6 +145,15 @@ final class PeerProgram {
                 1));
         yield pleach.replica().listenAddresses().get(0).text();
       }
+      case "createOthers" -> {
+        for (int i = Integer.parseInt(arguments.get(0)); i > 0; i--) {
+          pleach.createPrivateDatabase("other");
+        }
+        yield "";
+      }
+      case "insertAndAwaitPeer" ->
+          database()
+              .awaitPeers(collection().insertOne(Document.parse(arguments.get(0))), 1, JOIN_TIMEOUT);
       case "hostAt" -> database().hostAt(arguments.get(0), "user");
       case "stopHostingAt" -> {
         database().stopHostingAt(arguments.get(0), "user", UnsentChanges.KEEP);
