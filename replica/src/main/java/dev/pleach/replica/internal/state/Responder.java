@@ -78,6 +78,7 @@ final class Responder implements NoticeListener, PeerListener {
   }
 
   private void onQuestion(PeerId peer, ScopeReport question) {
+    links.onScopeNamed(peer, question.scope());
     if (question.has(Flag.JOIN) && links.shares(peer, question.scope())) {
       question
           .attachment()

@@ -167,6 +167,14 @@ final class ScopeAdvertiser {
     }
   }
 
+  void request(PeerLink link, ScopeId scope) {
+    RequestedScopes requested = onRequest.get(link);
+    if (requested != null && replica.scope(scope).isPresent() && !requested.found().contains(scope)) {
+      requested.add(scope);
+      requested.advertiseFound();
+    }
+  }
+
   boolean isSearching(PeerLink link) {
     return Optional.ofNullable(onRequest.get(link)).filter(searches::isRunning).isPresent();
   }
