@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import java.util.Optional;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
@@ -39,9 +40,9 @@ public final class Moves {
     replicators.setTemporary(node, Selection.of(selected));
   }
 
-  /** Reverts {@link #connect}. */
-  public void disconnect(PeerAddress node) {
-    replicators.removeTemporary(node);
+  /** Reverts {@link #connect}, and disconnects the peer that has answered at the address. */
+  public void disconnect(PeerAddress node, Optional<PeerId> peer) {
+    replicators.removeTemporary(node, peer);
   }
 
   /**

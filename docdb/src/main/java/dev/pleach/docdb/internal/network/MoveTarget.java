@@ -69,6 +69,11 @@ final class MoveTarget {
     return address;
   }
 
+  /** Returns the peer that has answered at the address. */
+  Optional<PeerId> peer() {
+    return peer;
+  }
+
   NotHostedException failure(String reason) {
     return ApiBridge.newNotHostedException(
         "cannot move '" + user + "' to " + address + ": " + reason);

@@ -87,7 +87,7 @@ public final class UserMover {
             executor.call(
                 () -> {
                   replica.moves().freeze(any -> false);
-                  replica.moves().disconnect(address);
+                  replica.moves().disconnect(address, target.peer());
                   return true;
                 });
       }

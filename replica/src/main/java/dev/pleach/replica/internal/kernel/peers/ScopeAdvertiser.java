@@ -127,9 +127,13 @@ final class ScopeAdvertiser {
     keepWithinBudget();
   }
 
+  boolean isLargeHost() {
+    return isHost && replica.memberLogCount() > MAX_ALWAYS_ADVERTISED;
+  }
+
   private boolean isOverBudget() {
     long scopes = replica.scopes().size();
-    long pairsMax = isHost && replica.memberLogCount() > MAX_ALWAYS_ADVERTISED ? 0 : PAIRS_MAX;
+    long pairsMax = isLargeHost() ? 0 : PAIRS_MAX;
     return scopes > MAX_ALWAYS_ADVERTISED && scopes * switchable.size() > pairsMax;
   }
 
