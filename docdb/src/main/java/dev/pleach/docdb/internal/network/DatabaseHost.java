@@ -134,13 +134,20 @@ public final class DatabaseHost {
   /** Deletes the databases of a user one after the other, and completes with their ids. */
   public CompletionStage<List<DatabaseId>> deleteDatabasesOf(String user) {
     List<DatabaseId> all = accounts.databasesOf(user);
-    return SequentialRunner.run(
-            all,
-            id ->
-                deleter
-                    .delete(id, UnsentChanges.DISCARD, Optional.of(this))
-                    .thenAccept(isDeleted -> {}))
-        .thenApply(done -> all);
+    return SequentialRunner.run(all, this::deleteForOperator).thenApply(done -> all);
+  }
+
+  /** A database that stays joined after a failure must get its user and its block back. */
+  private CompletionStage<Void> deleteForOperator(DatabaseId id) {
+    return deleter
+        .delete(id, UnsentChanges.DISCARD, Optional.of(this))
+        .thenAccept(isDeleted -> {})
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                replica.scheduler().run(() -> accounts.reloadDatabase(id));
+              }
+            });
   }
 
   // ---- Requests
