@@ -1,5 +1,6 @@
 // Calls every route through a generated client. A status other than 200 or an invalid response throws.
 import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
 import createClient from 'openapi-fetch';
 import type { paths } from './pleach.mjs';
 import { uncalledPaths, validation } from './validation.mjs';
@@ -98,6 +99,15 @@ async function checkHosting() {
   await POST('/v2/database/unhost', { body: { database, address, hostToken, discardUnsent: true } });
 }
 
+async function checkMove() {
+  const ann = { user: 'ann', hostToken: 'ann.' + createHmac('sha256', hostToken).update('ann').digest('hex') };
+  const { listen: [nodeAddress] } = (await POST('/v2/p2p/info', { body: {} })).data!;
+  const created = await POST('/v2/database/create', { body: { databaseName: 'moving' } });
+  await POST('/v2/database/host', { body: { database: 'moving', address, hostToken: ann.hostToken } });
+  const { data } = await host.POST('/v2/user/move', { body: { ...ann, address: nodeAddress } });
+  assert.deepEqual(data?.moved, [created.data!.address]);
+}
+
 async function checkPeers() {
   const shared = { database: 'shared', collection: 'notes' };
   const created = await POST('/v2/database/create', { body: { databaseName: shared.database } });
@@ -185,4 +195,5 @@ await checkSubscriptions();
 await checkMembers();
 await checkSignOut();
 await checkRemovals();
+await checkMove();
 assert.deepEqual([...uncalledPaths], [], `add calls to client.mts for: ${[...uncalledPaths]}`);

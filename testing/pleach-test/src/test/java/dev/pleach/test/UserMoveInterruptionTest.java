@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code pleach.move.stride} sets the distance between the store writes at which a shard crashes.
  */
 @Tag("long")
+@Tag("extended")
 class UserMoveInterruptionTest {
   private static final int STRIDE = Integer.getInteger("pleach.move.stride", 23);
 
@@ -109,6 +110,7 @@ class UserMoveInterruptionTest {
         assertThat(shard.isRunning()).as("%s", e).isFalse();
       }
       boolean hasCrashed = !shard.isRunning();
+      shard.crashAtWrite(Integer.MAX_VALUE, CrashPoint.BEFORE_COMMIT);
       shard.restart();
       if (write % 3 == 0) {
         scenario.network.pass(Duration.ofSeconds(1));

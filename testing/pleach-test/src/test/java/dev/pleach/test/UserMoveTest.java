@@ -76,6 +76,25 @@ class UserMoveTest {
     scenario.assertServedBy(south);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void move_phoneWritesUntilTheDeletionAndNeverReturns_keepsEachAcknowledgedWrite(int database) {
+    DatabaseId id = scenario.databases.get(database).id;
+    scenario.startWriting(Duration.ofMillis(20));
+
+    scenario.move(
+        progress -> {
+          if (progress.database().equals(id) && progress.step() == Step.REDIRECTING) {
+            network.partition(south);
+            network.pass(Duration.ofSeconds(1));
+            scenario.losePhone();
+            network.heal();
+          }
+        });
+
+    scenario.assertServedBy(south);
+  }
+
   @Test
   void move_repeatedAfterSuccess_changesNothing() {
     MoveResult first = scenario.move();
@@ -166,6 +185,19 @@ class UserMoveTest {
     scenario.startWriting(Duration.ofMillis(20));
 
     scenario.move();
+
+    scenario.assertPhoneFollowsTo(south);
+  }
+
+  @Test
+  void threeCommands_phoneWrites_moveEachDatabase() {
+    scenario.startWriting(Duration.ofMillis(100));
+
+    for (DatabaseId id : scenario.ids()) {
+      north.pleach().database(id).hostAt(south.address().text(), USER);
+      north.pleach().sync(Duration.ofSeconds(5));
+      north.pleach().leaveDatabase(id);
+    }
 
     scenario.assertPhoneFollowsTo(south);
   }

@@ -85,6 +85,7 @@ public final class AdminApi {
     handlers.putAll(new PageApi(node, this::statusWithoutRoots).handlers());
     handlers.putAll(erasures.handlers());
     handlers.putAll(new UserApi(node.pleach().hosting()).handlers());
+    handlers.put("user/move", new UserMoveApi(node.pleach(), documents)::move);
     handlers.putAll(new RulesApi(documents).handlers());
     handlers.putAll(new PubsubApi(node.pleach()).handlers());
     handlers.putAll(new MembersApi(node, documents::database).handlers());

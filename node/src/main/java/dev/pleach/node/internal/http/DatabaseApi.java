@@ -165,7 +165,7 @@ final class DatabaseApi {
   }
 
   /** Returns the validated address of a host, which may end with tokens. */
-  private String hostAddress(JsonNode in) {
+  String hostAddress(JsonNode in) {
     String address = AdminApi.requiredString(in, "address");
     PeerAddress unused =
         NodeRuntime.dialable(
@@ -221,7 +221,7 @@ final class DatabaseApi {
   }
 
   /** Lists the settings that do not sync, so that an operator can repeat them after a move. */
-  private static List<String> localSettings(Database database) {
+  static List<String> localSettings(Database database) {
     List<String> found = new ArrayList<>();
     for (String name : database.localCollections()) {
       Collection collection = database.collection(name);

@@ -66,7 +66,8 @@ class GeneratedClientsTest {
 
     Path storage = Files.createDirectory(folder.resolve("storage"));
     String network = "--listen /ip4/127.0.0.1/tcp/0 --transport libp2p,MDNS=false";
-    try (NodeProcess node = start("node", network, "--via", "folder:" + storage);
+    try (NodeProcess node =
+            start("node", network, "--via", "folder:" + storage, "--host-for", HOST_SECRET);
         NodeProcess host =
             start("host", network + " --topic garden-topic", "--host-for", HOST_SECRET)) {
       run(

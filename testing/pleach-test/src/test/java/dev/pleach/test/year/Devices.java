@@ -203,7 +203,10 @@ final class Devices<A extends App> {
     for (TestDevice simulated : world.network.devices()) {
       boolean isInGroup = group.stream().anyMatch(device -> device.simulated.equals(simulated));
       boolean mayRun = simulated.isRunning() || isInUse(simulated);
-      if (mayRun && !isInGroup && !host.equals(Optional.of(simulated))) {
+      boolean isServer =
+          host.filter(one -> one.equals(simulated) || world.formerShards.contains(simulated))
+              .isPresent();
+      if (mayRun && !isInGroup && !isServer) {
         world.network.partition(simulated);
       }
     }

@@ -17,11 +17,14 @@ import java.util.Set;
 /**
  * An office and four workers keep the records of a farm, with a host. The users work offline, and
  * sync one by one in the evening. The application is upgraded three times, and one phone skips two
- * versions. At a meeting, the devices of all versions sync with each other.
+ * versions. At a meeting, the devices of all versions sync with each other. The operator moves the
+ * farm to a new shard every three months.
  */
 class FarmYear extends Year<FarmApp> {
   private static final int SECONDS_TO_SYNC = 10;
   private static final int MEETING_INTERVAL_DAYS = 14;
+  private static final int FIRST_MOVE_DAY = 8;
+  private static final int MOVE_INTERVAL_DAYS = 90;
   private static final int DAYS_PER_DIAGNOSIS = 15;
   private static final Duration REPORT_PERIOD = Duration.ofDays(30);
 
@@ -55,6 +58,10 @@ class FarmYear extends Year<FarmApp> {
     workInTheField();
     if (!host.isUp()) {
       return;
+    }
+    if (world.day() % MOVE_INTERVAL_DAYS == FIRST_MOVE_DAY) {
+      devices.all().forEach(device -> devices.setOnline(device, false));
+      host.moveCustomer();
     }
     List<Device<FarmApp>> present =
         devices.all().stream().filter(device -> !device.isAway(world.day())).toList();

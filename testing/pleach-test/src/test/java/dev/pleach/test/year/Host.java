@@ -3,7 +3,9 @@ package dev.pleach.test.year;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Hosting;
+import dev.pleach.docdb.UserSettings;
 import dev.pleach.test.TestDevice;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +21,12 @@ final class Host {
           1_000_000_000,
           10);
 
-  final TestDevice simulated;
+  /** The shard that has the customer now. */
+  TestDevice simulated;
+
   final Copy copy = new Copy("host");
   private final World world;
+  private final HostTerms terms;
   private List<String> blockedUsers = List.of();
 
   /** Creates a host for one customer, who has the {@link #TOKEN}. */
@@ -31,7 +36,25 @@ final class Host {
 
   Host(World world, HostTerms terms) {
     this.world = world;
-    simulated = world.network.device("host").onStart(pleach -> pleach.hostFor(terms));
+    this.terms = terms;
+    simulated = newShard("host");
+  }
+
+  private TestDevice newShard(String name) {
+    return world.network.device(name).onStart(pleach -> pleach.hostFor(terms));
+  }
+
+  /** Moves the customer to a new shard, and tells no device. The old shard keeps running. */
+  void moveCustomer() {
+    TestDevice next = newShard("host-" + world.day());
+    next.setClockOffset(Duration.between(next.now(), simulated.now()));
+    UserSettings settings = simulated.pleach().hosting().settings("customer");
+    next.pleach().hosting().updateSettings("customer", any -> settings);
+    world.network.heal();
+    simulated.pleach().hosting().move("customer", next.address().toString(), TOKEN);
+    world.findings.countEvent("moves to another shard", simulated);
+    world.formerShards.add(simulated);
+    simulated = next;
   }
 
   String address() {

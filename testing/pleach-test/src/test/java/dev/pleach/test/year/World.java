@@ -1,14 +1,21 @@
 package dev.pleach.test.year;
 
+import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /** Contains the state that all parts of one run share, and draws the random events. */
 final class World {
   static final int DAYS_PER_YEAR = 365;
 
   final Plan plan;
+
+  /** The shards that redirect the devices to the current host. */
+  final Set<TestDevice> formerShards = new HashSet<>();
+
   final TestNetwork network;
   final Findings findings;
   final Ledger ledger = new Ledger();

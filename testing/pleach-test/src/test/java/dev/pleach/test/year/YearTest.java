@@ -71,6 +71,7 @@ class YearTest {
             "interrupted sessions",
             "kills",
             "lost devices",
+            "moves to another shard",
             "opened photos",
             "quota changes",
             "removals",

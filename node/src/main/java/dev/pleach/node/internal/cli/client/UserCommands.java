@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code client user}, with which the operator of a host manages users. */
-@Command(name = "user", description = "Manages the users whose databases this node hosts.")
+@Command(
+    name = "user",
+    description = "Manages the users whose databases this node hosts.",
+    subcommands = UserMoveCommand.class)
 final class UserCommands extends CommandGroup {
   private static final String USER_HELP = "The name of the user, as given to 'pleach host-token'.";
 
