@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import java.util.stream.Stream;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param policy the policy that decides who may write
  */
 public record ScopeMembership(ScopeSecret secret, Policy policy) {
+  private static final int ID_BYTES = 32;
   private static final String POLICY = "policy";
   private static final String DATABASE = "database";
   private static final String MEMBERS = "members";
@@ -69,33 +71,31 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
     if (Arrays.equals(policy, Policy.open().canonicalBytes())) {
       return Optional.of(open(secret));
     }
-    return DagCbor.decode(policy, policy.length + 1)
-        .value()
-        .filter(Value.MapValue.class::isInstance)
-        .map(value -> ((Value.MapValue) value).entries().get(DATABASE))
-        .filter(Value.ByteString.class::isInstance)
-        .map(id -> ((Value.ByteString) id).bytes())
-        .filter(id -> id.length == 32)
-        .map(DatabaseId::of)
-        .flatMap(
-            database ->
-                List.of(new PrivatePolicy(database, true), new PrivatePolicy(database, false))
-                    .stream()
-                    .filter(known -> Arrays.equals(known.canonicalBytes(), policy))
-                    .findFirst())
+    if (policy.length < ID_BYTES) {
+      return Optional.empty();
+    }
+    DatabaseId database = DatabaseId.of(Arrays.copyOfRange(policy, policy.length - ID_BYTES, policy.length));
+    return Stream.of(new PrivatePolicy(database, false), new PrivatePolicy(database, true))
+        .filter(known -> Arrays.equals(known.canonicalBytes(), policy))
+        .findFirst()
         .map(known -> new ScopeMembership(secret, known));
   }
 
   private record PrivatePolicy(DatabaseId database, boolean isLog) implements Policy {
+    private static final byte[] OF_LOG = encodeWithZeroId(MEMBER_LOG);
+    private static final byte[] OF_OTHER_SCOPE = encodeWithZeroId(MEMBERS);
+
+    private static byte[] encodeWithZeroId(String kind) {
+      return DagCbor.encode(
+          Value.of(Map.of(POLICY, Value.of(kind), DATABASE, Value.of(new byte[ID_BYTES]))));
+    }
+
+    /** DAG-CBOR sorts the longer key last, so the id of the database ends the encoding. */
     @Override
     public byte[] canonicalBytes() {
-      return DagCbor.encode(
-          Value.of(
-              Map.of(
-                  POLICY,
-                  Value.of(isLog ? MEMBER_LOG : MEMBERS),
-                  DATABASE,
-                  Value.of(database.bytes()))));
+      byte[] bytes = (isLog ? OF_LOG : OF_OTHER_SCOPE).clone();
+      System.arraycopy(database.bytes(), 0, bytes, bytes.length - ID_BYTES, ID_BYTES);
+      return bytes;
     }
 
     @Override

@@ -476,7 +476,7 @@ public final class SyncStates {
    * on the engine thread.
    */
   public long hostedAttachmentBytes(DatabaseId database) {
-    return hostedChunks.chargedBytes(ScopeMembership.memberLog(database).scopeId());
+    return hostedChunks.chargedBytes(joinedScopes.logScopeOf(database));
   }
 
   private Subscription listen(ReplicaListener listener) {

@@ -38,6 +38,9 @@ public final class PeerDiscovery {
   /** All databases, including those that wait for a free place. */
   private final Set<DatabaseId> databases = new LinkedHashSet<>();
 
+  /** False once no transport is known to have rooms, which saves hashes for each database. */
+  private boolean hasRooms = true;
+
   private final Lock lock = new ReentrantLock();
 
   public PeerDiscovery(Replica replica) {
@@ -52,7 +55,7 @@ public final class PeerDiscovery {
       if (broadcastPools.size() < DATABASES_MAX) {
         broadcastPools.computeIfAbsent(database, id -> replica.discoverPeers(topic(id)));
       }
-      if (roomPools.size() < DATABASES_MAX && !roomPools.containsKey(database)) {
+      if (hasRooms && roomPools.size() < DATABASES_MAX && !roomPools.containsKey(database)) {
         prioritize(database);
       }
     } finally {
@@ -79,7 +82,9 @@ public final class PeerDiscovery {
     if (roomPools.size() >= DATABASES_MAX) {
       close(roomPools, roomPools.keySet().iterator().next());
     }
-    return replica.discoverPeersInRoom(roomTopic(database), JoinedDatabase.commonScopeOf(database));
+    Optional<ReplicationPool> pool = replica.discoverPeersInRoom(roomTopic(database), JoinedDatabase.commonScopeOf(database));
+    hasRooms = pool.isPresent();
+    return pool;
   }
 
   public void leave(DatabaseId database) {

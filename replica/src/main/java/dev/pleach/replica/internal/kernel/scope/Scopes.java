@@ -164,6 +164,16 @@ public final class Scopes {
     return List.copyOf(byDatabase.getOrDefault(database, Set.of()));
   }
 
+  /** Returns the scope of a private database's member log, without a hash if the log is joined. */
+  public ScopeId logScopeOf(DatabaseId database) {
+    for (ScopeId id : byDatabase.getOrDefault(DatabaseId.of(database.bytes()), Set.of())) {
+      if (require(id).isMemberLog()) {
+        return id;
+      }
+    }
+    return ScopeMembership.memberLog(database).scopeId();
+  }
+
   /**
    * Evicts the cached access rules of a private database, except those that cannot be reloaded
    * because they have a write rule.
