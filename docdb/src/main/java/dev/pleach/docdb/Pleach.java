@@ -200,12 +200,7 @@ public final class Pleach implements AutoCloseable {
       attachmentPrefetcher.ifPresent(chunkSets::watchMissing);
       names = new DatabaseNames(replica, executor, options.store().states());
       transactions = new TransactionRunner(replica, executor, undoManagers);
-      topics =
-          new TopicFactory(
-              options.transports(),
-              replica.scheduler(),
-              this::dispatchToListener,
-              options.entropy());
+      topics = newTopicFactory(options, replica);
       CollectionFactory collections =
           new CollectionFactory(
               replica,
@@ -239,6 +234,11 @@ public final class Pleach implements AutoCloseable {
       shutDown();
       throw e;
     }
+  }
+
+  private TopicFactory newTopicFactory(PleachOptions options, Replica replica) {
+    return new TopicFactory(
+        options.transports(), replica.scheduler(), this::dispatchToListener, options.entropy());
   }
 
   private static RelaySettings newRelaySettings(PleachOptions options, Replica replica) {

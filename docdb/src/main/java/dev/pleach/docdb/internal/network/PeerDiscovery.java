@@ -82,7 +82,8 @@ public final class PeerDiscovery {
     if (roomPools.size() >= DATABASES_MAX) {
       close(roomPools, roomPools.keySet().iterator().next());
     }
-    Optional<ReplicationPool> pool = replica.discoverPeersInRoom(roomTopic(database), JoinedDatabase.commonScopeOf(database));
+    Optional<ReplicationPool> pool =
+        replica.discoverPeersInRoom(roomTopic(database), JoinedDatabase.commonScopeOf(database));
     hasRooms = pool.isPresent();
     return pool;
   }
