@@ -9,6 +9,7 @@ import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.UserSettings;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
@@ -61,6 +62,20 @@ class HostBackupTest extends HostFixture {
 
     assertThat(usedBytes(host)).isGreaterThan(PHOTO_BYTES);
     assertThat(database(owner).syncState().isSaved()).isTrue();
+  }
+
+  @Test
+  void restore_archiveOfOneDatabase_keepsTheSettingsOfItsUser() throws IOException {
+    hostAt(database(owner), host);
+    UserSettings blocked = UserSettings.DEFAULT.withBlocked(true);
+    host.pleach().hosting().updateSettings("user", any -> blocked);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    host.pleach().database(database(owner).id()).backup(out);
+    host.restore(emptyHost);
+
+    host.pleach().restore(new ByteArrayInputStream(out.toByteArray()));
+
+    assertThat(host.pleach().hosting().settings("user")).isEqualTo(blocked);
   }
 
   @Test

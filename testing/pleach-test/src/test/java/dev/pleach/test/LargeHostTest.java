@@ -1,6 +1,5 @@
 package dev.pleach.test;
 
-import dev.pleach.docdb.SyncState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
@@ -8,6 +7,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.PeerStatus;
 import java.time.Duration;
@@ -68,14 +68,16 @@ class LargeHostTest {
     database.hostAt(south.address().text(), "ann");
     TestDevice tablet = network.device("tablet");
 
-        tablet
-            .pleach()
-            .join(database.members().invite(InviteTerms.of(Role.WRITE)))
-            .awaitCollection("notes", TIMEOUT);
+    tablet
+        .pleach()
+        .join(database.members().invite(InviteTerms.of(Role.WRITE)))
+        .awaitCollection("notes", TIMEOUT);
     network.settle();
     tablet.stop();
     south.stop();
-    assertThat(database.awaitPeers(database.collection("notes").insertOne(Document.of("_id", "second")), 1, TIMEOUT))
+    assertThat(
+            database.awaitPeers(
+                database.collection("notes").insertOne(Document.of("_id", "second")), 1, TIMEOUT))
         .isTrue();
     phone.stop();
 

@@ -17,6 +17,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.StoreSchema;
+import dev.pleach.docdb.internal.store.UserRecord;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
@@ -90,12 +91,11 @@ public final class BackupManager {
     // The archive of a single public database is often meant for a device that does not host.
     Map<DatabaseId, byte[]> records =
         database.isPrivate() ? hostingRecords(List.of(summary)) : Map.of();
+    var listing = listing(List.of(summary), records, userRecords(records.values()));
     StoreExport.Report report;
     try (ArchiveSeries series =
         archives.snapshot(content, ArchiveSeries.Plan.SINGLE, options.progress())) {
-      report =
-          series.write(
-              0, listing(List.of(summary), records, List.of()), buffer(out), options.progress());
+      report = series.write(0, listing, buffer(out), options.progress());
     }
     warnAboutArchives(List.of(summary), List.of(report));
     warnings.addAll(
@@ -275,6 +275,17 @@ public final class BackupManager {
           .ifPresent(record -> records.put(database.id(), record));
     }
     return records;
+  }
+
+  /** Returns the stored settings of the users whom some hosting records name. */
+  private List<byte[]> userRecords(Iterable<byte[]> hostingRecords) {
+    List<byte[]> users = new ArrayList<>();
+    for (byte[] record : hostingRecords) {
+      HostingRecord.decode(record)
+          .flatMap(one -> executor.await(() -> replica.state(UserRecord.nameOf(one.user()))))
+          .ifPresent(users::add);
+    }
+    return users;
   }
 
   private BackupResult sum(List<StoreExport.Report> reports) {
