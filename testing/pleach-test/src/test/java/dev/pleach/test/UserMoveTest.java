@@ -134,6 +134,20 @@ class UserMoveTest {
   }
 
   @Test
+  void move_shardsWithManyUnloadedDatabases_phoneFollows() {
+    for (int i = 0; i < 70; i++) {
+      north.pleach().privateDatabase("other" + i).release();
+      south.pleach().privateDatabase("other" + i).release();
+    }
+    network.pass(Duration.ofMinutes(5));
+    scenario.startWriting(Duration.ofMillis(200));
+
+    scenario.move();
+
+    scenario.assertPhoneFollowsTo(south);
+  }
+
+  @Test
   void move_deviceAddsADatabaseAndACollectionMeanwhile_movesThemToo() {
     List<DatabaseId> added = new ArrayList<>();
 
