@@ -1,6 +1,5 @@
 package dev.pleach.replica;
 
-import java.util.Optional;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
@@ -9,6 +8,7 @@ import dev.pleach.replica.internal.engine.ReplicatorEditor;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.scope.Selection;
 import dev.pleach.replica.internal.state.SyncStateService;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;

@@ -1,6 +1,5 @@
 package dev.pleach.replica;
 
-import java.util.stream.Stream;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -17,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The secret and write policy of a scope, which a replica needs to join the scope.
@@ -74,7 +74,8 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
     if (policy.length < ID_BYTES) {
       return Optional.empty();
     }
-    DatabaseId database = DatabaseId.of(Arrays.copyOfRange(policy, policy.length - ID_BYTES, policy.length));
+    DatabaseId database =
+        DatabaseId.of(Arrays.copyOfRange(policy, policy.length - ID_BYTES, policy.length));
     return Stream.of(new PrivatePolicy(database, false), new PrivatePolicy(database, true))
         .filter(known -> Arrays.equals(known.canonicalBytes(), policy))
         .findFirst()

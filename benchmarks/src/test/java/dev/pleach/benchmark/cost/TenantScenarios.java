@@ -150,7 +150,8 @@ final class TenantScenarios {
         () -> verify(host.pleach().deleteDatabase(id, UnsentChanges.DISCARD)));
 
     String user = "user" + (users - 2);
-    measure("move of a tenant", () -> host.pleach().hosting().move(user, otherShard.address(), user));
+    measure(
+        "move of a tenant", () -> host.pleach().hosting().move(user, otherShard.address(), user));
     phone.close();
   }
 

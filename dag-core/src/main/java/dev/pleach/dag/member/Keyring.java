@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the content keys of one database that this device can decrypt. Not thread-safe. */
@@ -81,6 +82,22 @@ public final class Keyring {
   @InternalApi
   public Keyring snapshot() {
     return new Keyring(this);
+  }
+
+  /**
+   * Returns a factory of new keyrings for a device, which derives the key of the device only once.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static Supplier<Keyring> factoryFor(SigningKey peerKey) {
+    Keyring empty = new Keyring(peerKey);
+    return () -> {
+      Keyring next = new Keyring(empty);
+      next.agreementKeys.putAll(empty.agreementKeys);
+      next.hasNewInvite = true;
+      return next;
+    };
   }
 
   /**

@@ -44,7 +44,11 @@ public final class ReplicatorEditor {
     connections.reconnectIfSelectionChanged();
   }
 
-  /** Removes a replicator that {@link #setTemporary} has added, and closes its connection. The deletion of the last selected scope may already have removed the replicator, so the peer is disconnected in any case, unless another replicator needs the peer. */
+  /**
+   * Removes a replicator that {@link #setTemporary} has added, and closes its connection. The
+   * deletion of the last selected scope may already have removed the replicator, so the peer is
+   * disconnected in any case, unless another replicator needs the peer.
+   */
   public void removeTemporary(PeerAddress address, Optional<PeerId> peer) {
     if (replicators.isTemporary(address)) {
       boolean unused = remove(address);

@@ -153,7 +153,8 @@ final class PeerProgram {
       }
       case "insertAndAwaitPeer" ->
           database()
-              .awaitPeers(collection().insertOne(Document.parse(arguments.get(0))), 1, JOIN_TIMEOUT);
+              .awaitPeers(
+                  collection().insertOne(Document.parse(arguments.get(0))), 1, JOIN_TIMEOUT);
       case "hostAt" -> database().hostAt(arguments.get(0), "user");
       case "stopHostingAt" -> {
         database().stopHostingAt(arguments.get(0), "user", UnsentChanges.KEEP);

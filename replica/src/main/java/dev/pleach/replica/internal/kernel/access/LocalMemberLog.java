@@ -58,6 +58,7 @@ public final class LocalMemberLog {
   private final ReplicaPorts ports;
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
+  private final Supplier<Keyring> keyrings;
   private Keyring keys;
   private final Map<DocumentId, Set<Integer>> undecrypted = new HashMap<>();
 
@@ -102,7 +103,9 @@ public final class LocalMemberLog {
       ReplicaPorts ports,
       Supplier<AuthorId> author,
       BlockReader blocks,
+      Supplier<Keyring> keyrings,
       Consumer<Boolean> onLoad) {
+    this.keyrings = keyrings;
     this.onLoad = onLoad;
     this.database = database;
     this.name = ScopeMembership.memberLog(database).memberLogName();
@@ -111,7 +114,7 @@ public final class LocalMemberLog {
     this.author = author;
     this.blocks = blocks;
     this.invites = new AcceptedInvites(ports.store(), name.scope());
-    this.keys = new Keyring(ports.keys().peerKey());
+    this.keys = keyrings.get();
     this.log = new MemberLog(database);
     this.receipts = new JoinReceipts(log);
     this.currentState = log.now();
@@ -141,7 +144,7 @@ public final class LocalMemberLog {
       log = new MemberLog(database);
       receipts = new JoinReceipts(log);
       currentState = log.now();
-      keys = new Keyring(ports.keys().peerKey());
+      keys = keyrings.get();
       needsReload = true;
     }
     return shouldUnload;
@@ -158,7 +161,7 @@ public final class LocalMemberLog {
     }
     log = stored;
     receipts = new JoinReceipts(log);
-    keys = new Keyring(ports.keys().peerKey()); // a keyring remembers how far it has read the log
+    keys = keyrings.get(); // a keyring remembers how far it has read the log
     invites.all().forEach(invite -> keys.addInvite(invite.secret()));
     needsReload = false;
     isStateStale = false;
@@ -247,7 +250,8 @@ public final class LocalMemberLog {
 
   /** Returns a log with earlier rights, which is only for merging documents in the current task. */
   LocalMemberLog withRights(RightsSnapshot earlier) {
-    LocalMemberLog copy = new LocalMemberLog(database, ports, author, blocks, isFirst -> {});
+    LocalMemberLog copy =
+        new LocalMemberLog(database, ports, author, blocks, keyrings, isFirst -> {});
     copy.log = log();
     copy.currentState = earlier.state;
     copy.keys = earlier.keys;

@@ -1,8 +1,10 @@
 package dev.pleach.replica.internal.kernel.access;
 
+import com.google.common.base.Suppliers;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Keyring;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
@@ -35,6 +37,7 @@ public final class MemberLogs {
   private final Map<DatabaseId, LocalMemberLog> inMemory = new TreeMap<>();
 
   private final ReplicaEvents events;
+  private final Supplier<Supplier<Keyring>> keyrings;
 
   public MemberLogs(
       ReplicaPorts ports,
@@ -42,6 +45,7 @@ public final class MemberLogs {
       LocalStore local,
       BlockViews views,
       ReplicaEvents events) {
+    this.keyrings = Suppliers.memoize(() -> Keyring.factoryFor(ports.keys().peerKey()));
     this.events = events;
     this.ports = ports;
     this.author = author;
@@ -68,7 +72,12 @@ public final class MemberLogs {
   private LocalMemberLog create(DatabaseId database) {
     LocalMemberLog log =
         new LocalMemberLog(
-            database, ports, author, local.blocks(), isFirst -> onLoaded(database, isFirst));
+            database,
+            ports,
+            author,
+            local.blocks(),
+            keyrings.get(),
+            isFirst -> onLoaded(database, isFirst));
     byScope.put(log.name().scope(), log);
     return log;
   }

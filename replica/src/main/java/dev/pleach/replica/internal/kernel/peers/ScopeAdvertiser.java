@@ -173,7 +173,9 @@ final class ScopeAdvertiser {
 
   void request(PeerLink link, ScopeId scope) {
     RequestedScopes requested = onRequest.get(link);
-    if (requested != null && replica.scope(scope).isPresent() && !requested.found().contains(scope)) {
+    if (requested != null
+        && replica.scope(scope).isPresent()
+        && !requested.found().contains(scope)) {
       requested.add(scope);
       requested.advertiseFound();
     }

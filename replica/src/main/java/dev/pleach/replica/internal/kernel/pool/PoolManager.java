@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.kernel.pool;
 
-import java.util.function.BooleanSupplier;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
