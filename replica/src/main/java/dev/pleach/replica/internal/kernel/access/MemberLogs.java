@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.kernel.access;
 
-import com.google.common.base.Suppliers;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the member logs of this replica's private databases, and loads each log when it is first
@@ -37,7 +37,9 @@ public final class MemberLogs {
   private final Map<DatabaseId, LocalMemberLog> inMemory = new TreeMap<>();
 
   private final ReplicaEvents events;
-  private final Supplier<Supplier<Keyring>> keyrings;
+
+  /** Created with the first log, because a device with only public databases needs no keys. */
+  private @Nullable Supplier<Keyring> keyrings;
 
   public MemberLogs(
       ReplicaPorts ports,
@@ -45,7 +47,6 @@ public final class MemberLogs {
       LocalStore local,
       BlockViews views,
       ReplicaEvents events) {
-    this.keyrings = Suppliers.memoize(() -> Keyring.factoryFor(ports.keys().peerKey()));
     this.events = events;
     this.ports = ports;
     this.author = author;
@@ -70,13 +71,16 @@ public final class MemberLogs {
   }
 
   private LocalMemberLog create(DatabaseId database) {
+    if (keyrings == null) {
+      keyrings = Keyring.factoryFor(ports.keys().peerKey());
+    }
     LocalMemberLog log =
         new LocalMemberLog(
             database,
             ports,
             author,
             local.blocks(),
-            keyrings.get(),
+            keyrings,
             isFirst -> onLoaded(database, isFirst));
     byScope.put(log.name().scope(), log);
     return log;
