@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records the classes that a node loads at startup and for its first device, for {@code pleach --keep-classes}. Only this
- * list is packaged. The class data archive that the JVM creates from the list is large, and is
- * valid only in the folder in which it was created.
+ * Records the classes that a node loads at startup and for its first device, for {@code pleach
+ * --keep-classes}. Only this list is packaged. The class data archive that the JVM creates from the
+ * list is large, and is valid only in the folder in which it was created.
  */
 final class ClassList {
   private static final String SECRET = "the-secret-of-the-training-run";
