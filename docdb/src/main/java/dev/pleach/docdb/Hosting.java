@@ -16,6 +16,10 @@ import java.util.function.UnaryOperator;
  * Manages the users of a node that {@linkplain Pleach#hostFor hosts databases}. A user is known
  * while the user has a hosted database, or other settings than the defaults.
  *
+ * <p>A database that this node had joined before the user's request belongs to the operator. Such a
+ * database uses the user's quota, but is not blocked, deleted or moved with the user. {@link
+ * #databasesOf} still lists the database afterwards.
+ *
  * <p>The cost of a method does not depend on the number of other users, and only a deletion or a
  * move loads a database. Before {@link Pleach#hostFor} is called, no user is known, and the methods
  * that change something throw {@link IllegalStateException}. Thread-safe.

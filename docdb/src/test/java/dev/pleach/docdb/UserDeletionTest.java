@@ -52,7 +52,8 @@ class UserDeletionTest {
       try (Pleach host =
           Pleach.open(PleachOptions.builder(store, InMemKeyStore.create()).build())) {
         DatabaseId id = host.createPrivateDatabase("bob").id();
-        store.commit(Batch.ofStates(List.of(new HostingRecord(id, "bob", 0, true).toState())));
+        store.commit(
+            Batch.ofStates(List.of(new HostingRecord(id, "bob", 0, true, false).toState())));
         host.hostFor(TERMS);
         commitsUntilFailure.set(commit);
 

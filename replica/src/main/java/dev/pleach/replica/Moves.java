@@ -40,6 +40,17 @@ public final class Moves {
     replicators.setTemporary(node, Selection.of(selected));
   }
 
+  /** Returns true if no replicator and no other move keeps these scopes from a peer. */
+  public boolean maySync(PeerId peer, Set<ScopeId> all) {
+    Selection selection = replicators.selectionFor(peer);
+    return selection.direction() == Direction.BOTH && all.stream().allMatch(selection::covers);
+  }
+
+  /** Returns true if no replicator and no other move keeps any scope from a peer. */
+  public boolean maySyncAll(PeerId peer) {
+    return replicators.selectionFor(peer).equals(Selection.ALL);
+  }
+
   /** Reverts {@link #connect}, and disconnects the peer that has answered at the address. */
   public void disconnect(PeerAddress node, Optional<PeerId> peer) {
     replicators.removeTemporary(node, peer);

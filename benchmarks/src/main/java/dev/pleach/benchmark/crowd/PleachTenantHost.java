@@ -113,7 +113,7 @@ final class PleachTenantHost implements TenantHost {
     @Override
     public void connect() {
       running = Optional.of(open(disk, pleach -> pleach.database(id)));
-      running.get().awaitInSync();
+      running.orElseThrow().awaitInSync();
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -20,8 +21,10 @@ import dev.pleach.docdb.UserSettings;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.TransferProgress;
 import dev.pleach.simulator.CrashPoint;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -430,5 +433,58 @@ class HostedUsersTest {
       assertThat(slow.pleach().databaseCount()).as("after %d steps", steps).isZero();
       assertThat(network.await(slow.pleach().replica().status()).scopes()).isZero();
     }
+  }
+
+  @Test
+  void blockMoveAndDelete_userHasRequestedTheOperatorsDatabase_leaveThatDatabaseAlone() {
+    Database shared = host.pleach().createDatabase();
+    shared.createCollection("notes");
+    Database anns = ann.pleach().join(shared.invite());
+    anns.awaitCollection("notes", TIMEOUT);
+    hostAt(bob.pleach().join(shared.invite()), "bob");
+    Database own = signUp(bob, true);
+
+    assertThat(hosting().move("bob", newHost("other").address().text(), "bob").databases())
+        .containsExactly(own.id());
+    bob.stop();
+    setBlocked("bob", true);
+    assertSaves(anns, "after the block");
+    host.restart();
+    assertThat(hosting().deleteDatabases("bob")).isEmpty();
+
+    assertSaves(anns, "after the deletion");
+    assertThat(notes(host.pleach().database(shared.id())).countDocuments()).isEqualTo(2);
+    assertThat(hosting().databasesOf("bob")).containsExactly(shared.id());
+  }
+
+  @Test
+  void backup_userSignsUpAfterTheDatabasesWereListed_omitsThatUserEntirely() throws IOException {
+    signUp(ann, true);
+    List<Database> late = new ArrayList<>();
+    TransferProgress signUps =
+        new TransferProgress() {
+          @Override
+          public void at(long done, long total) {}
+
+          @Override
+          public void onDatabasesDone(long done, long total) {
+            if (done == total && late.size() < 2) { // The backup lists the databases twice.
+              late.add(signUp(late.isEmpty() ? network.device("eve") : bob, true));
+            }
+          }
+        };
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    host.pleach().backup(archive, BackupOptions.defaults().withProgress(signUps));
+    host.stop();
+
+    TestDevice restored = newHost("restored");
+    restored.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
+
+    assertThat(restored.pleach().hostedUsers())
+        .extracting(HostedUser::name)
+        .containsExactly("ann", "eve");
+    late.get(1).hostAt(restored.address().text(), "bob");
+    late.get(1).stopHostingAt(restored.address().text(), "bob", UnsentChanges.DISCARD);
+    assertThat(restored.pleach().hosting().databasesOf("bob")).isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static dev.pleach.test.MoveScenario.USER;
 import static dev.pleach.test.MoveScenario.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DatabaseId;
@@ -16,6 +17,7 @@ import dev.pleach.docdb.MoveResult;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.UserSettings;
+import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.SyncReason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +55,41 @@ class UserMoveTest {
     south.stop();
     scenario.startWriting(Duration.ofMillis(200));
     scenario.assertPhoneFollowsTo(north);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void move_shardsReplicateOneCollection_namesTheReplicator(boolean isOnOldShard) {
+    TestDevice owner = isOnOldShard ? north : south;
+    PeerAddress other = (isOnOldShard ? south : north).address();
+    Database prices = owner.pleach().createDatabase();
+    prices.createCollection("prices");
+    prices.addReplicator(other, List.of("prices"));
+    network.settle();
+
+    assertRefused(
+        scenario::move, isOnOldShard ? "remove that replicator" : "remove its replicator");
+
+    network.await(owner.pleach().replica().removeReplicator(other));
+    assertThat(scenario.move().databases()).isEqualTo(scenario.ids());
+  }
+
+  @Test
+  void move_newShardMovesAUserToTheOldShard_namesTheOtherMove() {
+    Database bobs = network.device("bob").pleach().createPrivateDatabase("bob");
+    bobs.hostAt(south.address().text(), "bob");
+    ThrowingCallable opposite = () -> hosting(south).move("bob", north.address().text(), "bob");
+
+    MoveResult result =
+        scenario.move(
+            progress -> {
+              if (progress.step() == Step.COPYING && progress.documents() == 0) {
+                assertThatThrownBy(opposite).hasMessageContaining("a move from there to here");
+              }
+            });
+
+    assertThat(result.databases()).isEqualTo(scenario.ids());
+    assertThatCode(opposite).doesNotThrowAnyException();
   }
 
   @Test
@@ -261,7 +298,7 @@ class UserMoveTest {
           }
         });
 
-    assertThat(refusals.get(0)).hasMessageContaining("is moving the database");
+    assertThat(refusals.get(0)).hasMessageContaining("a move from there to here");
     scenario.assertServedBy(south);
   }
 

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -123,7 +124,12 @@ public final class BackupManager {
     List<Summary> all = summarizeAll(registry, handles, visitor);
     List<List<Summary>> groups = distribute(all);
     var content =
-        new Archives.Content(List.of(), Map.of(), any -> true, finder(), options.hasAttachments());
+        new Archives.Content(
+            List.of(),
+            Map.of(),
+            withoutLaterSignUps(all, registry, node),
+            finder(),
+            options.hasAttachments());
     List<StoreExport.Report> reports = new ArrayList<>();
     List<Summary> written = new ArrayList<>();
     try (ArchiveSeries series =
@@ -151,6 +157,25 @@ public final class BackupManager {
     warnAboutArchives(written, reports);
     warnAboutAttachments(written, reports.get(reports.size() - 1).withMissingChunks(), visitor);
     return sum(reports);
+  }
+
+  /**
+   * Selects all scopes except those of a user's database that has arrived after the summaries. The
+   * archive would have the documents of that database without its user.
+   */
+  private Predicate<ScopeId> withoutLaterSignUps(
+      List<Summary> summaries, DatabaseRegistry registry, PleachOptions node) {
+    Set<DatabaseId> known = summaries.stream().map(Summary::id).collect(Collectors.toSet());
+    return scope ->
+        replica
+            .syncStates()
+            .membershipOf(scope)
+            .flatMap(registry::databaseOf)
+            .filter(id -> !known.contains(id))
+            .flatMap(id -> node.store().states().get(HostingRecord.nameOf(id)))
+            .flatMap(HostingRecord::decode)
+            .filter(HostingRecord::isDeletable)
+            .isEmpty();
   }
 
   private Optional<ChunkSet.Finder> finder() {

@@ -243,7 +243,13 @@ public final class BackupRestorer {
   private void restoreHosting(HostingRecord record, boolean wasJoined) {
     boolean isDeletable = record.isDeletable() && !wasJoined;
     putIfAbsent(
-        new HostingRecord(record.database(), record.user(), record.bytes(), isDeletable).toState());
+        new HostingRecord(
+                record.database(),
+                record.user(),
+                record.bytes(),
+                isDeletable,
+                record.belongsToOperator())
+            .toState());
   }
 
   /** A restore never reverts a record that this node has. */

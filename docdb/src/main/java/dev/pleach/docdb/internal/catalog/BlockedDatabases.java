@@ -35,7 +35,8 @@ public final class BlockedDatabases {
               StoreSchema.HOSTED_DATABASES,
               (name, value) ->
                   HostingRecord.decode(value)
-                      .filter(record -> users.contains(record.user()))
+                      .filter(
+                          record -> users.contains(record.user()) && !record.belongsToOperator())
                       .ifPresent(record -> blocked.add(record.database())));
     }
     hadPublicDatabaseAtStart = blocked.stream().anyMatch(id -> !id.isPrivate());

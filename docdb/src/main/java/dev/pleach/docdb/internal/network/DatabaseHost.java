@@ -133,7 +133,7 @@ public final class DatabaseHost {
 
   /** Deletes the databases of a user one after the other, and completes with their ids. */
   public CompletionStage<List<DatabaseId>> deleteDatabasesOf(String user) {
-    List<DatabaseId> all = accounts.databasesOf(user);
+    List<DatabaseId> all = accounts.ownDatabasesOf(user);
     return SequentialRunner.run(all, this::deleteForOperator).thenApply(done -> all);
   }
 
@@ -162,7 +162,7 @@ public final class DatabaseHost {
     Optional<String> usageToken = UsageRequest.decodeToken(bytes);
     if (usageToken.isPresent()) {
       return authenticate(peer, usageToken.get())
-          .thenCompose(name -> executor.compose(() -> reportUsage(name)));
+          .thenCompose(name -> executor.compose(() -> reportUsage(peer, name)));
     }
     Optional<HostRequest> request = HostRequest.decode(bytes);
     if (request.isEmpty()) {
@@ -205,9 +205,14 @@ public final class DatabaseHost {
     return CompletableFuture.completedFuture(HostRequest.encodeRefusal(reason));
   }
 
-  private CompletionStage<byte[]> reportUsage(Optional<String> name) {
+  private CompletionStage<byte[]> reportUsage(PeerId peer, Optional<String> name) {
     if (name.isEmpty() || isTooLong(name.get())) {
       return refusal("the token is unknown there; create the token with the secret of that node");
+    }
+    if (!replica.moves().maySyncAll(peer)) {
+      return refusal(
+          "it limits its sync with this node; wait until a move from there to here has ended, or"
+              + " remove its replicator for this node");
     }
     UserAccount user = accounts.account(name.get());
     return user.settings().isBlocked()
@@ -269,7 +274,7 @@ public final class DatabaseHost {
     }
     return accounts
         .userOf(id)
-        .filter(owner -> accounts.settings(owner).isBlocked())
+        .filter(owner -> accounts.settings(owner).isBlocked() && !accounts.belongsToOperator(id))
         .map(owner -> "the database is hosted for another user, whom the operator has blocked");
   }
 

@@ -107,7 +107,7 @@ public final class HostAccounts {
 
   /** Durably adds a database to the account of a user. */
   HostedDatabase add(DatabaseId id, String user, boolean isDeletable) {
-    HostingRecord record = new HostingRecord(id, user, 0, isDeletable);
+    HostingRecord record = new HostingRecord(id, user, 0, isDeletable, databases.contains(id));
     write(List.of(record.toState()));
     return register(record);
   }
@@ -124,7 +124,7 @@ public final class HostAccounts {
   }
 
   private void updateBlock(DatabaseId id, UserAccount user) {
-    if (blocked.set(id, user.settings().isBlocked())) {
+    if (blocked.set(id, user.settings().isBlocked() && !belongsToOperator(id))) {
       replica.applyUserBlock(JoinedDatabase.commonScopeOf(id));
     }
   }
@@ -210,6 +210,15 @@ public final class HostAccounts {
 
   public List<DatabaseId> databasesOf(String user) {
     return List.copyOf(account(user).databases());
+  }
+
+  /** Returns the databases to which the block, the deletion or the move of a user applies. */
+  List<DatabaseId> ownDatabasesOf(String user) {
+    return databasesOf(user).stream().filter(id -> !belongsToOperator(id)).toList();
+  }
+
+  boolean belongsToOperator(DatabaseId id) {
+    return find(id).filter(HostedDatabase::belongsToOperator).isPresent();
   }
 
   /** Returns the user of a database. Thread-safe, unlike the other methods. */

@@ -41,6 +41,8 @@ final class HostedDatabase {
   /** False if the data was on this node before the user's request, or if that is unknown. */
   private final boolean isDeletable;
 
+  private final boolean belongsToOperator;
+
   /** The size of the attachments of a private database, which the record omits. */
   private long attachmentBytes;
 
@@ -57,6 +59,7 @@ final class HostedDatabase {
       Consumer<HostedDatabase> onSizeChanged) {
     this.id = record.database();
     this.isDeletable = record.isDeletable();
+    this.belongsToOperator = record.belongsToOperator();
     this.user = user;
     this.hasDiskSpace = hasDiskSpace;
     this.onSizeChanged = onSizeChanged;
@@ -71,8 +74,12 @@ final class HostedDatabase {
     return isDeletable;
   }
 
+  boolean belongsToOperator() {
+    return belongsToOperator;
+  }
+
   HostingRecord toRecord() {
-    return new HostingRecord(id, user.name(), bytes, isDeletable);
+    return new HostingRecord(id, user.name(), bytes, isDeletable, belongsToOperator);
   }
 
   /** Gives the whole size of the database back to the user. */

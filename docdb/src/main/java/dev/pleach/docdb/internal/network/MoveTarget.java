@@ -94,6 +94,12 @@ final class MoveTarget {
     if (peer.isEmpty()) {
       peer = Optional.of(dial());
     }
+    PeerId next = peer.orElseThrow();
+    if (!executor.await(() -> executor.call(() -> replica.moves().maySync(next, scopes)))) {
+      throw failure(
+          "a replicator of this node limits the sync with the new host; remove that replicator"
+              + " until the move has finished");
+    }
   }
 
   private PeerId dial() {

@@ -142,7 +142,7 @@ public final class UserMover {
       remaining.forEach(id -> scopes.addAll(scopesOf(id)));
       target.connect(scopes);
       HostedUser usage = target.usage();
-      if (remaining.isEmpty() && usage.databases() == 0) {
+      if (usage.databases() == 0 && onEngine(() -> host.accounts().databasesOf(user)).isEmpty()) {
         throw target.failure("neither node hosts a database of this user; check the name");
       }
       List<DatabaseId> moved = new ArrayList<>();
@@ -161,7 +161,7 @@ public final class UserMover {
     }
 
     private List<DatabaseId> remaining() {
-      return onEngine(() -> host.accounts().databasesOf(user));
+      return onEngine(() -> host.accounts().ownDatabasesOf(user));
     }
 
     private UserSettings settings() {

@@ -13,8 +13,11 @@ import java.util.Optional;
  *
  * @param bytes the size that counts for the quota, without the attachments of a private database
  * @param isDeletable whether the user may delete the database; absent in early records
+ * @param belongsToOperator true if this node had joined the database before the user's request;
+ *     absent in early records. Such a database only uses the user's quota.
  */
-public record HostingRecord(DatabaseId database, String user, long bytes, boolean isDeletable) {
+public record HostingRecord(
+    DatabaseId database, String user, long bytes, boolean isDeletable, boolean belongsToOperator) {
   public static String nameOf(DatabaseId database) {
     return StoreSchema.HOSTED_DATABASES + MetadataRecords.hash(database);
   }
@@ -28,7 +31,8 @@ public record HostingRecord(DatabaseId database, String user, long bytes, boolea
                     Value.of(database.address()),
                     Value.of(user),
                     Value.of(bytes),
-                    Value.of(isDeletable)))));
+                    Value.of(isDeletable),
+                    Value.of(belongsToOperator)))));
   }
 
   /** Returns empty for bytes that are no such record. */
@@ -48,7 +52,8 @@ public record HostingRecord(DatabaseId database, String user, long bytes, boolea
                   DatabaseId.parse(address.value()),
                   user.value(),
                   bytes.big().longValue(),
-                  items.size() > 3 && items.get(3).equals(Value.of(true))))
+                  items.size() > 3 && items.get(3).equals(Value.of(true)),
+                  items.size() > 4 && items.get(4).equals(Value.of(true))))
           : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty();

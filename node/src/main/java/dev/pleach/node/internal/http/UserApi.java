@@ -139,6 +139,7 @@ final class UserApi {
     List<DatabaseId> deleted = hosting.deleteDatabases(user);
     ObjectNode json = Json.node("user", user, "blocked", hosting.settings(user).isBlocked());
     deleted.stream().map(format).forEach(json.putArray("deleted")::add);
+    hosting.databasesOf(user).stream().map(format).forEach(json.putArray("kept")::add);
     return json;
   }
 

@@ -46,6 +46,8 @@ final class UserMoveApi {
       ObjectNode json = Json.node();
       ArrayNode moved = json.putArray("moved");
       result.databases().forEach(id -> moved.add(id.address()));
+      ArrayNode kept = json.putArray("kept");
+      pleach.hosting().databasesOf(user).forEach(id -> kept.add(id.address()));
       json.set("usage", UserApi.toJson(result.user()));
       reporter.localSettings.forEach(setting -> json.withArray("localSettings").add(setting));
       out.send(json);

@@ -88,8 +88,11 @@ function askForConfirmation() {
 }
 
 async function deleteDatabases() {
-  if (!await request('delete')) return;
-  Object.assign(managed, { databases: 0, bytes: 0, full: false, addresses: [] });
+  const result = await request('delete');
+  if (!result) return;
+  // The operator's own databases remain, and still use the quota.
+  const freed = result.kept.length ? {} : { bytes: 0, full: false };
+  Object.assign(managed, freed, { databases: result.kept.length, addresses: result.kept });
   showUser();
 }
 

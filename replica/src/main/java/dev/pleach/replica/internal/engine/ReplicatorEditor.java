@@ -38,6 +38,11 @@ public final class ReplicatorEditor {
     return exists;
   }
 
+  /** Returns what the replicators and pools let this replica exchange with a peer. */
+  public Selection selectionFor(PeerId peer) {
+    return replicators.selectionFor(peer);
+  }
+
   /** See {@link Replicators#setTemporary}. */
   public void setTemporary(PeerAddress address, Selection selection) {
     replicators.setTemporary(address, selection);

@@ -125,10 +125,20 @@ final class UserCommands extends CommandGroup {
 
   private static void printDeletion(JsonNode result) {
     Json.print(result);
-    if (result.path("deleted").isEmpty()) {
+    warnAboutKeptDatabases(result);
+    if (result.path("deleted").isEmpty() && result.path("kept").isEmpty()) {
       System.err.println("pleach: this user has no database here, so nothing was deleted");
     } else if (!result.path("blocked").asBoolean()) {
       System.err.println("pleach: the user can upload the databases again, until 'user block'");
+    }
+  }
+
+  static void warnAboutKeptDatabases(JsonNode result) {
+    for (JsonNode address : result.path("kept")) {
+      System.err.println(
+          "pleach: kept "
+              + address.asText()
+              + ", which this node had joined before the user's request; 'database delete' deletes it");
     }
   }
 }

@@ -40,6 +40,7 @@ final class UserMoveCommand extends NodeCommand implements Runnable {
   private static void print(JsonNode value) {
     if (!value.has("step")) {
       Json.print(value);
+      UserCommands.warnAboutKeptDatabases(value);
       return;
     }
     System.err.println(
