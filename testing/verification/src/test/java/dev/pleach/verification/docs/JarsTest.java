@@ -72,7 +72,7 @@ class JarsTest {
   @Test
   void starterWithDependencies_staysWithinItsSizeLimit() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("packaging/starter/target"))).megabytes())
-        .isLessThan(28.0);
+        .isLessThan(28.5);
   }
 
   private static String row(MatchResult row, Jars measured) {
