@@ -55,7 +55,8 @@ class BenchmarksTest {
             "opened.*# \\(1\\)"),
         new Run("replication 1 100 --hours 1", "(?s)300 ms . 5 % . # .* 40 % . #"),
         new Run("CrowdFigures --devices 2 --minutes 0.01", "writes: #, of which the node lacks 0"),
-        new Run("TenantFigures --databases 6 --devices 5 --idle 0.1", "replicated write, ms +. +#"),
+        new Run(
+            "TenantFigures --databases 5,6 --devices 5 --idle 0.1", "replicated write, ms +. +#"),
         new Run("GrowthFigures attachments=1", "attachments: .* # ms +# ms"),
         new Run("IdleFigures 1 --warm-up 0 --seconds 1", "wake-ups of Pleach's threads +#"));
   }

@@ -67,7 +67,10 @@ public final class TenantFigures {
   }
 
   private void run() throws IOException {
-    List<Integer> sizes = arguments.counts("--databases", devices);
+    List<Integer> sizes =
+        arguments.commaSeparated("--databases").stream()
+            .map(size -> arguments.parseCount("--databases", size, devices))
+            .toList();
     if (arguments.has("--couchdb")) {
       Path program = Path.of(arguments.text("--couchdb"));
       if (!Files.isExecutable(program)) {
