@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
@@ -10,10 +11,13 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.PeerStatus;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,10 +125,38 @@ class LargeHostTest {
     north.pleach().hosting().move("ann", south.address().text(), "ann");
     network.settle();
     assertThat(peersOf(north)).isEmpty();
+  }
 
-    north.restart();
-    south.restart();
+  @Test
+  void largeHost_connectionToAFormerPeerHasEnded_doesNotDialThatPeer() {
+    network.await(north.pleach().replica().connect(phone.address()));
+    network.pass(Duration.ofMinutes(1));
+
+    north.pleach().setOnline(false);
+    north.pleach().setOnline(true);
     network.pass(Duration.ofHours(1));
-    assertThat(peersOf(north)).isEmpty();
+
+    assertThat(peersOf(north)).noneMatch(PeerStatus::isDialler);
+  }
+
+  /** The command {@code export} opens the store of a node without fetching attachments. */
+  @Test
+  void start_afterABackupByAnInstanceWithoutAttachments_loadsNoDatabase() throws IOException {
+    AtomicBoolean keepsAttachments = new AtomicBoolean(true);
+    TestDevice node =
+        network.device("node", options -> options.keepsAttachments(keepsAttachments.get()));
+    for (int i = 0; i < MANY; i++) {
+      node.pleach().createDatabase().release();
+    }
+    network.pass(Duration.ofMinutes(10));
+
+    keepsAttachments.set(false);
+    node.restart();
+    assertThat(node.pleach().loadedDatabases()).isEmpty();
+    node.pleach().backup(OutputStream.nullOutputStream(), BackupOptions.defaults());
+    keepsAttachments.set(true);
+    node.restart();
+
+    assertThat(node.pleach().loadedDatabases()).isEmpty();
   }
 }

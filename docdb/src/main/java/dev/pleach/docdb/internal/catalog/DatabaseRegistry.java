@@ -16,6 +16,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.replica.Archives;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -119,17 +120,35 @@ public final class DatabaseRegistry {
     Set<DatabaseId> unchanged =
         mayUnload() ? executor.await(() -> executor.call(() -> findUnchanged(stored))) : Set.of();
     List<DatabaseId> toLoad = stored.stream().filter(id -> !unchanged.contains(id)).toList();
-    for (int i = 0; i < toLoad.size(); i++) {
-      Lease lease = acquire(toLoad.get(i));
-      executor.await(lease::joined);
-      lease.release().run();
-      if (i % UNLOADS_PER_TASK == UNLOADS_PER_TASK - 1
-          && mayUnload()) { // All databases together might not fit into memory.
-        LOG.info("checked {} of {} databases; this check runs only once", i + 1, toLoad.size());
-        executor.await(() -> executor.call(() -> unload(List.copyOf(loaded.values()))));
-      }
+    if (toLoad.size() < UNLOADS_PER_TASK || !mayUnload()) {
+      toLoad.forEach(this::loadAndRelease);
+    } else {
+      checkInBatches(toLoad);
     }
     return stored;
+  }
+
+  private void loadAndRelease(DatabaseId id) {
+    Lease lease = acquire(id);
+    executor.await(lease::joined);
+    lease.release().run();
+  }
+
+  /** All databases and their member logs together might not fit into memory. */
+  private void checkInBatches(List<DatabaseId> ids) {
+    Archives archives = new Archives(replica);
+    for (int from = 0; from < ids.size(); from += UNLOADS_PER_TASK) {
+      List<DatabaseId> batch = ids.subList(from, Math.min(ids.size(), from + UNLOADS_PER_TASK));
+      batch.forEach(this::loadAndRelease);
+      if (batch.size() == UNLOADS_PER_TASK) {
+        LOG.info(
+            "checked {} of {} databases; this check runs only once",
+            from + batch.size(),
+            ids.size());
+        executor.await(() -> executor.call(() -> unload(List.copyOf(loaded.values()))));
+        archives.releaseMemberLogs(batch);
+      }
+    }
   }
 
   private void syncDroppedCollections(DatabaseId id) {
@@ -152,7 +171,7 @@ public final class DatabaseRegistry {
         stored,
         (id, checkpoint) -> {
           checkpoint.scopes().forEach(scope -> registerScope(scope, id));
-          if (checkpoint.equals(currentCheckpoint(checkpoint.scopes()))) {
+          if (checkpoint.covers(currentCheckpoint(checkpoint.scopes()))) {
             found.add(id);
           }
         });
@@ -531,7 +550,7 @@ public final class DatabaseRegistry {
             && entry.leaseCount == 0
             && isIdle(entry)
             && loaded.remove(entry.id, entry)) {
-          records.add(checkpointRecord(entry));
+          checkpointRecord(entry).ifPresent(records::add);
           entry.joined.join().unload();
           entry.resources.close();
         }
@@ -550,8 +569,23 @@ public final class DatabaseRegistry {
         && entry.joined.join().isIdle();
   }
 
-  private StateRecord checkpointRecord(LoadedDatabase entry) {
-    return currentCheckpoint(entry.resources.scopes()).toRecord(entry.id);
+  /**
+   * Returns empty if the stored checkpoint still holds. An export fetches no attachments, and its
+   * checkpoints would make the next start of the node load every database.
+   */
+  private Optional<StateRecord> checkpointRecord(LoadedDatabase entry) {
+    UnloadCheckpoint current = currentCheckpoint(entry.resources.scopes());
+    return isStored(entry.id, current) ? Optional.empty() : Optional.of(current.toRecord(entry.id));
+  }
+
+  private boolean isStored(DatabaseId id, UnloadCheckpoint current) {
+    try {
+      return UnloadCheckpoint.read(options.store().states(), id)
+          .filter(stored -> stored.covers(current))
+          .isPresent();
+    } catch (StoreException e) {
+      return false; // The write that follows reports the failure.
+    }
   }
 
   private UnloadCheckpoint currentCheckpoint(List<ScopeId> scopes) {
@@ -586,7 +620,7 @@ public final class DatabaseRegistry {
                   write(
                       loaded.values().stream()
                           .filter(DatabaseRegistry::isIdle)
-                          .map(this::checkpointRecord)
+                          .flatMap(entry -> checkpointRecord(entry).stream())
                           .toList()));
     }
   }

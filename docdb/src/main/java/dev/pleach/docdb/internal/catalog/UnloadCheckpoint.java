@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -32,6 +33,20 @@ public record UnloadCheckpoint(List<ScopeId> scopes, Sum128 digest, boolean hasA
   private static final String RECORD_PREFIX = StoreSchema.UNLOAD_CHECKPOINTS;
   private static final int HEADER_BYTES = Sum128.BYTES + 1;
   private static final int ID_BYTES = 32;
+
+  /** Returns true if a database with this checkpoint has no work left in the given state. */
+  boolean covers(UnloadCheckpoint current) {
+    return digest.equals(current.digest)
+        && scopes.equals(current.scopes)
+        && (hasAttachments || !current.hasAttachments);
+  }
+
+  static Optional<UnloadCheckpoint> read(StateStore states, DatabaseId database) {
+    return states
+        .get(recordName(database))
+        .filter(value -> value.length % ID_BYTES == HEADER_BYTES)
+        .map(UnloadCheckpoint::decode);
+  }
 
   StateRecord toRecord(DatabaseId database) {
     long length = HEADER_BYTES + (long) ID_BYTES * scopes.size();
