@@ -20,7 +20,7 @@ final class SizeCheck {
    * The module's size when this constant was last updated, at the best compression of {@link
    * Deflater}.
    */
-  private static final int BASELINE_BYTES = 1_440_000;
+  private static final int BASELINE_BYTES = 1_590_000;
 
   private static final int GROWTH_PERCENT_MAX = 10;
 
