@@ -23,7 +23,7 @@ class YearTest {
           new Plan(Application.TILLS, 2, 35, FACTOR),
           new Plan(Application.CLUB, 9, 28, FACTOR),
           new Plan(Application.CLUB, 2, 14, FACTOR),
-          new Plan(Application.CHAT, 1, 10, FACTOR));
+          new Plan(Application.CHAT, 2, 10, FACTOR));
 
   /** The plans do not meet these failures. The list of known faults names another run. */
   private static final EnumSet<KnownFailure> ONLY_IN_OTHER_RUNS =
