@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.CheckReturnValue;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -30,21 +31,25 @@ public record UserSettings(OptionalLong bytesMax, OptionalInt databasesMax, bool
   }
 
   /** Returns a copy with the given quota in bytes. */
+  @CheckReturnValue
   public UserSettings withBytesMax(long bytes) {
     return new UserSettings(OptionalLong.of(bytes), databasesMax, isBlocked);
   }
 
   /** Returns a copy with the given maximum number of databases. */
+  @CheckReturnValue
   public UserSettings withDatabasesMax(int databases) {
     return new UserSettings(bytesMax, OptionalInt.of(databases), isBlocked);
   }
 
   /** Returns a copy to which both limits of the {@link HostTerms} apply. */
+  @CheckReturnValue
   public UserSettings withDefaultLimits() {
     return DEFAULT.withBlocked(isBlocked);
   }
 
   /** Returns a copy that blocks or unblocks the user. */
+  @CheckReturnValue
   public UserSettings withBlocked(boolean blocked) {
     return new UserSettings(bytesMax, databasesMax, blocked);
   }
