@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the content keys of one database that this device can decrypt. Not thread-safe. */
@@ -85,19 +84,16 @@ public final class Keyring {
   }
 
   /**
-   * Returns a factory of new keyrings for a device, which derives the key of the device only once.
+   * Returns a copy of a keyring that has read no log, without deriving the key of the device again.
    *
    * @hidden
    */
   @InternalApi
-  public static Supplier<Keyring> factoryFor(SigningKey peerKey) {
-    Keyring empty = new Keyring(peerKey);
-    return () -> {
-      Keyring next = new Keyring(empty);
-      next.agreementKeys.putAll(empty.agreementKeys);
-      next.hasNewInvite = true;
-      return next;
-    };
+  public Keyring copyOfUnread() {
+    Keyring copy = new Keyring(this);
+    copy.agreementKeys.putAll(agreementKeys);
+    copy.hasNewInvite = hasNewInvite;
+    return copy;
   }
 
   /**

@@ -103,7 +103,7 @@ final class MoveScenario implements AutoCloseable {
     isWriting = false;
   }
 
-  /** Turns the phone off for good. */
+  /** Turns the phone off permanently. */
   void losePhone() {
     stopWriting();
     phone.crash();

@@ -24,6 +24,7 @@ final class LateCallbacks {
           "ArchiveWriter.hostedLogs",
           "LocalCommitQueue.prerequisite",
           "PurgeApplier.pendingCopy",
+          "Scopes.frozen",
           "ViewVersions.inDoubt",
           "ViewVersions.running");
 

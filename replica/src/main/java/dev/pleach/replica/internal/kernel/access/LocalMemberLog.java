@@ -58,7 +58,7 @@ public final class LocalMemberLog {
   private final ReplicaPorts ports;
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
-  private final Supplier<Keyring> keyrings;
+  private final Keyring unreadKeys;
   private Keyring keys;
   private final Map<DocumentId, Set<Integer>> undecrypted = new HashMap<>();
 
@@ -103,9 +103,9 @@ public final class LocalMemberLog {
       ReplicaPorts ports,
       Supplier<AuthorId> author,
       BlockReader blocks,
-      Supplier<Keyring> keyrings,
+      Keyring unreadKeys,
       Consumer<Boolean> onLoad) {
-    this.keyrings = keyrings;
+    this.unreadKeys = unreadKeys;
     this.onLoad = onLoad;
     this.database = database;
     this.name = ScopeMembership.memberLog(database).memberLogName();
@@ -114,7 +114,7 @@ public final class LocalMemberLog {
     this.author = author;
     this.blocks = blocks;
     this.invites = new AcceptedInvites(ports.store(), name.scope());
-    this.keys = keyrings.get();
+    this.keys = unreadKeys.copyOfUnread();
     this.log = new MemberLog(database);
     this.receipts = new JoinReceipts(log);
     this.currentState = log.now();
@@ -144,7 +144,7 @@ public final class LocalMemberLog {
       log = new MemberLog(database);
       receipts = new JoinReceipts(log);
       currentState = log.now();
-      keys = keyrings.get();
+      keys = unreadKeys.copyOfUnread();
       needsReload = true;
     }
     return shouldUnload;
@@ -161,7 +161,7 @@ public final class LocalMemberLog {
     }
     log = stored;
     receipts = new JoinReceipts(log);
-    keys = keyrings.get(); // a keyring remembers how far it has read the log
+    keys = unreadKeys.copyOfUnread(); // a keyring remembers how far it has read the log
     invites.all().forEach(invite -> keys.addInvite(invite.secret()));
     needsReload = false;
     isStateStale = false;
@@ -251,7 +251,7 @@ public final class LocalMemberLog {
   /** Returns a log with earlier rights, which is only for merging documents in the current task. */
   LocalMemberLog withRights(RightsSnapshot earlier) {
     LocalMemberLog copy =
-        new LocalMemberLog(database, ports, author, blocks, keyrings, isFirst -> {});
+        new LocalMemberLog(database, ports, author, blocks, unreadKeys, isFirst -> {});
     copy.log = log();
     copy.currentState = earlier.state;
     copy.keys = earlier.keys;

@@ -39,7 +39,7 @@ public final class MemberLogs {
   private final ReplicaEvents events;
 
   /** Created with the first log, because a device with only public databases needs no keys. */
-  private @Nullable Supplier<Keyring> keyrings;
+  private @Nullable Keyring unreadKeys;
 
   public MemberLogs(
       ReplicaPorts ports,
@@ -71,8 +71,8 @@ public final class MemberLogs {
   }
 
   private LocalMemberLog create(DatabaseId database) {
-    if (keyrings == null) {
-      keyrings = Keyring.factoryFor(ports.keys().peerKey());
+    if (unreadKeys == null) {
+      unreadKeys = new Keyring(ports.keys().peerKey());
     }
     LocalMemberLog log =
         new LocalMemberLog(
@@ -80,7 +80,7 @@ public final class MemberLogs {
             ports,
             author,
             local.blocks(),
-            keyrings,
+            unreadKeys,
             isFirst -> onLoaded(database, isFirst));
     byScope.put(log.name().scope(), log);
     return log;
