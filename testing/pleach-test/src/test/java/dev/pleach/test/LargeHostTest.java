@@ -128,15 +128,23 @@ class LargeHostTest {
   }
 
   @Test
-  void largeHost_connectionToAFormerPeerHasEnded_doesNotDialThatPeer() {
-    network.await(north.pleach().replica().connect(phone.address()));
-    network.pass(Duration.ofMinutes(1));
+  void syncState_peerLosesTheOwnDatabaseOfALargeHost_isNotSaved() {
+    TestDevice south = newLargeHost("south");
+    for (int i = 0; i < MANY; i++) {
+      north.pleach().createPrivateDatabase("more than south").release();
+    }
+    Database own = north.pleach().createPrivateDatabase("operator");
+    own.createCollection("notes").insertOne(Document.of("_id", "first"));
+    own.hostAt(south.address().text(), "operator");
+    network.settle();
+    assertThat(own.syncState()).matches(SyncState::isSaved);
+    north.stop();
+    south.pleach().deleteDatabase(own.id(), UnsentChanges.DISCARD);
 
-    north.pleach().setOnline(false);
-    north.pleach().setOnline(true);
-    network.pass(Duration.ofHours(1));
+    north.start();
+    network.settle();
 
-    assertThat(peersOf(north)).noneMatch(PeerStatus::isDialler);
+    assertThat(north.pleach().database(own.id()).syncState().isSaved()).isFalse();
   }
 
   /** The command {@code export} opens the store of a node without fetching attachments. */

@@ -30,7 +30,7 @@ public final class KnownPeerDialer {
   private final ReplicaPorts ports;
   private final AddressBook book;
   private final Set<PeerId> connected;
-  private final Predicate<PeerAddress> isExcluded;
+  private final Predicate<PeerAddress> isReplicatorAddress;
   private final Queue<AddressBook.Entry> round = new ArrayDeque<>();
   private final RedialTimer nextRound;
   private Scheduler.Cancellation step = () -> {};
@@ -46,14 +46,14 @@ public final class KnownPeerDialer {
    * Creates the dialer and schedules its first round.
    *
    * @param connected a live view of the connected peers
-   * @param isExcluded tests whether an address must not be dialled
+   * @param isReplicatorAddress tests whether a replicator dials an address anyway
    */
   public KnownPeerDialer(
-      ReplicaPorts ports, Set<PeerId> connected, Predicate<PeerAddress> isExcluded) {
+      ReplicaPorts ports, Set<PeerId> connected, Predicate<PeerAddress> isReplicatorAddress) {
     this.ports = ports;
     this.book = new AddressBook(ports.store(), ports.wallClock());
     this.connected = connected;
-    this.isExcluded = isExcluded;
+    this.isReplicatorAddress = isReplicatorAddress;
     this.nextRound = new RedialTimer(ports, FIRST_ROUND_DELAY, MAX_ROUND_DELAY, this::startRound);
     nextRound.failed();
   }
@@ -152,6 +152,6 @@ public final class KnownPeerDialer {
     return !isPaused
         && connected.size() < ENOUGH_CONNECTIONS
         && !connected.contains(entry.peer())
-        && entry.addresses().stream().noneMatch(isExcluded);
+        && entry.addresses().stream().noneMatch(isReplicatorAddress);
   }
 }

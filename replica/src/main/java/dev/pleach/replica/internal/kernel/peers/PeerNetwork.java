@@ -59,7 +59,6 @@ public final class PeerNetwork {
             peer -> links.find(peer).map(PeerLink::state),
             peer -> connections().closeLink(peer),
             replicators,
-            advertiser::isLargeHost,
             () -> connections().reconnectIfSelectionChanged(),
             () -> replica.events().notifySyncStateListeners(SyncStateListener::syncStateChanged));
     acks = new ReplicationAcks(executor, jobs, ports.store(), replica, advertiser::linksFor);

@@ -62,7 +62,7 @@ final class ScopeAdvertiser {
     fullyAdvertised.add(link);
     if (link.visibleReplica().selection().isAll()) {
       switchable.add(link);
-      if (isOverBudget()) {
+      if (isOverBudget() || isTenantOfLargeHost(link)) {
         switchToOnRequest(link);
       }
     }
@@ -110,12 +110,18 @@ final class ScopeAdvertiser {
    * Switches links to advertising on request if there are too many scopes to advertise them all.
    */
   void keepWithinBudget() {
-    while (isOverBudget()) {
-      PeerLink link = switchable.last();
-      List<ScopeId> shared = List.copyOf(link.statistics().status().shared());
-      shared.forEach(switchToOnRequest(link)::add);
-      link.scopesChanged();
+    if (isHost) {
+      switchable.stream().filter(this::isTenantOfLargeHost).toList().forEach(this::switchInSession);
     }
+    while (isOverBudget()) {
+      switchInSession(switchable.last());
+    }
+  }
+
+  private void switchInSession(PeerLink link) {
+    List<ScopeId> shared = List.copyOf(link.statistics().status().shared());
+    shared.forEach(switchToOnRequest(link)::add);
+    link.scopesChanged();
   }
 
   /**
@@ -127,14 +133,17 @@ final class ScopeAdvertiser {
     keepWithinBudget();
   }
 
-  boolean isLargeHost() {
-    return isHost && replica.memberLogCount() > MAX_ALWAYS_ADVERTISED;
+  /**
+   * A connection that the host has dialled is exempt, because the host must offer its own databases
+   * to notice that the peer has lost one of them.
+   */
+  private boolean isTenantOfLargeHost(PeerLink link) {
+    return !link.state().isDialler() && isHost && replica.memberLogCount() > MAX_ALWAYS_ADVERTISED;
   }
 
   private boolean isOverBudget() {
     long scopes = replica.scopes().size();
-    long pairsMax = isLargeHost() ? 0 : PAIRS_MAX;
-    return scopes > MAX_ALWAYS_ADVERTISED && scopes * switchable.size() > pairsMax;
+    return scopes > MAX_ALWAYS_ADVERTISED && scopes * switchable.size() > PAIRS_MAX;
   }
 
   private RequestedScopes switchToOnRequest(PeerLink link) {

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -47,7 +46,6 @@ public final class PoolManager implements PoolLinks {
   private final Function<PeerId, Optional<ConnectionState>> states;
   private final Consumer<PeerId> disconnect;
   private final Replicators replicators;
-  private final BooleanSupplier isLargeHost;
   private final Runnable onSelectionChanged;
   private final Runnable onSyncStateChanged;
   private final DatabaseRooms rooms;
@@ -89,10 +87,8 @@ public final class PoolManager implements PoolLinks {
       Function<PeerId, Optional<ConnectionState>> states,
       Consumer<PeerId> disconnect,
       Replicators replicators,
-      BooleanSupplier isLargeHost,
       Runnable onSelectionChanged,
       Runnable onSyncStateChanged) {
-    this.isLargeHost = isLargeHost;
     this.onSyncStateChanged = onSyncStateChanged;
     this.rooms = new DatabaseRooms(ports.ticker(), pools, background);
     this.onSelectionChanged = onSelectionChanged;
@@ -132,7 +128,7 @@ public final class PoolManager implements PoolLinks {
     hasHadExplicitPool |= !isBackground;
     if (isBackground && knownPeerDialer.isEmpty()) {
       knownPeerDialer =
-          Optional.of(new KnownPeerDialer(ports, connected, this::isExcludedFromRedial));
+          Optional.of(new KnownPeerDialer(ports, connected, this::isReplicatorAddress));
       Map.copyOf(addresses).forEach(this::recordAddress);
     }
     if (replicators.poolDirections().add(pool.options())) {
@@ -274,14 +270,6 @@ public final class PoolManager implements PoolLinks {
 
   private List<Replicator> listReplicators() {
     return replicators.list((peer, selection) -> 0);
-  }
-
-  /**
-   * A large host dials no former peer. A peer that is dialled sends no hints, so the host would
-   * hash all its scopes, and would advertise them all if the peer is another large host.
-   */
-  private boolean isExcludedFromRedial(PeerAddress address) {
-    return isLargeHost.getAsBoolean() || isReplicatorAddress(address);
   }
 
   private boolean isReplicatorAddress(PeerAddress address) {
