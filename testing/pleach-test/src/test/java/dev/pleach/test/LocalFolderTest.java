@@ -16,9 +16,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a folder on the device is a second copy only after another device has read it. */
@@ -86,6 +88,36 @@ class LocalFolderTest extends AlbumFixture {
 
     laptop.stop();
     folder.replace(path, file);
+    laptop.start();
+    network.pass(TIMEOUT);
+    assertThat(state(ann).isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 0", "256, 1"})
+  void start_unconfirmedRecords_changesTheSizeOnlyIfAToolCanHaveSkippedTheRecord(
+      int records, int expectedChanges) {
+    create(false);
+    TestDevice laptop = addLaptop(options -> {});
+    notes(ann).insertOne(Document.of("_id", "confirmed"));
+    network.pass(TIMEOUT);
+    assertThat(state(ann).isSaved()).isTrue();
+    laptop.stop();
+    for (int i = 0; i < records; i++) {
+      notes(ann).insertOne(Document.of("_id", "note" + i));
+      ann.pleach().sync(TIMEOUT);
+    }
+    List<byte[]> before = drive.localFolder(ann).files();
+
+    ann.restart();
+    network.pass(Duration.ofMinutes(30));
+
+    List<byte[]> after = drive.localFolder(ann).files();
+    assertThat(after).hasSameSizeAs(before);
+    assertThat(
+            IntStream.range(0, after.size())
+                .filter(i -> after.get(i).length != before.get(i).length))
+        .hasSize(expectedChanges);
     laptop.start();
     network.pass(TIMEOUT);
     assertThat(state(ann).isSaved()).isTrue();

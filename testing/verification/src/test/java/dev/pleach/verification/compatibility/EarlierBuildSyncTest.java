@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.docdb.Document;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,6 +28,35 @@ class EarlierBuildSyncTest {
   private static final int OFFLINE_INCREMENTS = 100;
 
   @TempDir private Path folder;
+
+  @ParameterizedTest(name = "{0} and {1}")
+  @CsvSource({"EARLIER, CURRENT", "CURRENT, EARLIER", "RECENT, CURRENT", "CURRENT, SINGLE_REMOVAL"})
+  @Tag("extended")
+  void syncThrough_bothBuildsWriteRecords_bothHaveEveryEdit(Build first, Build second)
+      throws IOException {
+    String shared = folder.resolve("shared").toString();
+    String link;
+    try (PeerProcess owner = new PeerProcess(first, folder.resolve("owner"))) {
+      owner.createDatabase(false);
+      link = owner.invite();
+    }
+    List<Document> written = new ArrayList<>();
+    // The peers never run together, so only the folder can deliver the documents.
+    for (int turn = 0; turn < 3; turn++) {
+      boolean isOwner = turn % 2 == 0;
+      Path data = folder.resolve(isOwner ? "owner" : "guest");
+      try (PeerProcess peer = new PeerProcess(isOwner ? first : second, data)) {
+        peer.request("syncThrough", shared);
+        if (!isOwner) {
+          peer.join(link);
+        }
+        peer.awaitDocuments(written);
+        Document note = Document.of("_id", "turn " + turn);
+        peer.insert(List.of(note));
+        written.add(note);
+      }
+    }
+  }
 
   @ParameterizedTest(name = "created by {0}, private: {1}")
   @CsvSource({"EARLIER, false", "EARLIER, true", "CURRENT, false", "CURRENT, true"})

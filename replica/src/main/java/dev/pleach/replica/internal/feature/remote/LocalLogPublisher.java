@@ -103,6 +103,7 @@ final class LocalLogPublisher {
   private ReadRequest request = ReadRequest.NONE;
 
   private boolean isChecked;
+  private boolean hasPublishedSinceStart;
 
   /**
    * True if a part of the log cannot be read, even though an object with the right name and length
@@ -459,12 +460,25 @@ final class LocalLogPublisher {
    */
   private boolean isConfirmationDue(Map<String, ReadProgress> seen) {
     return request.number() < awaitedNumber(own().added())
+        || mayHaveBeenSkipped(seen)
         || reportable(seen)
             .anyMatch(
                 log ->
                     !log.log().equals(logName())
                         && Math.min(log.number(), log.request().number())
                             > reportedSeen.getOrDefault(log.log(), 0L));
+  }
+
+  /**
+   * Returns true if an earlier process has left an unconfirmed record whose size may equal that of
+   * the last copied record. A sync tool that compares only sizes then needs one more record.
+   */
+  private boolean mayHaveBeenSkipped(Map<String, ReadProgress> seen) {
+    long confirmed = seen.values().stream().mapToLong(ReadProgress::confirmed).max().orElse(0);
+    return !hasPublishedSinceStart
+        && confirmed > 0
+        && confirmed < request.number()
+        && own().number() - confirmed >= LogRecord.SIZE_PERIOD;
   }
 
   private long awaitedNumber(long added) {
@@ -630,6 +644,7 @@ final class LocalLogPublisher {
     page = written.page();
     reportedSeen = numbers;
     request = record.request();
+    hasPublishedSinceStart = true;
     Optional<String> version = put(last.version());
     recordVersion(version);
     if (version.isEmpty()) {

@@ -40,6 +40,12 @@ record LogRecord(
     Set<Digest> missing,
     Set<Digest> replaced,
     ReadRequest request) {
+  /**
+   * Two records of a log can have the same size only if their numbers differ by a multiple of this
+   * value. Some sync tools compare only sizes, and would not copy a record of the same size.
+   */
+  static final int SIZE_PERIOD = 256;
+
   private static final int WRITER = ProtoWriter.bytesTag(7001);
   private static final int LOG = ProtoWriter.bytesTag(7002);
   private static final int NUMBER = ProtoWriter.numberTag(7003);
@@ -49,6 +55,7 @@ record LogRecord(
   private static final int REPLACED = ProtoWriter.bytesTag(7007);
   private static final int AWAITED = ProtoWriter.numberTag(7008);
   private static final int CHUNK_LIST = ProtoWriter.bytesTag(7009);
+  private static final int PADDING = ProtoWriter.bytesTag(7010);
   private static final int SEEN_LOG = ProtoWriter.bytesTag(1);
   private static final int SEEN_NUMBER = ProtoWriter.numberTag(2);
   private static final int LOG_BYTES = 16;
@@ -88,7 +95,17 @@ record LogRecord(
       out.number(AWAITED, request.number());
     }
     request.chunkList().ifPresent(list -> out.bytes(CHUNK_LIST, list.bytes()));
+    out.bytes(PADDING, new byte[paddingAfter(out.toBytes().length)]);
     return out.bytes(SIGNATURE, key.sign(signedBytes(out.toBytes(), folder)).bytes()).toBytes();
+  }
+
+  /** Returns the shortest padding with which the size equals the number, modulo the period. */
+  private int paddingAfter(int length) {
+    int padding = 0;
+    while ((length + ProtoWriter.size(PADDING, padding) - number) % SIZE_PERIOD != 0) {
+      padding++;
+    }
+    return padding;
   }
 
   private static byte[] signedBytes(byte[] unsigned, String folder) {
