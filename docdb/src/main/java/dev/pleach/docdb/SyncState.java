@@ -29,7 +29,8 @@ import java.util.Optional;
  *     rules of an earlier release, sorted. These peers may show other values until they are
  *     upgraded.
  * @param isInFolder whether the work is not saved yet, but all unsent work is in a sync folder on
- *     this device. The work is saved when another device has read the folder.
+ *     this device. The work is saved when another device has read the folder. If the folder alone
+ *     is a safe copy, append {@code ?saved=written} to its address.
  * @param isCurrent whether the selected documents follow the changes of other devices: a connected
  *     peer or a remote storage has sent each collection, and a peer serves each subscription. The
  *     value is false offline, and for a subscriber that reaches only the host of a private

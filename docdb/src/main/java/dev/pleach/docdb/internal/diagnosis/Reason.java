@@ -69,7 +69,7 @@ record Reason(State state, String code, String remedy) {
           new Reason(
               State.UNSENT,
               "folder_not_read",
-              "The write is in the sync folder, but no other device has read the folder. Check the cloud drive's program, and sync another device through the folder.");
+              "The write is in the sync folder, but no other device has read the folder. Check the cloud drive's program, and sync another device through the folder. If the folder alone is a safe copy, append ?saved=written to its address.");
       case AWAITS_TRANSACTION ->
           new Reason(
               State.WAITING,

@@ -38,6 +38,9 @@ public final class SyncStateFormatter {
     } else if (!state.path("current").asBoolean(true)) { // An earlier node omits the field.
       lines.add("  the documents may be out of date");
     }
+    if (state.path("inFolder").asBoolean()) {
+      lines.add("  → If the folder alone is a safe copy, append ?saved=written to its address.");
+    }
     return lines;
   }
 

@@ -55,6 +55,12 @@ class SyncStateFormatterTest {
   }
 
   @Test
+  void formatState_workInTheFolder_namesTheOverride() {
+    assertThat(SyncStateFormatter.formatState(Json.node("inFolder", true), NOW, ZoneOffset.UTC))
+        .anyMatch(line -> line.contains("?saved=written"));
+  }
+
+  @Test
   void formatDevices_membersWithEqualNames_groupsByIdWithoutControlCharacters() {
     List<JsonNode> devices =
         List.of(

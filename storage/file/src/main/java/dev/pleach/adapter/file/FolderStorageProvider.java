@@ -14,9 +14,10 @@ import java.util.function.BooleanSupplier;
  * like {@code folder:/home/ann/notes}, {@code folder:~/notes} or {@code folder:C:\Users\ann\notes},
  * or is relative to the working directory.
  *
- * <p>A folder on the volume of the data folder or of the home directory is {@linkplain
- * dev.pleach.port.ContentStore#isOnThisDevice on this device}. The suffix {@code ?saved=read} of an
- * address declares a folder to be on this device, and {@code ?saved=written} declares the opposite.
+ * <p>A folder is {@linkplain dev.pleach.port.ContentStore#isOnThisDevice on this device}, unless
+ * the folder is on a network file system or a removable drive that contains neither the data folder
+ * nor the home directory. The suffix {@code ?saved=read} of an address declares a folder to be on
+ * this device, and {@code ?saved=written} declares the opposite.
  *
  * <p>The first call to the storage creates a missing folder if its parent exists. While the folder
  * cannot be created, and whenever it has disappeared, calls throw {@link

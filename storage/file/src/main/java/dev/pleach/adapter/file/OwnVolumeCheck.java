@@ -1,19 +1,27 @@
 package dev.pleach.adapter.file;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
  * Guesses whether a folder is on a volume of this device, and not on a portable drive or a server.
+ * The volume of the data folder or of the home directory belongs to this device, whatever its kind.
  * Thread-safe.
  */
 final class OwnVolumeCheck implements BooleanSupplier {
+  private static final List<Path> MEDIA_ROOTS =
+      List.of(Paths.get("/media"), Paths.get("/run/media"), Paths.get("/Volumes"));
+
   private final Path folder;
   private final List<Path> ownFolders;
+  private final DriveClassifier classifier = new DriveClassifier(Paths.get("/sys/class/block"));
 
   /** A {@link Folder} does not switch its drive, so the first result stays valid. */
   private volatile Optional<Boolean> result = Optional.empty();
@@ -32,16 +40,28 @@ final class OwnVolumeCheck implements BooleanSupplier {
   @Override
   public boolean getAsBoolean() {
     if (result.isEmpty() && Files.exists(folder)) {
-      Optional<Object> volume = volumeOf(folder);
-      result =
-          Optional.of(
-              volume.isEmpty()
-                  || ownFolders.stream()
-                      .filter(Files::exists)
-                      .map(OwnVolumeCheck::volumeOf)
-                      .anyMatch(volume::equals));
+      result = Optional.of(!isExternal());
     }
     return result.orElse(true);
+  }
+
+  private boolean isExternal() {
+    try {
+      Path real = folder.toRealPath();
+      Optional<Object> volume = volumeOf(real);
+      Optional<FileStore> drive = Drives.of(real);
+      if (volume.isEmpty()
+          || drive.isEmpty()
+          || ownFolders.stream().map(OwnVolumeCheck::volumeOf).anyMatch(volume::equals)) {
+        return false;
+      }
+      boolean isMediaMount =
+          MEDIA_ROOTS.stream()
+              .anyMatch(root -> real.startsWith(root) && !volumeOf(root).equals(volume));
+      return classifier.isExternal(drive.get(), String.valueOf(real.getRoot()), isMediaMount);
+    } catch (IOException | SecurityException | InvalidPathException e) {
+      return false;
+    }
   }
 
   /**

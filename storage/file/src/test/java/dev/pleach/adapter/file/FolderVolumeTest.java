@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,21 +49,10 @@ class FolderVolumeTest {
   }
 
   @Test
-  void check_otherVolume_isFalse() {
+  void check_secondLocalVolume_isOnThisDevice() {
     Path otherVolume = Path.of("/dev");
     assumeTrue(Files.isDirectory(otherVolume), "needs a Unix system");
 
-    assertThat(new OwnVolumeCheck(otherVolume, List.of(tempDir)).getAsBoolean()).isFalse();
-  }
-
-  @Test
-  void check_folderAppearsLater_decidesOnlyThen() throws IOException {
-    Path drive = tempDir.resolve("drive");
-    OwnVolumeCheck check = new OwnVolumeCheck(drive, List.of());
-    assertThat(check.getAsBoolean()).isTrue();
-
-    Files.createDirectory(drive);
-
-    assertThat(check.getAsBoolean()).isFalse();
+    assertThat(new OwnVolumeCheck(otherVolume, List.of(tempDir)).getAsBoolean()).isTrue();
   }
 }

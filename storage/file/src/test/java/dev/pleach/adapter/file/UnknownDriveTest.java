@@ -66,6 +66,11 @@ class UnknownDriveTest {
   }
 
   @Test
+  void sharedFolder_onAnotherVolume_isOnThisDevice() {
+    assertThat(new OwnVolumeCheck(folder, List.of()).getAsBoolean()).isTrue();
+  }
+
+  @Test
   void sharedFolder_removed_isNotRecreated() throws IOException {
     Folder shared = new Folder(folder.resolve("shared"), List.of());
     shared.records();

@@ -8,6 +8,8 @@ import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
 import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
+import dev.pleach.port.RemoteStorage;
+import dev.pleach.port.RemoteStorageProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +64,26 @@ class RestrictedMountsTest {
         .containsOnlyOnce("author.key is accessible to other users");
   }
 
+  @Test
+  void syncFolder_variousMounts_isOnAnotherDeviceOnlyOnRemovableMedia() throws Exception {
+    String output =
+        runAfter(
+            "mkdir second && mount -t tmpfs none second && mount -t tmpfs none /media"
+                + " && mkdir /media/usb /media/plain && mount -t tmpfs none /media/usb"
+                + " && ln -s /media/usb link",
+            PrintVolumes.class);
+
+    assertThat(output)
+        .contains(
+            "second is local: true",
+            "/media/plain is local: true",
+            "/media/usb is local: false",
+            "link is local: false",
+            "beside the data folder is local: true",
+            "before its creation is local: true",
+            "after its creation is local: false");
+  }
+
   private String runAfter(String script, Class<?> program) throws Exception {
     Path temporary = Files.createDirectory(folder.resolve("tmp"));
     List<String> launcher = List.of("unshare", "-rm", "sh", "-c", script + " && exec \"$@\"", "sh");
@@ -75,6 +97,27 @@ class RestrictedMountsTest {
       SqliteStore.open(Path.of("sqlite", "pleach.db")).close();
       RocksStores.open(RocksStoreOptions.of(Path.of("rocksdb"))).close();
       System.out.println("WebRTC: " + WebRtcTransports.missing().orElse("loaded"));
+    }
+  }
+
+  static final class PrintVolumes {
+    private PrintVolumes() {}
+
+    public static void main(String[] arguments) {
+      for (String folder : List.of("second", "/media/plain", "/media/usb", "link")) {
+        print(folder, RemoteStorageProvider.openAny("folder:" + folder));
+      }
+      print(
+          "beside the data folder",
+          RemoteStorageProvider.openAny("folder:/media/usb", Path.of("/media/usb")));
+      RemoteStorage later = RemoteStorageProvider.openAny("folder:/media/usb/notes");
+      print("before its creation", later);
+      later.contents().put(new byte[1]);
+      print("after its creation", later);
+    }
+
+    private static void print(String name, RemoteStorage storage) {
+      System.out.println(name + " is local: " + storage.contents().isOnThisDevice());
     }
   }
 
