@@ -624,7 +624,8 @@ public final class Pleach implements AutoCloseable {
    * relays} of the invite, unless {@linkplain PleachOptions.Builder#findsPeers peer discovery} is
    * disabled.
    *
-   * <p>With a recovery link, this node also looks for the database on its relays.
+   * <p>With a recovery link, this node also looks for the database on its relays. A recovery link
+   * also works through a {@linkplain #syncThrough remote storage} when no member is running.
    *
    * <p>Addresses that no transport of this node can dial are ignored. The signalling servers and
    * the topic of the invite are ignored too. A WebRTC transport has its own servers, on which it

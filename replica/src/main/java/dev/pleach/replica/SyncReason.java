@@ -4,7 +4,7 @@ package dev.pleach.replica;
 public enum SyncReason {
   /** This device or its member was removed from the private database. */
   REMOVED(
-      "This device was removed from the database, or has signed out. Export any unsent work, and ask an admin for a new invite."),
+      "This device was removed from the database, or has signed out. Export any unsent work, and ask an admin for a new invite. An owner can also join with the recovery link."),
   /**
    * The invite has expired according to this device's clock, and no member has accepted the device.
    */
@@ -13,7 +13,7 @@ public enum SyncReason {
   INVITE_USED("The invite was already used or revoked. Ask for a new invite."),
   /** No member has accepted this device yet. */
   NOT_A_MEMBER(
-      "No member has accepted this device yet. Connect to a member, or start a member's device that uses the same sync folder. Without an invite, join with one first."),
+      "No member has accepted this device yet. Connect to a member, or start a member's device that uses the same sync folder. Without an invite, join with one first. An invite needs a running member, so use the recovery link or a backup if all devices are lost."),
   /** This device has writes that a change of its role has revoked. */
   WRITES_REVOKED(
       "Some writes of this device have no effect. Export the writes, or ask an admin for write access."),
@@ -41,7 +41,7 @@ public enum SyncReason {
   STORE_FAILED("This device cannot store changes. Free some disk space, and check the log."),
   /** This device has received changes that it cannot decrypt yet. */
   MISSING_KEY(
-      "This device lacks the key for some changes. Let another member that may write sync again."),
+      "This device lacks the key for some changes. Let another member that may write sync again. If all other devices are lost, join with the recovery link, even if this device has used the link before."),
   /**
    * No connected peer can complete a collection or serve its subscriptions. The host of a private
    * database causes this reason only until a member has served the subscriptions once.

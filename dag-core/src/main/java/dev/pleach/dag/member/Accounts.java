@@ -349,6 +349,23 @@ public final class Accounts {
                     && node.authorization().orElseThrow().isSelfRevocation(removal));
   }
 
+  /**
+   * Returns true if a device has recovered, and is out only because an entry has revoked the invite
+   * of its earlier join without knowing the recovery.
+   */
+  public boolean hasLostRecoveryWithInvite(PublicKey device) {
+    DeviceRecord row = state.devices().get(device);
+    return row != null
+        && !row.isActive()
+        && Recovery.generationOf(row) > 0
+        && row.removals().stream()
+            .map(EntryNode::entry)
+            .allMatch(
+                entry ->
+                    entry instanceof Entry.RemoveDevice removal
+                        && !removal.device().equals(device));
+  }
+
   /** Returns the devices of removed members that ask an admin for their own removal. */
   public List<PublicKey> removalRequests() {
     return state.rejoins().openRequests(state);

@@ -350,7 +350,7 @@ public final class MemberLog {
     return found;
   }
 
-  private EntryNode requireNode(Cid cid) {
+  EntryNode requireNode(Cid cid) {
     EntryNode node = nodes.get(cid);
     if (node == null) {
       throw new IllegalArgumentException("not an entry of this member log: " + cid);

@@ -20,7 +20,6 @@ import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.MemberLogs;
-import dev.pleach.replica.internal.kernel.access.PendingRecovery;
 import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
@@ -78,7 +77,7 @@ public final class MembershipChangeHandler
   private final Consumer<ScopeMembership> join;
   private final Consumer<List<ScopeId>> offer;
   private final LocalCommitQueue commits;
-  private final BranchWriter branches;
+  private final RecoveryWriter recoveries;
   private final Entropy entropy;
   private final LocalAuthor author;
   private final Set<DatabaseId> changedLogs = new LinkedHashSet<>();
@@ -87,9 +86,6 @@ public final class MembershipChangeHandler
   private final Set<DatabaseId> scheduledWrites = new HashSet<>();
 
   private final Set<DatabaseId> scheduledRetries = new HashSet<>();
-
-  /** The databases with a recovery key whose log has been in sync with a peer. */
-  private final Set<DatabaseId> syncedLogs = new HashSet<>();
 
   /** The scopes that their member log did not list when the log was last processed. */
   private final Set<ScopeId> unlisted = new HashSet<>();
@@ -118,7 +114,7 @@ public final class MembershipChangeHandler
       Consumer<ScopeMembership> join,
       Consumer<List<ScopeId>> offer) {
     this.commits = commits;
-    this.branches = branches;
+    this.recoveries = new RecoveryWriter(scheduler, branches, author, this::processIfJoined);
     this.author = author;
     this.scheduler = scheduler;
     this.entropy = entropy;
@@ -227,7 +223,7 @@ public final class MembershipChangeHandler
           .ifPresent(
               log -> {
                 log.invalidate();
-                syncedLogs.remove(log.database());
+                recoveries.onLogDiscarded(log.database());
               });
     }
   }
@@ -268,7 +264,7 @@ public final class MembershipChangeHandler
 
   private void joinIfInvited(LocalMemberLog log) {
     try {
-      recoverIfReady(log);
+      recoveries.writeIfReady(log);
       signOutIfNeeded(log);
       if (log.join().hasNewReceipt()) {
         log.join().confirm();
@@ -313,30 +309,7 @@ public final class MembershipChangeHandler
    * @throws NotAllowedException if the log does not allow the recovery
    */
   public void recover(LocalMemberLog log, InviteSecret secret, String name) {
-    log.join()
-        .recovery()
-        .start(
-            secret,
-            name,
-            log.state().member(log.self()).isPresent() || syncedLogs.contains(log.database()));
-    recoverIfReady(log);
-  }
-
-  private void recoverIfReady(LocalMemberLog log) {
-    PendingRecovery recovery = log.join().recovery();
-    if (!recovery.isReady()) {
-      return;
-    }
-    try {
-      renewAuthorIfNeeded(log);
-      branches.recover(log, recovery);
-      recovery.finish(Optional.empty());
-    } catch (RuntimeException e) {
-      recovery.finish(Optional.of("the recovery has failed: " + e.getMessage()));
-      throw e;
-    } finally {
-      log.invalidate(); // The reloaded keyring lacks the recovery key.
-    }
+    recoveries.start(log, secret, name);
   }
 
   private void processChangedLogs() {
@@ -444,16 +417,26 @@ public final class MembershipChangeHandler
 
   public void close() {
     isClosed = true;
+    recoveries.close();
   }
 
   @Override
   public void scopeInSync(ScopeId scope) {
-    scopes
+    findLogIn(scope).ifPresent(this::onLogInSync);
+  }
+
+  @Override
+  public void scopeDownloaded(ScopeId scope) {
+    findLogIn(scope).ifPresent(recoveries::onLogReceived);
+  }
+
+  /** Returns the member log that a joined scope contains, or empty for any other scope. */
+  private Optional<LocalMemberLog> findLogIn(ScopeId scope) {
+    return scopes
         .find(scope)
         .filter(ScopeMembership::isMemberLog)
         .flatMap(ScopeMembership::closedDatabase)
-        .map(scopes.logs()::log)
-        .ifPresent(this::onLogInSync);
+        .map(scopes.logs()::log);
   }
 
   private void onLogInSync(LocalMemberLog log) {
@@ -461,13 +444,7 @@ public final class MembershipChangeHandler
       notifyWatchers(log.database(), log.state());
       onLogChanged(log.database()); // The log is now sent to all peers.
     }
-    if (log.state().hasRecoveryKey()) {
-      syncedLogs.add(log.database());
-      log.join().recovery().onLogReceived();
-      if (log.join().recovery().isReady()) {
-        onLogChanged(log.database());
-      }
-    }
+    recoveries.onLogInSync(log);
   }
 
   private CompletionStage<?> write(
@@ -493,10 +470,14 @@ public final class MembershipChangeHandler
           RETRY_DELAY,
           () -> {
             scheduledRetries.remove(database);
-            if (!isClosed && !scopes.scopesOf(database).isEmpty()) {
-              onLogChanged(database);
-            }
+            processIfJoined(database);
           });
+    }
+  }
+
+  private void processIfJoined(DatabaseId database) {
+    if (!isClosed && !scopes.scopesOf(database).isEmpty()) {
+      onLogChanged(database);
     }
   }
 

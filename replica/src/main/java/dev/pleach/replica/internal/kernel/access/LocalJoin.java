@@ -5,6 +5,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.JoinReceipts.OpenJoin;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.WrittenRecovery;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.SyncReason;
 import java.time.Instant;
@@ -52,13 +53,20 @@ public final class LocalJoin {
   }
 
   void onStateChanged(MemberState state) {
-    boolean isUnconfirmed = !confirmation.exists() && state.mayHaveComeTooLate(self());
+    boolean isUnconfirmed = 
+        !confirmation.exists() && state.mayHaveComeTooLate(self()) && !isReplacedByRecovery(state);
     isJoined = state.role(self()).isPresent() && !isUnconfirmed;
     isFirstJoinPending = isUnconfirmed && !isRestored(state, Stream.empty());
     unconfirmedJoins =
         confirmation.exists()
             ? confirmation.unconfirmed(log.receipts().openJoinsOf(self()))
             : List.of();
+  }
+
+  /** A join that a recovery has discarded can return from a remote storage. */
+  private boolean isReplacedByRecovery(MemberState state) {
+    return new Accounts(state).hasRecovered(self())
+        && WrittenRecovery.existsWithoutJoin(log.log(), self());
   }
 
   void onRefused(String reason) {
@@ -253,10 +261,12 @@ public final class LocalJoin {
     if (log.role().isPresent()) {
       return accounts.isRetired(log.author());
     }
+    // The writes that have followed a recovery take effect again if the author key stays.
+    boolean isRecovering = recovery.isReady() && !accounts.hasLostRecoveryWithInvite(self());
     return state().member(self()).isPresent()
         && state().memberId(log.author()).isPresent()
         && !accounts.belongsToRemovedMember(self())
-        && (recovery.isReady() || hasUsableInvite());
+        && (isRecovering || hasUsableInvite());
   }
 
   /**
@@ -427,6 +437,11 @@ public final class LocalJoin {
     if (log.role().isPresent() || state().member(self()).isEmpty()) {
       return Optional.empty();
     }
+    if (accounts().hasLostRecoveryWithInvite(self())) {
+      return Optional.of(
+          "this device has recovered from an outdated copy; join again with the recovery link,"
+              + " which keeps the writes of this device");
+    }
     return Optional.of(
         accounts().isRemovedWithInviter(self())
             ? "this device was removed from the database, because the inviting device has signed"
@@ -448,7 +463,8 @@ public final class LocalJoin {
                   "waiting for a member to accept this device; if this persists, another device"
                       + " may have used the invite, or it has expired according to the members' clocks"
                       + expiryMessage()
-                      + ": ask for a new one");
+                      + ": ask for a new one; an invite needs a running member, so use the recovery"
+                      + " link or a backup if all devices are lost");
       return false;
     }
     return true;

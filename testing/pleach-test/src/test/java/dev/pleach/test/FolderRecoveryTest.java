@@ -1,0 +1,330 @@
+package dev.pleach.test;
+
+import static dev.pleach.test.MemberFixture.activeDevices;
+import static dev.pleach.test.MemberFixture.assertNotes;
+import static dev.pleach.test.MemberFixture.database;
+import static dev.pleach.test.MemberFixture.insert;
+import static dev.pleach.test.MemberFixture.members;
+import static dev.pleach.test.MemberFixture.notes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.port.NameSystem;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.Subscription;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the recovery from a sync folder and the recovery link, after all devices were lost. */
+@Tag("long")
+class FolderRecoveryTest {
+  private static final String FOLDER = "folder:shared";
+  private static final Duration WAIT = Duration.ofMinutes(1);
+
+  private final TestNetwork network = TestNetwork.of(1);
+  private final CloudFolder drive = network.cloudFolder(FOLDER);
+  private final TestDevice laptop = install("laptop");
+  private final ByteArrayOutputStream archive = new ByteArrayOutputStream();
+  private String recoveryLink = "";
+
+  @BeforeEach
+  void createDatabase() throws IOException {
+    DatabaseOptions options =
+        DatabaseOptions.defaults()
+            .withMemberName("laptop")
+            .withRecoveryLink(link -> recoveryLink = link);
+    laptop.pleach().privateDatabase("db", options).createCollection("notes");
+    insert(laptop, "first");
+    database(laptop).backup(archive);
+    pass();
+  }
+
+  @AfterEach
+  void closeNetwork() {
+    network.close();
+  }
+
+  private TestDevice install(String name) {
+    TestDevice device = network.device(name);
+    network.disconnectAll();
+    return device.onStart(pleach -> pleach.syncThrough(FOLDER));
+  }
+
+  private void pass() {
+    network.pass(Duration.ofMinutes(3));
+  }
+
+  private TestDevice enterLink(TestDevice device) {
+    device.pleach().join(Invite.parse(recoveryLink), device.name()).setName("db");
+    return device;
+  }
+
+  private TestDevice restore(TestDevice device) throws IOException {
+    device.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
+    device.pleach().databases().get(0).setName("db");
+    return device;
+  }
+
+  /** Checks that a device has all notes without a secret in its memory, and that it may write. */
+  private void assertRecovered(TestDevice device, String... ids) {
+    device.restart();
+    pass();
+    assertNotes(device, ids);
+    assertThat(members(device).joinFailure()).isEmpty();
+    assertThat(device.pleach().sync(WAIT).isComplete()).isTrue();
+    assertThat(database(device).syncState().isLoading()).isFalse();
+    insert(device, "recovered");
+    pass();
+    device.stop();
+
+    List<String> all = new ArrayList<>(List.of(ids));
+    all.add("recovered");
+    TestDevice next = enterLink(install("after " + device.name()));
+    pass();
+    assertNotes(next, all.toArray(String[]::new));
+  }
+
+  /**
+   * Lets a second laptop replace the first laptop, which changes the content key, and then stops
+   * the second laptop. Its files stay out of the cloud until its sync tool is set online.
+   */
+  private TestDevice replaceWithoutUpload(boolean usesLink) throws IOException {
+    laptop.stop();
+    TestDevice second = install("second");
+    pass();
+    drive.setOnline(second, false);
+    if (usesLink) {
+      enterLink(second);
+    } else {
+      restore(second);
+    }
+    pass();
+    members(second).removeDevice(laptop.peerId());
+    insert(second, "second");
+    pass();
+    second.stop();
+    return second;
+  }
+
+  private static Database recover(Pleach pleach, String folder, String recoveryLink) {
+    pleach.syncThrough(folder);
+    Database database = pleach.join(Invite.parse(recoveryLink), "replacement");
+    database.awaitCollection("notes", Duration.ofMinutes(1));
+    return database;
+  }
+
+  @Test
+  void join_onlyLaptopIsLost_restoresEverythingAndExcludesTheLaptop() throws IOException {
+    byte[] content = new byte[200_000];
+    new Random(1).nextBytes(content);
+    Attachment photo =
+        laptop.pleach().attachments().put(new ByteArrayInputStream(content), "image/jpeg");
+    notes(laptop).insertOne(Document.of("_id", "photo", "photo", photo));
+    pass();
+    laptop.stop();
+    TestDevice replacement = network.device("replacement");
+    network.disconnectAll();
+
+    recover(replacement.pleach(), FOLDER, recoveryLink).setName("db");
+    pass();
+
+    assertNotes(replacement, "first", "photo");
+    try (InputStream in = replacement.pleach().attachments().open(photo)) {
+      assertThat(in.readAllBytes()).isEqualTo(content);
+    }
+    assertThat(members(replacement).removeDevice(laptop.peerId(), WAIT).warnings()).isEmpty();
+    insert(replacement, "later");
+    laptop.start();
+    insert(laptop, "stolen");
+    pass();
+    assertNotes(replacement, "first", "photo", "later");
+    assertThat(notes(laptop).findById("later")).isEmpty();
+    assertThat(activeDevices(replacement)).containsExactly("replacement");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void join_newerLogArrivesLate_getsAllKeysAndTheHighestRank(
+      boolean hasArchive, boolean hasSecondUsedLink) throws IOException {
+    TestDevice second = replaceWithoutUpload(hasSecondUsedLink);
+    TestDevice third = install("third");
+    enterLink(hasArchive ? restore(third) : third);
+    pass();
+    insert(third, "third");
+    network.pass(Duration.ofHours(2));
+
+    drive.setOnline(second, true);
+    pass();
+
+    second.start();
+    pass();
+    assertThatThrownBy(() -> members(second).removeDevice(third.peerId()))
+        .hasMessageContaining("outranks");
+    second.stop();
+    assertRecovered(third, "first", "second", "third");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void join_filesArriveInAnyOrder_getsEverything(boolean hasArchive, boolean hasSecondUsedLink)
+      throws IOException {
+    TestDevice second = replaceWithoutUpload(hasSecondUsedLink);
+    drive.setOnline(second, true);
+    pass();
+    drive.setDelay(Duration.ofSeconds(1), Duration.ofHours(1));
+    TestDevice third = install("third");
+
+    enterLink(hasArchive ? restore(third) : third);
+    network.pass(Duration.ofHours(3));
+
+    drive.recover();
+    members(third).removeDevice(second.peerId());
+    assertThat(activeDevices(third)).hasSize(1);
+    assertRecovered(third, "first", "second");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void sync_newerLogArrivesAfterTheSecretWasDiscarded_asksForTheLinkAgain(
+      boolean hasArchive, boolean isRestarted) throws IOException {
+    TestDevice second = replaceWithoutUpload(false);
+    TestDevice third = install("third");
+    enterLink(hasArchive ? restore(third) : third);
+    pass();
+    insert(third, "third");
+    if (isRestarted) {
+      third.restart();
+    } else {
+      network.pass(Duration.ofHours(25));
+    }
+    drive.setOnline(second, true);
+    pass();
+
+    assertThat(notes(third).findById("second")).isEmpty();
+    assertThat(database(third).syncState().reason().orElseThrow().remedy())
+        .contains("recovery link");
+    assertThat(third.pleach().sync(WAIT).unreachable().values())
+        .anyMatch(message -> message.contains("recovery link"));
+    enterLink(third);
+    assertRecovered(third, "first", "second", "third");
+  }
+
+  @Test
+  void join_memberLogStaysIncomplete_recoversAfterAWait() {
+    laptop.stop();
+    String logs = ScopeMembership.memberLog(Invite.parse(recoveryLink).database()).secret().storageFolder();
+    TestDevice replacement = install("replacement");
+    drive
+        .localFolder(replacement)
+        .replace(
+            "records/" + logs + "/" + "0".repeat(32),
+            Optional.of(new NameSystem.Named(new byte[0], "empty")));
+
+    enterLink(replacement);
+    pass();
+    assertThat(members(replacement).self()).isEmpty();
+    network.pass(Duration.ofMinutes(10));
+
+    assertThat(members(replacement).joinFailure()).isEmpty();
+    insert(replacement, "later");
+    assertNotes(replacement, "first", "later");
+  }
+
+  @Test
+  void removeDevice_lastWritesArriveAfterTheRemoval_reportsAndAcceptsTheWrites() {
+    drive.setOnline(laptop, false);
+    insert(laptop, "late");
+    pass();
+    laptop.stop();
+    TestDevice replacement = enterLink(install("replacement"));
+    pass();
+    members(replacement).removeDevice(laptop.peerId());
+    List<Problem> problems = new ArrayList<>();
+    Subscription watch = replacement.pleach().watchProblems(problems::add);
+
+    drive.setOnline(laptop, true);
+    pass();
+
+    watch.close();
+    assertNotes(replacement, "first");
+    assertThat(problems).extracting(Problem::kind).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
+    members(replacement).acceptWrites("laptop");
+    assertRecovered(replacement, "first", "late");
+  }
+
+  @Test
+  void join_lateEntriesAfterALaterRecovery_doesNotRegainTheHighestRank() throws IOException {
+    TestDevice second = replaceWithoutUpload(true);
+    TestDevice stolen = enterLink(install("stolen"));
+    pass();
+    TestDevice last = install("last");
+    pass();
+    enterLink(last);
+    pass();
+    last.stop();
+
+    drive.setOnline(second, true);
+    pass();
+
+    assertThatThrownBy(() -> members(stolen).removeDevice(last.peerId()))
+        .hasMessageContaining("outranks");
+  }
+
+  @Test
+  void join_twoDevicesRecoverConcurrently_stopRepeating() {
+    laptop.stop();
+    TestDevice one = enterLink(install("one"));
+    TestDevice other = enterLink(install("other"));
+    pass();
+    insert(one, "one");
+    insert(other, "other");
+
+    network.settle();
+
+    assertNotes(one, "first", "one", "other");
+    assertNotes(other, "first", "one", "other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void join_inviteWithoutARunningMember_namesTheRecoveryLink(boolean isPermanent) {
+    Invite invite =
+        members(laptop)
+            .inviteOwnDevice(isPermanent ? Optional.empty() : Optional.of(Duration.ofHours(1)));
+    pass();
+    laptop.stop();
+    TestDevice replacement = install("replacement");
+    replacement.pleach().join(invite).setName("db");
+    pass();
+
+    assertThat(members(replacement).joinFailure().orElseThrow())
+        .contains("running member", "recovery link");
+    assertThat(database(replacement).syncState().reason().orElseThrow().remedy())
+        .contains("running member", "recovery link");
+    network.pass(Duration.ofHours(2));
+    enterLink(replacement);
+    pass();
+    assertRecovered(replacement, "first");
+  }
+}
