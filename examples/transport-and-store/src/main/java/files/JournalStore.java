@@ -1,5 +1,6 @@
 package files;
 
+import java.nio.file.attribute.BasicFileAttributes;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.port.Batch;
 import dev.pleach.port.BlockStore;
@@ -36,10 +37,24 @@ public final class JournalStore implements Store {
 
   private final Store memory = InMemStore.create();
   private final FileChannel file;
+  private final Path path;
+  private final Object inode;
   private boolean hasFailed;
 
-  private JournalStore(FileChannel file) {
+  private JournalStore(FileChannel file, Path path) {
     this.file = file;
+    this.path = path;
+    this.inode = inodeAt(path);
+  }
+
+  /** Returns an object that identifies the file at a path, or a constant for a missing file. */
+  private static Object inodeAt(Path path) {
+    try {
+      Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+      return key == null ? path : key; // Windows has no keys.
+    } catch (IOException e) {
+      return "missing";
+    }
   }
 
   /** Opens the store in a folder, and creates the folder if it does not exist. */
@@ -50,7 +65,7 @@ public final class JournalStore implements Store {
       FileChannel file =
           FileChannel.open(
               path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-      JournalStore store = new JournalStore(file);
+      JournalStore store = new JournalStore(file, path);
       try {
         store.lock(path);
         store.replay(path);
@@ -165,6 +180,10 @@ public final class JournalStore implements Store {
     } catch (IOException e) {
       hasFailed = true; // The state on disk is unknown, so nothing more may be acknowledged.
       throw new StoreException("cannot write the journal", e);
+    }
+    if (!inode.equals(inodeAt(path))) { // A deleted file still accepts writes while it is open.
+      hasFailed = true;
+      throw new StoreException(path + " was moved, deleted or replaced: open the store again");
     }
   }
 

@@ -72,4 +72,12 @@ class JournalStoreTest extends StoreTck {
       assertThat(Files.readAllBytes(journal)).isEqualTo(corrupt);
     }
   }
+
+  @Test
+  void commit_journalDeleted_throws(@TempDir Path folder) throws IOException {
+    try (Store store = JournalStore.in(folder)) {
+      Files.delete(folder.resolve("journal"));
+      assertThatThrownBy(() -> put(store, "first")).hasMessageContaining("deleted");
+    }
+  }
 }

@@ -136,11 +136,13 @@ final class BatchWriter {
 
   private StoreException switchToReadOnly(RocksDBException e) {
     StoreException readOnly =
-        new StoreException(
-            ("the store in %s is read-only because a write failed (%s): free space or repair"
-                    + " the disk, then open it again")
-                .formatted(engine.directory(), e.getMessage()),
-            e);
+        !engine.location().isInPlace()
+            ? engine.location().changed()
+            : new StoreException(
+                ("the store in %s is read-only because a write failed (%s): free space or repair"
+                        + " the disk, then open it again")
+                    .formatted(engine.directory(), e.getMessage()),
+                e);
     failure = readOnly;
     LOG.error("{}", readOnly.getMessage());
     return readOnly;

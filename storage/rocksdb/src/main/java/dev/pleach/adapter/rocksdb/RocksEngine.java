@@ -3,6 +3,7 @@ package dev.pleach.adapter.rocksdb;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.support.StoreTables;
 import dev.pleach.port.support.ViewKeyCache;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,6 +60,7 @@ final class RocksEngine implements StoreTables.Records<Family> {
   private final ReadOptions readOptions;
   private final WriteOptions syncWriteOptions;
   private final DurabilityMarker durabilityMarker;
+  private final StoreLocation location;
   private final RecordCodec codec;
   private final AtomicLong dropped = new AtomicLong();
   private final ViewKeyCache viewKeys = new ViewKeyCache();
@@ -71,7 +73,9 @@ final class RocksEngine implements StoreTables.Records<Family> {
       NativeResources resources,
       RocksDB database,
       List<ColumnFamilyHandle> handles,
-      DurabilityMarker durabilityMarker) {
+      DurabilityMarker durabilityMarker,
+      StoreLocation location) {
+    this.location = location;
     this.directory = directory;
     this.closeGuard = new CloseGuard("the store in " + directory);
     this.codec = codec;
@@ -140,14 +144,18 @@ final class RocksEngine implements StoreTables.Records<Family> {
       handles.forEach(resources::add);
       RecordCodec codec =
           options.key().<RecordCodec>map(EncryptingRecordCodec::new).orElse(RecordCodec.PLAIN);
+      StoreLocation location = resources.add(new StoreLocation(files));
       RocksEngine engine =
           new RocksEngine(
-              options.directory(), codec, resources, database, handles, durabilityMarker);
+              options.directory(), codec, resources, database, handles, durabilityMarker, location);
       new FormatRecord(engine, options.directory()).check();
       return engine;
     } catch (RocksDBException e) {
       resources.close();
       throw RocksExceptions.onOpen(options.directory(), files, e);
+    } catch (IOException e) {
+      resources.close();
+      throw new StoreException("cannot open the store in " + options.directory() + ": " + e, e);
     } catch (RuntimeException | Error e) {
       resources.close();
       throw e;
@@ -156,6 +164,10 @@ final class RocksEngine implements StoreTables.Records<Family> {
 
   Path directory() {
     return directory;
+  }
+
+  StoreLocation location() {
+    return location;
   }
 
   RecordCodec codec() {
@@ -413,12 +425,30 @@ final class RocksEngine implements StoreTables.Records<Family> {
   /**
    * Writes a batch and forces the batch to disk. Must be called within {@link #whileOpen}, by one
    * thread at a time.
+   *
+   * @throws StoreException if the store was deleted or replaced before or during the write
    */
   void write(WriteBatch batch) throws RocksDBException {
+    location.requireStore(); // A write may create files, which must not enter another store.
     viewKeys.beforeWrite();
     database.write(syncWriteOptions, batch);
     viewKeys.afterWrite();
+    boolean isLogged = location.hasLoggedWrite();
+    location.requireStore();
+    if (!isLogged) {
+      LOG.warn(
+          "the write-ahead log of {} was deleted or replaced, and is created again", directory);
+      flush(); // The memory still has all writes of the lost log.
+      boolean unused = location.switchToNewerLog();
+      location.requireStore();
+    }
     durabilityMarker.update(database.getLatestSequenceNumber());
+  }
+
+  private void flush() throws RocksDBException {
+    try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true)) {
+      database.flush(flushOptions, handles);
+    }
   }
 
   /** Records that the given number of blocks were dropped, each with one row. */
@@ -459,17 +489,30 @@ final class RocksEngine implements StoreTables.Records<Family> {
     if (!closeGuard.close()) {
       return;
     }
-    if (flushFirst) {
-      try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true)) {
-        database.flush(flushOptions, handles);
+    if (location.isReplaced()) {
+      abandon();
+      return;
+    }
+    try {
+      if (flushFirst && location.isInPlace()) {
+        flush();
         reclaimDroppedBlocks();
-      } catch (RocksDBException e) {
-        LOG.warn(
-            "the write-ahead log of {} was not flushed and will be replayed at the next start: {}",
-            directory,
-            e.getMessage());
       }
+    } catch (RocksDBException e) {
+      LOG.warn(
+          "the write-ahead log of {} was not flushed and will be replayed at the next start: {}",
+          directory,
+          e.getMessage());
     }
     resources.close();
+  }
+
+  /**
+   * Stops the database, but keeps its resources until the process ends. RocksDB writes its manifest
+   * by path when it closes, which would destroy the store that now has the path.
+   */
+  private void abandon() {
+    LOG.error("{}", location.changed().getMessage());
+    database.cancelAllBackgroundWork(true);
   }
 }

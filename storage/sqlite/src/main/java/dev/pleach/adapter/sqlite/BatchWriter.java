@@ -13,9 +13,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.support.StoreTables;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -54,7 +52,6 @@ final class BatchWriter {
   private final Lock writeLock = new ReentrantLock(true);
 
   private @Nullable StoreException failure;
-  private @Nullable Object logKey;
 
   BatchWriter(Path file, SessionPool sessions, RowCodec codec) {
     this.codec = codec;
@@ -65,26 +62,40 @@ final class BatchWriter {
   }
 
   /**
-   * Commits a batch. On a full disk, only a batch that frees space may use the reserve. New data
-   * may then use the pages that have become free inside the file.
+   * Commits a batch. The location of the files is checked first, so that a missing folder does not
+   * look like a full disk. The second check finds a deletion that has overlapped the commit.
    */
   CommitResult commit(Batch batch) {
     writeLock.lock();
     try {
-      boolean mayUseReserve = SpaceReserve.mayBeUsedBy(batch);
-      if (mayUseReserve || failure != null || fillReserve(batch)) {
-        try {
-          CommitResult result = commitOnce(batch, true);
-          boolean unused = reserve.fill(databaseBytes()); // The growth is known only now.
-          return result;
-        } catch (DiskFullException e) {
-          LOG.debug("the disk is full, so the commit is repeated with an empty log", e);
-        }
-      }
-      return commitOnFullDisk(batch, mayUseReserve);
+      sessions.requireUnchangedLocation();
+      CommitResult result = commitWithReserve(batch);
+      sessions.requireUnchangedLocation();
+      return result;
+    } catch (DiskFullException e) {
+      sessions.requireUnchangedLocation();
+      throw e;
     } finally {
       writeLock.unlock();
     }
+  }
+
+  /**
+   * On a full disk, only a batch that frees space may use the reserve. New data may then use the
+   * pages that have become free inside the file.
+   */
+  private CommitResult commitWithReserve(Batch batch) {
+    boolean mayUseReserve = SpaceReserve.mayBeUsedBy(batch);
+    if (mayUseReserve || failure != null || fillReserve(batch)) {
+      try {
+        CommitResult result = commitOnce(batch, true);
+        boolean unused = reserve.fill(databaseBytes()); // The growth is known only now.
+        return result;
+      } catch (DiskFullException e) {
+        LOG.debug("the disk is full, so the commit is repeated with an empty log", e);
+      }
+    }
+    return commitOnFullDisk(batch, mayUseReserve);
   }
 
   /** Releases the reserve only during the commit, so that other programs cannot take the space. */
@@ -177,7 +188,6 @@ final class BatchWriter {
           }
           session.update(Layout.UPDATE_MARKER);
           codec.commit(session, batch.indexRows());
-          requireSameLog();
           return new CommitResult.Committed();
         });
   }
@@ -195,23 +205,6 @@ final class BatchWriter {
       }
     }
     return Optional.empty();
-  }
-
-  /**
-   * Throws if the write-ahead log has been deleted or replaced. A process that opens and closes its
-   * own database file, for example to copy the file, loses its locks. The next program that opens
-   * the file then deletes the log, and later writes to that log are lost.
-   */
-  private void requireSameLog() throws SQLException {
-    try {
-      Object key = Files.readAttributes(log, BasicFileAttributes.class).fileKey();
-      if (logKey != null && !logKey.equals(key)) {
-        throw new IOException("the log was replaced by another file");
-      }
-      logKey = key;
-    } catch (IOException e) {
-      throw new SQLException("another program has removed its log: " + e, e);
-    }
   }
 
   private void addWithoutOverwriting(Session session, Batch batch) throws SQLException {

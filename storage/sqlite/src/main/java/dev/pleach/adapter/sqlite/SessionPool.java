@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ final class SessionPool {
   private final Semaphore users = new Semaphore(USERS_MAX);
   private volatile boolean isClosed;
 
+  /** Empty until the first session has opened the files. */
+  private volatile Optional<StoreLocation> location = Optional.empty();
+
   /** An operation that runs in a session. */
   interface Work<T> {
     T run(Session session) throws SQLException;
@@ -62,6 +66,7 @@ final class SessionPool {
             session.run("PRAGMA journal_mode = WAL"); // another program may have changed the mode
             return session.queryLong("SELECT count(*) FROM store");
           });
+      sessions.location = Optional.of(new StoreLocation(file));
       sessions.execute(validation);
       return sessions;
     } catch (SQLException | RuntimeException e) {
@@ -112,6 +117,12 @@ final class SessionPool {
     }
   }
 
+  /** Throws if the store is closed, or if its files were moved, deleted or replaced. */
+  void requireUnchangedLocation() {
+    requireOpen();
+    location.ifPresent(StoreLocation::requireUnchanged);
+  }
+
   private StoreException closedException() {
     return new StoreException("the store " + file + " is closed");
   }
@@ -122,6 +133,8 @@ final class SessionPool {
         return idle.pop();
       }
     }
+    // A new session would combine another database file with this store's log, or the reverse.
+    location.ifPresent(StoreLocation::requireUnchanged);
     Session session = Session.open(file);
     try {
       session.run(SETTINGS);

@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A commit that reaches the capacity of the disk, a disk quota or a file size limit has no
  * effect, and later commits may succeed. After a failure to sync the file, every commit throws
- * until the store is reopened. The data is encrypted only if the store is {@linkplain #open(Path,
- * StoreKey) opened with a key}.
+ * until the store is reopened. A commit also throws while the file or its log is moved, deleted or
+ * replaced. The data is encrypted only if the store is {@linkplain #open(Path, StoreKey) opened
+ * with a key}.
  */
 public final class SqliteStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);
