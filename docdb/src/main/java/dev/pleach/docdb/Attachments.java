@@ -184,7 +184,7 @@ public final class Attachments {
 
   /** Returns true if the complete content of an attachment is stored on this device. */
   public boolean isLocal(Attachment attachment) {
-    return replica.chunks().find(attachment.chunk()).isPresent();
+    return chunkSets.isStored(attachment.stored().chunkSet());
   }
 
   /**
@@ -219,6 +219,7 @@ public final class Attachments {
     }
     return new AttachmentFetcher(
             replica.chunks(),
+            chunkSets,
             acquireChunks(attachment, Purpose.READ),
             attachment.stored(),
             attachment.toString())

@@ -8,6 +8,7 @@ import dev.pleach.replica.internal.feature.archive.ArchiveFormat;
 import dev.pleach.replica.internal.feature.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.feature.archive.ArchiveWriter;
 import dev.pleach.replica.internal.feature.archive.ChunkExporter;
+import dev.pleach.replica.internal.feature.archive.RetainedChunks;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -71,6 +73,7 @@ public final class ArchiveSeries implements AutoCloseable {
   private final Archives.Content content;
   private final Plan plan;
   private final ChunkTable chunks;
+  private final RetainedChunks retained;
   private final HostedChunks hosted;
 
   /** The member logs with hosted attachments, by the index of their archive. */
@@ -81,12 +84,14 @@ public final class ArchiveSeries implements AutoCloseable {
       Archives.Content content,
       Plan plan,
       ChunkTable chunks,
+      RetainedChunks retained,
       HostedChunks hosted,
       List<ScopeId> hostedLogs) {
     this.snapshot = snapshot;
     this.content = content;
     this.plan = plan;
     this.chunks = chunks;
+    this.retained = retained;
     this.hosted = hosted;
     this.hostedLogs =
         hostedLogs.stream().collect(Collectors.groupingBy(plan.archiveOf()::applyAsInt));
@@ -95,6 +100,11 @@ public final class ArchiveSeries implements AutoCloseable {
   /** Returns the approximate number of blocks in all archives. */
   public long blocks() {
     return snapshot.blocks();
+  }
+
+  /** Returns true if the snapshot of a scope has only a part of a transaction. */
+  public boolean hasPartialTransaction(ScopeId scope) {
+    return snapshot.hasPartialTransaction(scope);
   }
 
   /**
@@ -119,15 +129,19 @@ public final class ArchiveSeries implements AutoCloseable {
                 hosted,
                 hostedLogs.getOrDefault(index, List.of()),
                 content.includesAllChunks() || content.chunks().isPresent());
+    Consumer<Consumer<byte[]>> own =
+        writesAllChunks ? exporter::visitAll : exporter::visitReferenced;
+    long ownCount =
+        writesAllChunks
+            ? chunks.lastNumber()
+            : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum();
     ArchiveFormat.Manifest written =
         writer.write(
             listing.databases(),
             listing.invites(),
-            writesAllChunks ? exporter::visitAll : exporter::visitReferenced,
+            isLast ? own.andThen(retained::visit) : own,
             snapshot.part(index).blocks(),
-            writesAllChunks
-                ? chunks.lastNumber()
-                : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
+            ownCount + (isLast ? retained.count() : 0),
             out);
     return new StoreExport.Report(
         written.blocks(),
@@ -135,7 +149,7 @@ public final class ArchiveSeries implements AutoCloseable {
         isLast ? snapshot.referrersOf(exporter::isIncomplete) : List.of(),
         written.names().size() < listing.names().size()
             || written.incompleteScopes().size() < listing.incompleteScopes().size(),
-        writer.corruptChunks());
+        writer.corruptChunks() + (isLast ? retained.corruptChunks() : 0));
   }
 
   /** Deletes the temporary files. */

@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.feature.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.feature.archive.ArchiveWriter;
 import dev.pleach.replica.internal.feature.archive.BlockRun;
 import dev.pleach.replica.internal.feature.archive.MemberLogEvictor;
+import dev.pleach.replica.internal.feature.archive.RetainedChunks;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.feature.remote.BlockingEngineCalls;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Exports and imports archives while a replica is running. The archives have the same format as
@@ -48,6 +50,7 @@ import java.util.function.Predicate;
 public final class Archives {
 
   private final Function<ArchiveSnapshot.Layout, ArchiveSnapshot> newSnapshot;
+  private final Supplier<RetainedChunks> newRetainedChunks;
   private final MemberLogEvictor evictor;
   private final Function<List<DatabaseId>, ArchiveImporter> newImporter;
   private final ReplicaEvents events;
@@ -63,7 +66,7 @@ public final class Archives {
    * @param invites the invite secrets of the private databases among {@code databases}
    * @param scopes selects the scopes whose documents are exported; called on the engine thread
    * @param chunks finds the chunks that the documents reference, of which only the locally stored
-   *     ones are exported
+   *     ones are exported, together with the chunks that are kept for evicted documents
    * @param includesAllChunks whether to export all stored chunks, including those that {@code
    *     chunks} does not find
    */
@@ -100,6 +103,7 @@ public final class Archives {
             replica.executor, engine.localStore().store(), engine.localStore().rows());
     this.evictor = engine.newMemberLogEvictor();
     this.newSnapshot = layout -> engine.newSnapshot(engineCalls, layout);
+    this.newRetainedChunks = () -> engine.newRetainedChunks(engineCalls);
     this.newImporter = databases -> engine.newArchiveImporter(engineCalls, evictor, databases);
   }
 
@@ -175,10 +179,15 @@ public final class Archives {
           content.chunks().orElse(bytes -> List.of()),
           evictor,
           progress);
+      RetainedChunks retained = newRetainedChunks.get();
+      if (hasFinder && !content.includesAllChunks()) {
+        retained.select(content.scopes(), snapshot);
+      }
       List<ScopeId> logs = hosted.databases();
       List<ScopeId> selected =
           engineCalls.call(() -> logs.stream().filter(content.scopes()).toList());
-      ArchiveSeries series = new ArchiveSeries(snapshot, content, plan, chunks, hosted, selected);
+      ArchiveSeries series =
+          new ArchiveSeries(snapshot, content, plan, chunks, retained, hosted, selected);
       isTaken = true;
       return series;
     } catch (UncheckedIOException e) {

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param id the id, which is the same in every reference to the set and does not allow reading the
  *     set
  * @param length a lower bound on the total size of the chunks, in bytes
- * @param top the root of the tree; once the root is stored locally, all other chunks are stored too
+ * @param top the root of the tree; a writer or a download stores the root after all other chunks
  */
 public record ChunkSet(Digest id, long length, Part top) {
   /** One chunk in the tree of a chunk set. */

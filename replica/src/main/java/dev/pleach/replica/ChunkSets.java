@@ -201,6 +201,40 @@ public final class ChunkSets {
     return collector.isErased(id);
   }
 
+  /**
+   * Returns true if all chunks of a set are stored. The root alone is no proof, because an
+   * interrupted import may have stored the root first. Reads the store on the caller's thread, and
+   * reads the other chunks only if the set is imported and not yet verified.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isStored(ChunkSet set) {
+    return isStored(set.id(), set.top());
+  }
+
+  private boolean isStored(Digest id, ChunkSet.Part part) {
+    Optional<byte[]> chunk = table.find(part.name());
+    if (chunk.isEmpty() || part.isLeaf() || isIndexedTree(id, part.name())) {
+      return chunk.isPresent();
+    }
+    return chunk
+        .flatMap(part::open)
+        .filter(children -> children.stream().allMatch(child -> isStored(id, child)))
+        .isPresent();
+  }
+
+  /**
+   * Returns true if a chunk of a set is known to be stored with all its descendants. Reads the
+   * store on the caller's thread, but reads no chunk.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isIndexedTree(Digest id, Digest chunk) {
+    return collector.isIndexedTree(id, chunk);
+  }
+
   private record MissingSetObserver(MissingChunkListener listener)
       implements MissingAttachmentListener {
     @Override

@@ -60,7 +60,8 @@ public final class StoreExport {
    *     {@link ChunkSet.Finder} can find these documents.
    * @param lacksNotes true if the database names and the list of incomplete scopes were omitted,
    *     because they are too long for an archive
-   * @param corruptChunks the number of hosted chunks that were omitted because they are corrupt
+   * @param corruptChunks the number of chunks that were omitted because they are corrupt, of hosted
+   *     attachments and of the attachments of evicted documents
    */
   public record Report(
       long blocks,

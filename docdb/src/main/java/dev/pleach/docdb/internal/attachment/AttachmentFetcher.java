@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.ChunkUnavailableException;
 import dev.pleach.replica.Chunks;
 import java.io.IOException;
@@ -12,10 +13,12 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Fetches the chunks of an attachment without blocking a thread. Each chunk is stored after its
- * children, so a later attempt can skip every subtree whose root is already stored.
+ * children, so a later attempt can skip every subtree that a download has stored. An import may
+ * have stored an inner chunk without its children.
  */
 public final class AttachmentFetcher {
   private final Chunks chunks;
+  private final ChunkSets chunkSets;
   private final ChunkHold lease;
   private final FetchedChunkWriter writer;
   private final AttachmentReference reference;
@@ -28,10 +31,15 @@ public final class AttachmentFetcher {
    * @param name the name of the attachment in error messages
    */
   public AttachmentFetcher(
-      Chunks chunks, ChunkHold lease, AttachmentReference reference, String name) {
+      Chunks chunks,
+      ChunkSets chunkSets,
+      ChunkHold lease,
+      AttachmentReference reference,
+      String name) {
     this.lease = lease;
     this.writer = new FetchedChunkWriter(lease);
     this.chunks = chunks;
+    this.chunkSets = chunkSets;
     this.reference = reference;
     this.name = name;
     this.layout = new AttachmentLayout(reference.key());
@@ -54,7 +62,7 @@ public final class AttachmentFetcher {
     }
     int count = level == 0 ? Math.min(Chunks.TOGETHER, hashes.size()) : 1;
     List<Digest> batch =
-        hashes.subList(0, count).stream().filter(item -> chunks.find(item).isEmpty()).toList();
+        hashes.subList(0, count).stream().filter(item -> !isComplete(level, item)).toList();
     List<Digest> rest = hashes.subList(count, hashes.size());
     if (batch.isEmpty()) {
       return fetchSubtrees(level, first + count, rest);
@@ -68,6 +76,11 @@ public final class AttachmentFetcher {
       all = all.thenCombine(stored, (earlier, done) -> done);
     }
     return all.thenCompose(done -> fetchSubtrees(level, first + count, rest));
+  }
+
+  private boolean isComplete(int level, Digest hash) {
+    return chunks.find(hash).isPresent()
+        && (level == 0 || chunkSets.isIndexedTree(AttachmentReference.id(reference.key()), hash));
   }
 
   /** Fetches the descendants of an inner chunk, and then stores the chunk. */

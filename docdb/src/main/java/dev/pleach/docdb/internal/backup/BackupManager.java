@@ -97,6 +97,7 @@ public final class BackupManager {
     try (ArchiveSeries series =
         archives.snapshot(content, ArchiveSeries.Plan.SINGLE, options.progress())) {
       report = series.write(0, listing, buffer(out), options.progress());
+      warnAboutTransactions(List.of(summary), series);
     }
     warnAboutArchives(List.of(summary), List.of(report));
     warnings.addAll(
@@ -145,6 +146,7 @@ public final class BackupManager {
         listings.add(listing(kept, records, listings.isEmpty() ? users : List.of()));
         written.addAll(kept);
       }
+      warnAboutTransactions(written, series);
       SeriesProgress progress = new SeriesProgress(options.progress());
       long blocksLeft = series.blocks();
       for (ArchiveSeries.Listing listing : listings) {
@@ -331,13 +333,23 @@ public final class BackupManager {
       warnings.add(
           "the archive lacks "
               + corruptChunks
-              + " corrupt chunks of hosted attachments; keep the earlier backups, and restore one to repair the chunks");
+              + " corrupt chunks of attachments that are hosted or belong to evicted documents; keep the earlier backups, and restore one to repair the chunks");
     }
     if (sum(reports).documents()
         <= databases.stream().filter(one -> one.id().isPrivate()).count()) {
       warnings.add(
           "the archive contains no collection; check that this is the intended database and data directory");
     }
+  }
+
+  /** The part stays in the archive, because this device may have the last copy of the part. */
+  private void warnAboutTransactions(List<Summary> databases, ArchiveSeries series) {
+    BackupWarnings.partialTransactions(
+            databases.stream()
+                .filter(one -> one.scopes().stream().anyMatch(series::hasPartialTransaction))
+                .map(Summary::handle)
+                .toList())
+        .ifPresent(warnings::add);
   }
 
   /** Loads only the databases in which the history of a document lacks an attachment. */

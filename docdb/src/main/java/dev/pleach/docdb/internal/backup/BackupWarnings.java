@@ -102,6 +102,18 @@ final class BackupWarnings {
         .isPresent();
   }
 
+  /** Describes the databases in which this device has received only a part of a transaction. */
+  static Optional<String> partialTransactions(List<Database> databases) {
+    List<String> names =
+        quote(databases.stream().map(one -> one.name().orElseGet(one::address)).toList());
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the archive has only a part of a transaction in these databases: "
+                + abbreviate(names)
+                + "; a restore can show that part without the rest; sync, and repeat the backup");
+  }
+
   /** Describes the databases that wait to be left, which a restore does not join. */
   static List<String> leavingDatabases(List<PendingRemoval> removals) {
     return removals.stream()

@@ -16,6 +16,7 @@ import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -47,6 +49,8 @@ public final class ArchiveSnapshot implements AutoCloseable {
   private final LocalStore local;
   private final Scopes scopes;
   private final ReplicaEvents events;
+  private final Supplier<Set<ScopeId>> waitingScopes;
+  private final Set<ScopeId> withPartialTransactions = new HashSet<>();
   private final Layout layout;
   private final List<Part> parts = new ArrayList<>();
   private final BlockSpool reread;
@@ -54,17 +58,25 @@ public final class ArchiveSnapshot implements AutoCloseable {
   private final Map<Digest, Set<DocumentName>> referrers = new HashMap<>();
   private long blocks;
 
+  /**
+   * Creates an empty snapshot.
+   *
+   * @param waitingScopes returns the scopes with a document that waits for the rest of a
+   *     transaction
+   */
   public ArchiveSnapshot(
       BlockingEngineCalls engineCalls,
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
+      Supplier<Set<ScopeId>> waitingScopes,
       Entropy entropy,
       Layout layout) {
     this.engineCalls = engineCalls;
     this.local = local;
     this.scopes = scopes;
     this.events = events;
+    this.waitingScopes = waitingScopes;
     this.layout = layout;
     for (int i = 0; i < layout.archives(); i++) {
       parts.add(new Part(new BlockSpool(entropy, layout.archives())));
@@ -102,7 +114,7 @@ public final class ArchiveSnapshot implements AutoCloseable {
     try {
       SnapshotReader.Slice slice;
       do {
-        slice = engineCalls.call(reader::next);
+        slice = engineCalls.call(() -> nextSlice(reader));
         for (BlockRun run : slice.firstRead()) {
           partOf(run).firstRead.add(run);
           partOf(run).blocks += run.blocks().size();
@@ -119,6 +131,20 @@ public final class ArchiveSnapshot implements AutoCloseable {
     } finally {
       events.removeObserver(reader);
     }
+  }
+
+  /** The last slice determines the moment of the snapshot. */
+  private SnapshotReader.Slice nextSlice(SnapshotReader reader) {
+    SnapshotReader.Slice slice = reader.next();
+    if (slice.isLast()) {
+      withPartialTransactions.addAll(waitingScopes.get());
+    }
+    return slice;
+  }
+
+  /** Returns true if a scope had only a part of a transaction at the moment of the snapshot. */
+  public boolean hasPartialTransaction(ScopeId scope) {
+    return withPartialTransactions.contains(scope);
   }
 
   private Part partOf(BlockRun run) {

@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
  * Collects unreferenced attachments, and keeps their reference counts up to date, one step per time
  * slice. A sweep runs a step only when the reference counts reflect every commit.
  *
- * <p>Must be used only on the engine thread, except for the methods for leases and {@link
- * #isErased}.
+ * <p>Must be used only on the engine thread, except for the methods for leases, {@link #isErased}
+ * and {@link #isIndexedTree}.
  */
 public final class AttachmentGc
     implements AttachmentListener, CommitListener, DocumentRemovalListener, ScopeListener {
@@ -338,6 +338,15 @@ public final class AttachmentGc
       return refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.ERASED)).isPresent();
     } catch (CorruptDataException e) {
       return false; // an attachment that is corrupt here may still be read from peers
+    }
+  }
+
+  /** Returns true if the index shows that a chunk of a set is stored with all its descendants. */
+  public boolean isIndexedTree(Digest id, Digest chunk) {
+    try {
+      return chunkSets.containsTree(id, chunk);
+    } catch (CorruptDataException e) {
+      return false; // The caller can still examine the chunks.
     }
   }
 

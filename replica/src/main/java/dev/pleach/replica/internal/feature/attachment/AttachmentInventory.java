@@ -7,6 +7,7 @@ import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Lists the references and the chunks of attachments for transfers to and from hosts. Must be used
@@ -176,6 +178,18 @@ public final class AttachmentInventory {
         .orElse(0L);
   }
 
+  /** Returns the stored length of each attachment that is kept for evicted documents of scopes. */
+  public Map<Digest, Long> retainedBytes(Predicate<ScopeId> scopes) {
+    Map<Digest, Long> found = new LinkedHashMap<>();
+    for (Reference one : attachments.retentions().all()) {
+      if (scopes.test(one.scope()) && !local.tombstones().isErased(one.scope(), one.document())) {
+        found.put(one.id(), storedBytes(one.id()));
+      }
+    }
+    found.values().removeIf(bytes -> bytes == 0);
+    return found;
+  }
+
   public LocalAttachments attachments() {
     return attachments;
   }
@@ -219,10 +233,11 @@ public final class AttachmentInventory {
    */
   private boolean isIndexed(ChunkSet set, ChunkSetRow row) {
     boolean hasRoot = chunkSets.contains(set.id(), set.top().name());
-    if (hasRoot && !row.hasAnyFlag(ChunkSetRow.ADOPTED)) {
+    boolean isLongEnough = row.bytes >= set.length();
+    if (hasRoot && (isLongEnough || !row.hasAnyFlag(ChunkSetRow.ADOPTED))) {
       chunkSets.adoptIfStored(set);
     }
-    return hasRoot && row.bytes >= set.length();
+    return hasRoot && isLongEnough && !row.hasAnyFlag(ChunkSetRow.UNVERIFIED);
   }
 
   /** Returns a page of the chunks of an attachment, in the order of their hashes. */

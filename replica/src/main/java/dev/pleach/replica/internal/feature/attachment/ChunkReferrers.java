@@ -210,7 +210,7 @@ final class ChunkReferrers {
       byte[] value = row.value();
       if (value[0] == 1
           && (value.length == 1
-              || !chunkSets.contains(
+              || !chunkSets.containsTree(
                   ChunkRefCounts.secondId(row.key()),
                   Digest.of(Arrays.copyOfRange(value, 1, value.length))))) {
         DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
@@ -429,7 +429,7 @@ final class ChunkReferrers {
   private void reportMissing(DocumentId document, Map<Digest, ChunkSet> current) {
     List<ChunkSet> missing =
         current.values().stream()
-            .filter(set -> !chunkSets.contains(set.id(), set.top().name()))
+            .filter(set -> !chunkSets.containsTree(set.id(), set.top().name()))
             .toList();
     if (missing.isEmpty()) {
       events.notifyMissingAttachmentListeners(listener -> listener.nothingMissing(document));

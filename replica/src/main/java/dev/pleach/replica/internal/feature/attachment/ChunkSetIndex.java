@@ -34,14 +34,19 @@ final class ChunkSetIndex {
   /** The number of chunks that are deleted in one batch: 64 MB. */
   private static final int DELETED_PER_STEP = 1_024;
 
+  /**
+   * The progress of the indexing of a set.
+   *
+   * @param parts the parts that remain to be examined
+   * @param lacksChunks true if an examined part is not stored
+   */
+  private record Adoption(List<ChunkSet.Part> parts, boolean lacksChunks) {}
+
   private final ChunkRefCounts refCounts;
   private final ChunkTable table;
 
-  /**
-   * The sets whose chunks were stored without being indexed, each with the parts that remain to be
-   * examined.
-   */
-  private final Map<Digest, Deque<ChunkSet.Part>> adopting = new LinkedHashMap<>();
+  /** The sets whose chunks were stored without being indexed. */
+  private final Map<Digest, Adoption> adopting = new LinkedHashMap<>();
 
   ChunkSetIndex(ChunkRefCounts refCounts, ChunkTable table) {
     this.refCounts = refCounts;
@@ -96,11 +101,13 @@ final class ChunkSetIndex {
    * import.
    */
   void adoptIfStored(ChunkSet set) {
-    long known = refCounts.find(set.id()).map(row -> row.bytes).orElse(0L);
-    if (known <= set.length()
+    if (refCounts
+            .find(set.id())
+            .filter(row -> row.bytes > set.length() && !row.hasAnyFlag(ChunkSetRow.UNVERIFIED))
+            .isEmpty()
         && !adopting.containsKey(set.id())
         && table.find(set.top().name()).isPresent()) {
-      adopting.put(set.id(), new ArrayDeque<>(List.of(set.top())));
+      adopting.put(set.id(), new Adoption(List.of(set.top()), false));
     }
   }
 
@@ -113,21 +120,31 @@ final class ChunkSetIndex {
    * chunk is verified to belong to the set.
    */
   void adoptSome() {
-    Digest id = adopting.keySet().iterator().next();
-    Deque<ChunkSet.Part> parts = new ArrayDeque<>(adopting.getOrDefault(id, new ArrayDeque<>()));
+    Map.Entry<Digest, Adoption> first = adopting.entrySet().iterator().next();
+    Digest id = first.getKey();
+    Deque<ChunkSet.Part> parts = new ArrayDeque<>(first.getValue().parts());
+    boolean lacksChunks = first.getValue().lacksChunks();
     ChunkRefCounts.Edit edit = refCounts.edit();
     Set<Digest> seen = new HashSet<>();
     for (int i = 0; i < ChunkTable.CHUNKS_PER_BATCH && !parts.isEmpty(); i++) {
       ChunkSet.Part part = parts.pop();
       if (seen.add(part.name())) {
-        table.find(part.name()).ifPresent(chunk -> adopt(edit, id, part, chunk, parts));
+        Optional<byte[]> chunk = table.find(part.name());
+        chunk.ifPresent(bytes -> adopt(edit, id, part, bytes, parts));
+        lacksChunks |= chunk.isEmpty();
       }
+    }
+    ChunkSetRow set = edit.rowFor(id);
+    if (parts.isEmpty() && !lacksChunks) {
+      set.clearFlags(ChunkSetRow.UNVERIFIED);
+    } else if (set.hasAnyFlag(ChunkSetRow.ADOPTED)) {
+      set.setFlags(ChunkSetRow.UNVERIFIED);
     }
     edit.write();
     if (parts.isEmpty()) {
       adopting.remove(id);
     } else {
-      adopting.put(id, parts);
+      adopting.put(id, new Adoption(List.copyOf(parts), lacksChunks));
     }
   }
 
@@ -175,6 +192,7 @@ final class ChunkSetIndex {
               | ChunkSetRow.LOCAL_ONLY
               | ChunkSetRow.ADOPTED
               | ChunkSetRow.UNFINISHED
+              | ChunkSetRow.UNVERIFIED
               | ChunkSetRow.DELIVERED
               | ChunkSetRow.CONFIRMED);
     } else {
@@ -186,6 +204,15 @@ final class ChunkSetIndex {
 
   boolean contains(Digest id, Digest hash) {
     return refCounts.get(TABLE, RowKeys.concat(id.bytes(), hash.bytes())).isPresent();
+  }
+
+  /**
+   * Returns true if the index shows that a chunk of a set is stored with all its descendants. The
+   * result is false for imported chunks until their whole set is indexed. Thread-safe.
+   */
+  boolean containsTree(Digest id, Digest hash) {
+    return contains(id, hash)
+        && refCounts.find(id).filter(set -> !set.hasAnyFlag(ChunkSetRow.UNVERIFIED)).isPresent();
   }
 
   /** Returns some chunks of a set with their lengths, in the order of their hashes. */

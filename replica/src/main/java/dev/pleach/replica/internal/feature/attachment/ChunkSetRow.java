@@ -45,6 +45,12 @@ final class ChunkSetRow {
    */
   static final int CONFIRMED = 256;
 
+  /**
+   * Flag: an inner chunk of the set may be stored without its descendants, because an import was
+   * interrupted. Some archives list the chunks in the order of their hashes.
+   */
+  static final int UNVERIFIED = 512;
+
   private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
   private int flags;
