@@ -1070,7 +1070,8 @@ public final class Database implements JsonConvertible {
    * contains the local collections as of a single moment during the call, with their histories and
    * the locally stored attachments. {@link BackupResult#warnings} lists what is missing. Reads,
    * writes and sync continue during the backup. The file appears under its name, replacing any
-   * previous file, only once it is complete and on disk.
+   * previous file, only once it is complete and on disk. Only its owner may access a new file. An
+   * existing file keeps its permissions, and a symbolic link is followed.
    *
    * <p><b>Anyone who has the backup can read and write the database.</b> In a private database, a
    * device that restores the backup becomes another device of the same member as this device. The
@@ -1080,7 +1081,7 @@ public final class Database implements JsonConvertible {
    *     histories beyond 8 MB fails
    */
   public BackupResult backup(Path file) throws IOException {
-    return WholeFile.write(file, true, this::backup);
+    return WholeFile.writePrivate(file, this::backup);
   }
 
   /** Writes a backup to a stream, which is flushed but not closed. See {@link #backup(Path)}. */

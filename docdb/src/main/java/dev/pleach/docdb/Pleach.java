@@ -1105,7 +1105,7 @@ public final class Pleach implements AutoCloseable {
   public BackupResult backup(Path file, BackupOptions configuration) throws IOException {
     return Files.isDirectory(file)
         ? new BackupFolder(file).write(target -> backUpTo(target, configuration))
-        : WholeFile.write(file, true, out -> backup(out, configuration));
+        : WholeFile.writePrivate(file, out -> backup(out, configuration));
   }
 
   /**

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -61,6 +65,68 @@ class WholeFileTest {
     write(pipe, false);
     assertThat(read.join()).containsExactly(1, 2);
     assertThat(Files.isRegularFile(pipe)).isFalse();
+  }
+
+  private static String mode(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+  }
+
+  private List<String> modesInFolder() throws IOException {
+    List<String> modes = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+      for (Path file : files) {
+        modes.add(mode(file));
+      }
+    }
+    return modes;
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void writePrivate_newFile_isForItsOwnerEvenWhileItIsWritten() throws IOException {
+    List<String> whileWriting = WholeFile.writePrivate(folder.resolve("a"), out -> modesInFolder());
+    assertThat(whileWriting).containsExactly("rw-------");
+    assertThat(modesInFolder()).containsExactly("rw-------");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void write_newOrExistingFile_hasTheDefaultOrItsFormerMode() throws IOException {
+    Path file = folder.resolve("a");
+    write(file, true);
+    assertThat(mode(file)).isEqualTo(mode(Files.createFile(folder.resolve("b"))));
+
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--rw----"));
+    write(file, true);
+    assertThat(mode(file)).isEqualTo("r--rw----");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void write_chainOfLinks_createsAndReplacesTheTarget() throws IOException {
+    Path disk = Files.createDirectory(folder.resolve("disk"));
+    Files.createSymbolicLink(disk.resolve("latest"), Path.of("target"));
+    Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("disk/latest"));
+
+    write(link, false);
+    assertThat(disk.resolve("target")).hasBinaryContent(new byte[] {1, 2});
+    Files.writeString(disk.resolve("target"), "old");
+    write(link, true);
+
+    assertThat(disk.resolve("target")).hasBinaryContent(new byte[] {1, 2});
+    assertThat(link).isSymbolicLink();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void write_linkLeadsToNoWritableFile_failsAndKeepsTheLink() throws IOException {
+    Files.createFile(folder.resolve("pleach.db-lock"));
+    for (String target : List.of("link", "unmounted/file", "pleach.db")) {
+      Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of(target));
+      assertThatThrownBy(() -> write(link, true)).isInstanceOf(IOException.class);
+      assertThat(link).isSymbolicLink();
+      Files.delete(link);
+    }
   }
 
   private static byte[] readAllBytes(Path file) {

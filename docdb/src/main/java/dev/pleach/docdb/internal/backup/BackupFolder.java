@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.backup;
 
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BackupResult;
+import dev.pleach.docdb.InvalidArchiveException;
 import dev.pleach.docdb.WholeFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -63,9 +65,8 @@ public final class BackupFolder {
       List<String> names = new ArrayList<>();
       BackupResult result = writeArchives(writer, names);
       byte[] index = (String.join("\n", names) + "\n").getBytes(StandardCharsets.UTF_8);
-      WholeFile.write(
+      WholeFile.writePrivate(
           folder.resolve(INDEX),
-          true,
           out -> {
             out.write(index);
             return true;
@@ -86,18 +87,29 @@ public final class BackupFolder {
   /** Adds the name of each archive to a list. Deletes the new archives after a failure. */
   private BackupResult writeArchives(Writer writer, List<String> names) throws IOException {
     String prefix = "backup-" + Long.toHexString(new SecureRandom().nextLong());
+    Optional<Path> previous = findPreviousArchive();
     try {
       return writer.writeTo(
           archive -> {
             String name = String.format(Locale.ROOT, "%s-%04d.car", prefix, names.size() + 1);
             names.add(name);
-            return WholeFile.write(folder.resolve(name), true, archive);
+            Path file = folder.resolve(name);
+            return WholeFile.writePrivate(file, previous.orElse(file), archive);
           });
     } catch (IOException | RuntimeException e) {
       for (String name : names) {
         boolean unused = folder.resolve(name).toFile().delete();
       }
       throw e;
+    }
+  }
+
+  /** Returns an archive of the previous backup, whose permissions the new archives get. */
+  private Optional<Path> findPreviousArchive() {
+    try {
+      return listArchives().stream().findFirst();
+    } catch (IOException | InvalidArchiveException e) {
+      return Optional.empty();
     }
   }
 
@@ -115,7 +127,7 @@ public final class BackupFolder {
   /**
    * Opens a file, or the archives of a folder as one stream.
    *
-   * @throws dev.pleach.docdb.InvalidArchiveException if a folder lacks its index or a listed file
+   * @throws InvalidArchiveException if a folder lacks its index or a listed file
    */
   public static InputStream open(Path fileOrFolder) throws IOException {
     if (!Files.isDirectory(fileOrFolder)) {

@@ -117,7 +117,7 @@ public final class ExportCommand implements Callable<Integer> {
       Database database = NamedDatabases.find(pleach, address);
       return output == null
           ? database.backup(StandardOutput.stream(), options)
-          : WholeFile.write(output, true, out -> database.backup(out, options));
+          : WholeFile.writePrivate(output, out -> database.backup(out, options));
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.cli;
 
+import static java.nio.file.attribute.PosixFilePermissions.fromString;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,12 +19,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands {@code export} and {@code import} with real data directories. */
@@ -234,5 +238,31 @@ class ExportImportTest {
             "pleach1" + "a".repeat(53));
     assertThat(unknown.exitCode()).isEqualTo(2);
     assertThat(unknown.commandMessages()).hasSize(1);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void export_newFileWhileNodeRuns_isForItsOwnerOnly() throws IOException {
+    for (String[] options : List.of(new String[0], new String[] {"--database", address})) {
+      Path file = withPleach(folder.resolve("one"), pleach -> archive(options));
+      assertThat(Files.getPosixFilePermissions(file)).isEqualTo(fromString("rw-------"));
+      Files.delete(file);
+    }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void export_intoAFolder_isForItsOwnerOrKeepsTheModeOfThePreviousBackup() throws IOException {
+    Path backup = Files.createDirectory(folder.resolve("archive.car"));
+    for (String expected : List.of("rw-------", "rw-r-----")) {
+      archive("--databases-per-archive", "1");
+      List<String> names = new ArrayList<>(Files.readAllLines(backup.resolve("backup.index")));
+      names.add("backup.index");
+      for (String name : names) {
+        Path file = backup.resolve(name);
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(fromString(expected));
+        Files.setPosixFilePermissions(file, fromString("rw-r-----"));
+      }
+    }
   }
 }

@@ -3,9 +3,11 @@ package dev.pleach.adapter.file;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.OwnerAcl;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -125,10 +127,17 @@ final class KeyFiles {
     }
   }
 
-  private static String describe(IOException e) {
-    return Thread.currentThread().isInterrupted()
-        ? "the thread was interrupted"
-        : String.valueOf(e.getMessage());
+  private String describe(IOException e) {
+    if (Thread.currentThread().isInterrupted()) {
+      return "the thread was interrupted";
+    }
+    if (e instanceof AccessDeniedException denied && denied.getFile() != null) {
+      Path path = directory.getFileSystem().getPath(denied.getFile()).toAbsolutePath();
+      return "this process has no permission to "
+          + (Files.exists(path) ? "open " + path : "create files in the folder " + path.getParent())
+          + "; give the user of this process that permission, for example with chown";
+    }
+    return String.valueOf(e.getMessage());
   }
 
   private void createDirectories() throws IOException {

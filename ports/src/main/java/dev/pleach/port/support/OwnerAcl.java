@@ -1,5 +1,6 @@
-package dev.pleach.adapter.file;
+package dev.pleach.port.support;
 
+import dev.pleach.dag.InternalApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -16,16 +17,15 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restricts a file to its owner on a file system that has access control lists (ACLs) instead of
  * POSIX permissions, as on Windows. The methods do nothing on other file systems.
+ *
+ * @hidden
  */
-final class OwnerAcl {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnerAcl.class);
-
+@InternalApi
+public final class OwnerAcl {
   private OwnerAcl() {}
 
   /**
@@ -33,7 +33,7 @@ final class OwnerAcl {
    * Files that are later created in a directory inherit the ACL. A failure is not an error, because
    * FAT and some network drives have no ACLs; {@link #isMissing} detects such a drive.
    */
-  static void apply(Path path) {
+  public static void apply(Path path) {
     Optional<AclFileAttributeView> view = view(path);
     if (view.isEmpty()) {
       return;
@@ -45,12 +45,12 @@ final class OwnerAcl {
       }
       view.get().setAcl(entries);
     } catch (IOException e) {
-      LOG.debug("the access control list of {} cannot be set", path, e);
+      // The drive has no ACLs.
     }
   }
 
   /** Returns true if the file system has ACLs, and the path is not restricted to its owner. */
-  static boolean isMissing(Path path) {
+  public static boolean isMissing(Path path) {
     Optional<AclFileAttributeView> view = view(path);
     if (view.isEmpty()) {
       return false;
@@ -66,7 +66,7 @@ final class OwnerAcl {
   }
 
   private static Optional<AclFileAttributeView> view(Path path) {
-    return OwnerOnlyFiles.isPosix(path)
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? Optional.empty()
         : Optional.ofNullable(
             Files.getFileAttributeView(
