@@ -9,6 +9,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,11 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class JlinkTest {
   private static final Path JDK = Path.of(System.getProperty("java.home"));
+  private static final String LISTEN_ON_LOOPBACK = "-Dpleach.listen=/ip4/127.0.0.1/tcp/0";
 
   @TempDir Path folder;
 
   @Test
-  void linkedImage_runTwice_keepsItsDocuments() throws Exception {
+  void linkedImage_runRepeatedly_keepsItsDocumentsAndUsesAClassArchive() throws Exception {
     Path starter = Repository.root().resolve("packaging/starter/target");
     Path dependencies = starter.resolve("runtime-classpath");
     assumeTrue(Files.exists(dependencies), "the package phase has not run");
@@ -50,12 +53,27 @@ class JlinkTest {
 
     assertThat(runImage()).contains("todos: 1");
     assertThat(runImage()).contains("todos: 2");
+    assertPrintedCommandsUseClassArchive();
+  }
+
+  /** Runs the commands for an image of the section "A class archive", as printed. */
+  private void assertPrintedCommandsUseClassArchive() throws IOException, InterruptedException {
+    for (String line : Files.readAllLines(Repository.root().resolve("docs/how-to/deploy.md"))) {
+      if (line.startsWith("image/bin/java ")) {
+        List<String> command = new ArrayList<>(List.of(line.split(" ", -1)));
+        command.set(0, folder.resolve(command.get(0)).toString());
+        command.addAll(1, List.of(LISTEN_ON_LOOPBACK, "-Xlog:class+load:file=log::filecount=0"));
+        run(command.toArray(String[]::new));
+      }
+    }
+    assertThat(Files.readString(folder.resolve("log")))
+        .contains("dev.pleach.docdb.Pleach source: shared objects file");
   }
 
   private String runImage() throws IOException, InterruptedException {
     return run(
         folder.resolve("image/bin/java").toString(),
-        "-Dpleach.listen=/ip4/127.0.0.1/tcp/0",
+        LISTEN_ON_LOOPBACK,
         "--module=first/first.Main");
   }
 

@@ -10,6 +10,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -23,10 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of the section "A class archive" in docs/how-to/deploy.md, as printed. */
+/** Runs the commands of docs/how-to/deploy.md for class archives and secrets, as printed. */
 @Tag("integration")
 @Tag("extended")
-class ClassArchiveTest {
+class DeploymentRecipesTest {
   @TempDir private static Path folder;
 
   /** The packaged application. */
@@ -90,12 +91,50 @@ class ClassArchiveTest {
     assertCommandsArchivePleach(home, "app-1.0.aot");
   }
 
+  @Test
+  void keyFromSecret_withoutRoot_startsOnlyAfterThePrintedInitCommand() throws Exception {
+    assumeTrue(
+        System.getProperty("user.name").equals("root") && Files.exists(Path.of("/usr/bin/setpriv")),
+        "changing the user needs root and setpriv");
+    String start =
+        Path.of(System.getProperty("java.home"), "bin", "java")
+            + " -Dpleach.listen=/ip4/127.0.0.1/tcp/0 -Ddata=$volume -jar app.jar";
+    String init =
+        guide().stream()
+            .filter(line -> line.strip().startsWith("command: ["))
+            .map(line -> line.replaceAll(".*\\[|]|,", "").replace("/var/lib/pleach", "$volume"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(shell("chmod a+rX . app.jar; volume=original; " + start)).contains("todos: 1");
+    String asUser = "; setpriv --reuid=10001 --regid=10001 --clear-groups ";
+    // The kubelet applies fsGroup. The runtime creates the mount point and its parent as root.
+    String create = "; install -d -g 10001 -m 2775 $volume";
+    String mount = "; install -D -g 10001 -m 440 original/keys/peer.key $volume/keys/peer.key";
+
+    assertThat(shell("volume=without" + create + mount + asUser + start))
+        .contains("no permission to create files in the folder " + folder.resolve("without/keys"));
+    assertThat(shell("volume=with" + create + asUser + init + mount + asUser + start))
+        .contains("todos: 1");
+    assertThat(folder.resolve("with/keys/peer.key"))
+        .hasSameBinaryContentAs(folder.resolve("original/keys/peer.key"));
+  }
+
+  private static String shell(String script) throws IOException {
+    Process process =
+        new ProcessBuilder("sh", "-c", script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  private static List<String> guide() throws IOException {
+    return Files.readAllLines(Path.of(System.getProperty("pleach.root"), "docs/how-to/deploy.md"));
+  }
+
   private static void assertCommandsArchivePleach(String home, String file) throws Exception {
     List<String> commands =
-        Files.readAllLines(Path.of(System.getProperty("pleach.root"), "docs/how-to/deploy.md"))
-            .stream()
-            .filter(line -> line.startsWith("java ") && line.contains(file))
-            .toList();
+        guide().stream().filter(line -> line.startsWith("java ") && line.contains(file)).toList();
     assertThat(commands).hasSize(2);
 
     assertThat(run(home, commands.get(0), "-Ddata=training-" + file)).contains("todos: 1");
