@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Personal notes with texts, photos, undo, search and a bin, which sync through a cloud drive. */
 final class NotesApp extends App {
@@ -45,8 +46,10 @@ final class NotesApp extends App {
     pleach.findDatabase("notes").ifPresent(this::use);
   }
 
-  void create() {
-    use(pleach.privateDatabase("notes", DatabaseOptions.defaults().withMemberName("me")));
+  void create(Consumer<String> showRecoveryLink) {
+    DatabaseOptions options =
+        DatabaseOptions.defaults().withMemberName("me").withRecoveryLink(showRecoveryLink);
+    use(pleach.privateDatabase("notes", options));
     database().createCollection("notes");
   }
 
@@ -56,6 +59,11 @@ final class NotesApp extends App {
 
   void join(String link, String deviceName) {
     use(pleach.join(Invite.parse(link), deviceName).setName("notes"));
+  }
+
+  /** Enters the recovery link on a device that has already joined. */
+  void enterRecoveryLink(String link, String deviceName) {
+    pleach.join(Invite.parse(link), deviceName);
   }
 
   @Override

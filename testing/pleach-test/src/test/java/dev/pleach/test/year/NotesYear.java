@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * One person uses a phone and a laptop each morning and evening. The devices sync through a cloud
- * drive, and on some evenings also in one network.
+ * drive, and on some evenings also in one network. The person keeps the recovery link on paper.
  */
 class NotesYear extends Year<NotesApp> {
   private static final int MORNING = 9;
@@ -33,6 +33,7 @@ class NotesYear extends Year<NotesApp> {
   private final FolderLabels labels = new FolderLabels();
   private List<Device<NotesApp>> online = List.of();
   private Optional<Replacement> replacement = Optional.empty();
+  private String recoveryLink = "";
 
   NotesYear(World world) {
     super(world);
@@ -42,7 +43,7 @@ class NotesYear extends Year<NotesApp> {
   @Override
   void setUp() {
     Device<NotesApp> phone = install("phone");
-    phone.app.create();
+    phone.app.create(link -> recoveryLink = link);
     addDevice(phone, "laptop");
   }
 
@@ -87,6 +88,9 @@ class NotesYear extends Year<NotesApp> {
   void spendDay() {
     visit(MORNING);
     visit(EVENING);
+    if (world.happensToday(Rates.Notes.LOSSES_OF_ALL_DEVICES_PER_YEAR) && replacement.isEmpty()) {
+      recoverFromFolder();
+    }
   }
 
   private void visit(int hour) {
@@ -194,6 +198,11 @@ class NotesYear extends Year<NotesApp> {
     goOnline(devices.all(), true);
     stayOnline(SECONDS_TO_SYNC);
     check();
+    if (isLost) {
+      // The lost device may outrank the other device, because it has used the link.
+      devices.runUntilDone(
+          other, "recovery link", () -> other.app.enterRecoveryLink(recoveryLink, other.user));
+    }
     if (isLost ? accounts.removeDevice(other, old) : accounts.signOut(old)) {
       stayOnline(SECONDS_TO_SYNC);
       if (!isLost) {
@@ -202,6 +211,39 @@ class NotesYear extends Year<NotesApp> {
       replacement = Optional.empty();
       addDevice(other, old.user);
     }
+  }
+
+  /**
+   * Destroys all devices. The user recovers on a new laptop from the cloud drive and the recovery
+   * link, and then adds a new phone.
+   */
+  private void recoverFromFolder() {
+    List<Device<NotesApp>> lost = devices.all();
+    for (Device<NotesApp> device : lost) {
+      // The devices are connected only while they reach the cloud, which must have the saved work.
+      device.copy.unsent.stream()
+          .filter(operation -> operation.wasShownAsSaved)
+          .forEach(operation -> cloud.operations.set(operation.index));
+      discardWithFolder(device);
+    }
+    Device<NotesApp> laptop = install("laptop");
+    findings.countEvent("recoveries from a folder", laptop);
+    goOnline(List.of(laptop), false);
+    if (world.chance(Rates.Notes.EARLY_RECOVERY_PROBABILITY)) {
+      devices.passSeconds(world.between(0, SECONDS_TO_WRITE));
+    } else {
+      stayOnline(SECONDS_TO_SYNC);
+    }
+    laptop.app.join(recoveryLink, laptop.user);
+    stayOnline(SECONDS_TO_SYNC);
+    if (!accounts.checkJoined(laptop, "with the recovery link")
+        || !lost.stream().allMatch(device -> accounts.removeDevice(laptop, device))) {
+      throw new IllegalStateException("the laptop cannot recover");
+    }
+    stayOnline(SECONDS_TO_SYNC);
+    check();
+    work.ids().forEach(id -> read(laptop, id));
+    addDevice(laptop, "phone");
   }
 
   /** Lets a new device join, which opens the folder first. */

@@ -49,6 +49,12 @@ final class Rates {
     static final int ACTIONS_PER_VISIT_MAX = 3;
     static final double UNDO_PROBABILITY = 0.1;
 
+    /** The rate is higher than in real life, so that a soak run has enough recoveries. */
+    static final double LOSSES_OF_ALL_DEVICES_PER_YEAR = 0.3;
+
+    /** The user enters the recovery link while the sync tool still downloads the folder. */
+    static final double EARLY_RECOVERY_PROBABILITY = 0.5;
+
     // The shares of the actions. All other actions edit a text.
     static final double ADD_SHARE = 0.15;
     static final double RESTORE_SHARE = 0.01;

@@ -74,6 +74,7 @@ class YearTest {
             "moves to another shard",
             "opened photos",
             "quota changes",
+            "recoveries from a folder",
             "removals",
             "replaced devices",
             "restores",
