@@ -58,6 +58,10 @@ final class SharedFolder {
     return files.values().stream().map(NameSystem.Named::bytes).toList();
   }
 
+  List<String> paths() {
+    return List.copyOf(files.keySet());
+  }
+
   /** Returns the file with a path. The caller must not change the bytes. */
   Optional<NameSystem.Named> file(String path) {
     return Optional.ofNullable(files.get(path));

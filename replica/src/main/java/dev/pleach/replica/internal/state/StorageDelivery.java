@@ -7,11 +7,13 @@ import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import dev.pleach.replica.internal.feature.remote.UnsentAttachments;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
+import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -56,6 +58,24 @@ public final class StorageDelivery implements UnsentAttachments {
   @Override
   public Map<Digest, Integer> chunksOf(Digest id, Optional<Digest> after, int max) {
     return collector().inventory().chunkLengthsOf(id, after, max);
+  }
+
+  @Override
+  public boolean updateReferences() {
+    return collector.get().filter(gc -> gc.inventory().updateSome()).isPresent();
+  }
+
+  @Override
+  public boolean isWithoutDocument(Digest id) {
+    return collector.get().map(gc -> gc.inventory().isWithoutDocument(id)).orElse(true);
+  }
+
+  @Override
+  public BackgroundJob findWithoutDocumentJob(Consumer<Digest> visitor) {
+    return collector
+        .get()
+        .map(gc -> gc.inventory().findWithoutDocumentJob(visitor))
+        .orElse(() -> false);
   }
 
   @Override

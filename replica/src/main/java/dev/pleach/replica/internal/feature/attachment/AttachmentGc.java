@@ -140,6 +140,7 @@ public final class AttachmentGc
             refCounts,
             chunkSets,
             referrers,
+            sweeper,
             attachments,
             document ->
                 states

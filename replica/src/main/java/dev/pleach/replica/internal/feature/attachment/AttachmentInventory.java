@@ -38,6 +38,7 @@ public final class AttachmentInventory {
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
   private final ChunkReferrers referrers;
+  private final AttachmentSweeper sweeper;
   private final LocalAttachments attachments;
   private final Function<DocumentId, List<ChunkSet>> currentSets;
   private final Function<ChunkSet, CompletionStage<Void>> downloader;
@@ -47,6 +48,7 @@ public final class AttachmentInventory {
       ChunkRefCounts refCounts,
       ChunkSetIndex chunkSets,
       ChunkReferrers referrers,
+      AttachmentSweeper sweeper,
       LocalAttachments attachments,
       Function<DocumentId, List<ChunkSet>> currentSets,
       Function<ChunkSet, CompletionStage<Void>> downloader) {
@@ -54,6 +56,7 @@ public final class AttachmentInventory {
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.referrers = referrers;
+    this.sweeper = sweeper;
     this.attachments = attachments;
     this.currentSets = currentSets;
     this.downloader = downloader;
@@ -158,6 +161,24 @@ public final class AttachmentInventory {
   /** Returns true if the history of any stored document references an attachment. */
   public boolean isReferenced(Digest id) {
     return refCounts.find(id).filter(set -> set.everReferencing > 0).isPresent();
+  }
+
+  /** Returns true if an attachment is stored, and has lost all documents that referenced it. */
+  public boolean isWithoutDocument(Digest id) {
+    return refCounts.find(id).filter(ChunkSetRow::isWithoutDocument).isPresent();
+  }
+
+  /** Returns a job that visits the ids of all attachments {@linkplain #isWithoutDocument without a document}. */
+  public BackgroundJob findWithoutDocumentJob(Consumer<Digest> visitor) {
+    BackgroundJob scan =
+        sweeper.scanJob(
+            (id, set) -> {
+              if (set.isWithoutDocument()) {
+                visitor.accept(id);
+              }
+            });
+    return BackgroundJob.inOrder(
+        List.of(this::updateSome, () -> refCounts.totals().unreferencedBytes() > 0 && scan.step()));
   }
 
   /** Returns true if only revoked writes reference a local attachment in a scope. */

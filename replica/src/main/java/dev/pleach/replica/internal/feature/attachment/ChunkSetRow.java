@@ -114,6 +114,14 @@ final class ChunkSetRow {
     return bytes == 0 && everReferencing == 0 && !hasAnyFlag(ERASED | DELETING);
   }
 
+  /**
+   * Returns true if the stored chunks only await their deletion, because an erasure, a purge or an
+   * eviction has removed all references.
+   */
+  boolean isWithoutDocument() {
+    return bytes > 0 && everReferencing == 0 && hasAnyFlag(WAS_REFERENCED) && !hasAnyFlag(RETAINED);
+  }
+
   long unreferencedBytes() {
     return referencing == 0 ? bytes : 0;
   }

@@ -5,11 +5,13 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -31,23 +33,45 @@ final class ChunkUploader {
   private static final int CHUNKS_PER_PAGE = 64;
   private static final int NAME_CHARS = 32;
   private static final int MAX_TRACKED_MISSES = 32;
+  private static final int MAX_TRACKED_DOWNLOADS = 65_536;
+
+  /**
+   * The time between a reset and the next check of all chunks in the folder of a sync tool. The
+   * tool may deliver the deletions that follow an erasure before the erasure itself.
+   */
+  private static final Duration RECHECK_DELAY = Duration.ofMinutes(5);
 
   private final Store store;
   private final ChunkTable table;
   private final ContentStore contents;
   private final BlockingEngineCalls engineCalls;
   private final UnsentAttachments attachments;
+  private final Ticker ticker;
   private final String record;
+  private final SkippedAttachments skipped;
 
   /** The number of failed lookups for each missing chunk. */
   private final Map<Digest, Integer> missCounts = new ConcurrentHashMap<>();
+
+  /**
+   * The chunks that were downloaded from the storage since the last upload. If such a chunk is
+   * already missing again, another device has erased the chunk.
+   */
+  private final Set<Digest> downloaded = ConcurrentHashMap.newKeySet();
+
+  /** The progress from before a reset, which applies to new chunks until the delay has passed. */
+  private record DelayedReset(long number, long endNanos) {}
+
+  private Optional<DelayedReset> delayedReset = Optional.empty();
 
   ChunkUploader(
       Store store,
       ContentStore contents,
       String address,
       BlockingEngineCalls engineCalls,
-      UnsentAttachments attachments) {
+      UnsentAttachments attachments,
+      Ticker ticker) {
+    this.ticker = ticker;
     this.attachments = attachments;
     this.store = store;
     this.table = new ChunkTable(store);
@@ -55,12 +79,22 @@ final class ChunkUploader {
     this.engineCalls = engineCalls;
     String addressHash = Digest.sha256(address.getBytes(StandardCharsets.UTF_8)).hex();
     this.record = StoreSchema.Records.UPLOADED_CHUNKS + addressHash.substring(0, NAME_CHARS);
+    this.skipped =
+        new SkippedAttachments(
+            store,
+            engineCalls,
+            attachments,
+            record + "/",
+            (id, visitor) -> forEachChunk(id, (name, length) -> visitor.accept(name)));
   }
 
   /** Records the result of a lookup of a chunk in the storage. Thread-safe. */
   void recordLookup(Digest name, boolean isFound) {
     if (isFound) {
       missCounts.remove(name);
+      if (downloaded.size() < MAX_TRACKED_DOWNLOADS) {
+        downloaded.add(name);
+      }
     } else if (missCounts.size() < MAX_TRACKED_MISSES || missCounts.containsKey(name)) {
       missCounts.merge(name, 1, Integer::sum);
     }
@@ -79,7 +113,9 @@ final class ChunkUploader {
    * replaces corrupt copies in the storage.
    */
   void reupload(Set<Digest> names) {
-    names.forEach(name -> table.find(name).ifPresent(contents::put));
+    skipped.clearCache();
+    names.forEach(
+        name -> table.find(name).filter(any -> !skipped.contains(name)).ifPresent(contents::put));
   }
 
   /** Visits the hash and the length of each stored chunk of an attachment. */
@@ -116,30 +152,49 @@ final class ChunkUploader {
     return hasAll[0];
   }
 
-  /** Resets the upload progress. */
+  /**
+   * Resets the upload progress, so that all chunks are checked again. In the folder of a sync tool,
+   * that check follows after a delay, a restart or {@link #endDelay}.
+   */
   void resetProgress() {
+    if (contents.isOnThisDevice() && delayedReset.isEmpty()) {
+      long end = ticker.nanos() + RECHECK_DELAY.toNanos();
+      delayedReset = readProgress().map(number -> new DelayedReset(number, end));
+    }
     engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.delete(record)))));
+  }
+
+  /** Ends the delay after a reset, and returns true if the next upload must check all chunks. */
+  boolean endDelay() {
+    boolean wasDelayed = delayedReset.isPresent();
+    delayedReset = Optional.empty();
+    return wasDelayed;
   }
 
   /** Uploads the local chunks that the storage lacks, and returns their number. */
   int upload() {
-    int[] count = {0};
-    Optional<byte[]> progress = store.states().get(record);
-    long number =
-        progress.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::lastNumber);
+    skipped.clearCache();
+    skipped.release(id -> forEachChunk(id, this::uploadIfMissing));
+    delayedReset = delayedReset.filter(reset -> reset.endNanos() - ticker.nanos() > 0);
+    Optional<Long> progress = delayedReset.map(DelayedReset::number).or(this::readProgress);
+    long number = progress.orElseGet(table::lastNumber);
+    int count = 0;
     if (progress.isEmpty()) {
-      count[0] += uploadAll();
+      count += uploadAll();
       saveProgress(number);
     }
     SortedMap<Long, Digest> next = table.since(number, CHUNKS_PER_PAGE);
     while (!next.isEmpty()) {
       for (Digest name : next.values()) {
-        count[0] += table.find(name).filter(bytes -> put(name, bytes)).isPresent() ? 1 : 0;
+        if (!downloaded.contains(name)) {
+          count += table.find(name).filter(bytes -> put(name, bytes)).isPresent() ? 1 : 0;
+        }
       }
       saveProgress(next.lastKey());
       next = table.since(next.lastKey(), CHUNKS_PER_PAGE);
     }
-    return count[0];
+    downloaded.clear();
+    return count;
   }
 
   /**
@@ -181,14 +236,22 @@ final class ChunkUploader {
   }
 
   private boolean put(Digest name, byte[] chunk) {
-    if (contents.has(name, chunk.length)) {
+    if (contents.has(name, chunk.length) || skipped.contains(name)) {
       return false;
     }
     contents.put(chunk);
     return true;
   }
 
+  private Optional<Long> readProgress() {
+    return store.states().get(record).map(bytes -> ByteBuffer.wrap(bytes).getLong());
+  }
+
   private void saveProgress(long number) {
+    if (delayedReset.isPresent()) {
+      delayedReset = delayedReset.map(reset -> new DelayedReset(number, reset.endNanos()));
+      return;
+    }
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.put(record, value)))));
   }

@@ -223,7 +223,12 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     this.fetcher = new ContentFetcher(storage.contents(), ports.scheduler());
     this.chunks =
         new ChunkUploader(
-            ports.store(), storage.contents(), storage.address(), this.engineThread, attachments);
+            ports.store(),
+            storage.contents(),
+            storage.address(),
+            this.engineThread,
+            attachments,
+            ports.ticker());
     this.receipts =
         new StorageReceipts(
             storage, chunks, this.engineThread, engineThread, thread, () -> isFinishing);
@@ -320,6 +325,9 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
           try {
             if (target.isAll() || !trySyncOnly(target)) {
               syncAll();
+            }
+            if (chunks.endDelay()) {
+              syncAll(); // The caller expects that the storage has all attachments afterwards.
             }
             StorageStatus now = status();
             now.trouble()

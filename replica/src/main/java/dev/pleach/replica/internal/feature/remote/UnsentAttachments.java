@@ -2,9 +2,11 @@ package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The attachments that need a second copy. Must be used only on the engine thread. */
 public interface UnsentAttachments {
@@ -15,6 +17,15 @@ public interface UnsentAttachments {
    * Returns a page of the chunks of an attachment with their lengths, in the order of the hashes.
    */
   Map<Digest, Integer> chunksOf(Digest id, Optional<Digest> after, int max);
+
+  /** Runs one step of the update of the references, and returns true if more steps are needed. */
+  boolean updateReferences();
+
+  /** Returns true if an attachment is stored, and has lost all documents that referenced it. */
+  boolean isWithoutDocument(Digest id);
+
+  /** Returns a job that visits the ids of all attachments without a document. */
+  BackgroundJob findWithoutDocumentJob(Consumer<Digest> visitor);
 
   /** Records that a storage has a second copy of some attachments. */
   void onDelivered(List<Digest> ids);

@@ -343,7 +343,7 @@ public final class StoreSchema {
     /** Obsolete: the proofs of forks in format 1. */
     public static final String OLD_FORK_PROOFS = "proof/";
 
-    /** The chunks that were uploaded to each remote storage. */
+    /** The chunks that were uploaded to each remote storage, and the skipped attachments. */
     public static final String UPLOADED_CHUNKS = "chunks/";
 
     private Records() {}
