@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import dev.pleach.port.support.OwnerAcl;
+import dev.pleach.port.OwnerAcl;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

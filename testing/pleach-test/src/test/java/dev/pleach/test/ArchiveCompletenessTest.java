@@ -13,12 +13,13 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.InvalidArchiveException;
 import dev.pleach.docdb.PleachOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -152,18 +154,17 @@ class ArchiveCompletenessTest {
   }
 
   @Test
-  void restore_lastOfSeveralArchivesIsCut_attachmentIsNotLocal() throws IOException {
+  void restore_lastOfSeveralArchivesLacksAChunk_attachmentIsNotLocal(@TempDir Path folder)
+      throws IOException {
     TestDevice phone = subscriber();
     Attachment photo = attachAndEvict(phone);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    phone.pleach().backup(out, BackupOptions.defaults().withDatabasesPerArchive(1));
-    byte[] archives = out.toByteArray();
+    phone.pleach().backup(folder, BackupOptions.defaults().withDatabasesPerArchive(1));
+    String last = Files.readAllLines(folder.resolve("backup.index")).get(1);
 
-    assertThatThrownBy(() -> restore(ann, Arrays.copyOf(archives, archives.length - PIECE_BYTES)))
-        .isInstanceOf(InvalidArchiveException.class);
+    restoreWithoutChunk(ann, Files.readAllBytes(folder.resolve(last)), 1);
     assertNotLocal(ann, photo);
 
-    restore(ann, archives);
+    ann.pleach().restore(folder);
     assertReadsOffline(ann, photo);
   }
 
@@ -171,7 +172,7 @@ class ArchiveCompletenessTest {
    * Imports an archive without one chunk. An interrupted import of an archive in the order of the
    * hashes has the same result.
    *
-   * @param position the position of the chunk, counted from the root, which is the last chunk
+   * @param position the position of the chunk, counted from the last chunk
    */
   private static void restoreWithoutChunk(TestDevice device, byte[] archive, int position)
       throws IOException {

@@ -2,8 +2,8 @@ package dev.pleach.adapter.file;
 
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.OwnerAcl;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.support.OwnerAcl;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,4 +1,4 @@
-package dev.pleach.port.support;
+package dev.pleach.port;
 
 import dev.pleach.dag.InternalApi;
 import java.io.IOException;
