@@ -6,6 +6,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
 import dev.pleach.test.model.SignIns.Invitation;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,7 @@ final class AccountChecks {
 
   /**
    * Replaces the founder's device, as after its loss, and checks that no document changes. The new
-   * device reaches only the host if the host has enough quota.
+   * device reaches only the folder if there is one, or else only a host that has enough quota.
    */
   void checkRecovery(Peer witness) {
     Peer lost = run.owner();
@@ -128,7 +129,9 @@ final class AccountChecks {
     run.log("a replacement joins with the recovery link, and removes the device " + lost);
     Invitation link = Invitation.ofRecovery(run.model.recoveryLink.orElseThrow());
     Peer replacement = run.join("replacement", link, Role.OWNER, "*");
-    if (run.has(Feature.PRIVATE_HOST) && !run.has(Feature.HOSTING)) {
+    if (run.usesFolder()) {
+      recoverFromFolder(replacement, lost, expected);
+    } else if (run.has(Feature.PRIVATE_HOST) && !run.has(Feature.HOSTING)) {
       run.network.partition(replacement.device, run.host());
     } else {
       run.network.partition(lost.device);
@@ -148,17 +151,30 @@ final class AccountChecks {
       run.network.settle();
       FinalChecks.awaitLostParts(run, List.of(replacement, witness));
     }
-    for (Peer peer : List.of(replacement, witness)) {
-      Map<String, List<Document>> actual = peer.readAll();
-      run.check(
-          actual.equals(expected),
-          Invariant.CONVERGENCE,
-          () -> "after the recovery, " + peer + " shows " + actual + " instead of " + expected);
-    }
+    List.of(replacement, witness).forEach(peer -> checkRecovered(peer, expected));
     run.check(
         AccountActions.isActive(witness, replacement) && !AccountActions.isActive(witness, lost),
         Invariant.IDENTITY,
         () -> "after the recovery, the members are " + witness.database().members().list());
+  }
+
+  private void recoverFromFolder(
+      Peer replacement, Peer lost, Map<String, List<Document>> expected) {
+    run.log(lost + " stops, and " + replacement + " reaches only the folder");
+    run.network.disconnectAll();
+    lost.device.pleach().sync(Duration.ofMinutes(1));
+    lost.device.stop();
+    replacement.device.pleach().syncThrough(SharingActions.FOLDER);
+    run.network.settle();
+    checkRecovered(replacement, expected);
+  }
+
+  private void checkRecovered(Peer peer, Map<String, List<Document>> expected) {
+    Map<String, List<Document>> actual = peer.readAll();
+    run.check(
+        actual.equals(expected),
+        Invariant.CONVERGENCE,
+        () -> "after the recovery, " + peer + " shows " + actual + " instead of " + expected);
   }
 
   /** Lets the owner sign in each device that may not write, and accept all revoked writes. */
