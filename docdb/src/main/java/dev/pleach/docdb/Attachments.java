@@ -153,9 +153,9 @@ public final class Attachments {
    * Permanently deletes the content of an attachment from this device and from the {@linkplain
    * Pleach#syncThrough remote storages}, even if documents still reference the attachment. This
    * device never reads or stores the content again. Other devices retain their copies until none of
-   * their documents references the attachment, and may upload the content again until then. Therefore also erase
-   * the documents, or remove and purge the references.
-   * This method is idempotent.
+   * their documents references the attachment, and may upload the content again until then.
+   * Therefore also erase the documents, or remove and purge the references. This method is
+   * idempotent.
    *
    * @throws dev.pleach.port.StorageException if a remote storage fails; the local content is
    *     deleted regardless, and another call resumes the deletion in the remote storage

@@ -233,7 +233,8 @@ class FolderRecoveryTest {
   @Test
   void join_memberLogStaysIncomplete_recoversAfterAWait() {
     laptop.stop();
-    String logs = ScopeMembership.memberLog(Invite.parse(recoveryLink).database()).secret().storageFolder();
+    String logs =
+        ScopeMembership.memberLog(Invite.parse(recoveryLink).database()).secret().storageFolder();
     TestDevice replacement = install("replacement");
     drive
         .localFolder(replacement)

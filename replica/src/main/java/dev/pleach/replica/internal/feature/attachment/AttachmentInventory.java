@@ -168,7 +168,10 @@ public final class AttachmentInventory {
     return refCounts.find(id).filter(ChunkSetRow::isWithoutDocument).isPresent();
   }
 
-  /** Returns a job that visits the ids of all attachments {@linkplain #isWithoutDocument without a document}. */
+  /**
+   * Returns a job that visits the ids of all attachments {@linkplain #isWithoutDocument without a
+   * document}.
+   */
   public BackgroundJob findWithoutDocumentJob(Consumer<Digest> visitor) {
     BackgroundJob scan =
         sweeper.scanJob(

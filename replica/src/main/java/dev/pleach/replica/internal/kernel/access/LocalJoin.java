@@ -53,7 +53,7 @@ public final class LocalJoin {
   }
 
   void onStateChanged(MemberState state) {
-    boolean isUnconfirmed = 
+    boolean isUnconfirmed =
         !confirmation.exists() && state.mayHaveComeTooLate(self()) && !isReplacedByRecovery(state);
     isJoined = state.role(self()).isPresent() && !isUnconfirmed;
     isFirstJoinPending = isUnconfirmed && !isRestored(state, Stream.empty());
