@@ -1,6 +1,8 @@
 package dev.pleach.port;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -58,6 +60,17 @@ public interface NameSystem extends AutoCloseable {
    * the folder does not exist.
    */
   SortedMap<String, String> list(String folder);
+
+  /**
+   * Lists several folders at once, if that is cheaper than a call of {@link #list} for each folder.
+   * A device calls this method at each poll. The default implementation lists no folder.
+   *
+   * @return the result of {@link #list} for each folder that this method has listed, including the
+   *     empty folders; the caller lists the other folders one by one
+   */
+  default Map<String, SortedMap<String, String>> listTogether(Set<String> folders) {
+    return Map.of();
+  }
 
   /** Returns the record with the given name, or an empty optional if there is none. */
   Optional<Named> read(String name);

@@ -7,11 +7,14 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Stores a sync folder in memory. Either several devices share the folder, or one device shares the
@@ -144,6 +147,14 @@ final class SharedFolder {
           .subMap(RECORDS + folder + "/", RECORDS + folder + "0")
           .forEach((path, file) -> versions.put(path.substring(RECORDS.length()), file.version()));
       return versions;
+    }
+
+    /** A server lists all folders at once, as a bucket does. */
+    @Override
+    public Map<String, SortedMap<String, String>> listTogether(Set<String> folders) {
+      return isOnThisDevice()
+          ? Map.of()
+          : folders.stream().collect(Collectors.toMap(folder -> folder, this::list));
     }
 
     @Override

@@ -3,11 +3,14 @@ package dev.pleach.adapter.s3;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.StorageException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.xml.stream.XMLStreamException;
 
@@ -19,7 +22,17 @@ import javax.xml.stream.XMLStreamException;
 final class S3RecordStore implements NameSystem {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]+/(?!\\.{1,2}$)[^/]+");
 
+  /**
+   * The number of unwanted records that a listing of all folders may contain for each wanted
+   * folder. Other users or databases may share the prefix, and 50 entries are about 15 KB of XML.
+   */
+  private static final int UNWANTED_PER_FOLDER = 50;
+
   private final BucketClient bucket;
+
+  /** The number of unwanted records in the last listing of all folders. */
+  private volatile long unwantedRecords;
+
   private volatile boolean isClosed;
 
   S3RecordStore(BucketClient bucket) {
@@ -35,25 +48,65 @@ final class S3RecordStore implements NameSystem {
 
   @Override
   public SortedMap<String, String> list(String folder) {
-    String prefix = bucket.prefix() + key(folder) + "/";
     SortedMap<String, String> found = new TreeMap<>();
-    Optional<String> next = Optional.empty();
-    do {
-      Map<String, String> query = new TreeMap<>();
-      query.put("list-type", "2");
-      query.put("prefix", prefix);
-      query.put("delimiter", "/");
-      next.ifPresent(token -> query.put("continuation-token", token));
+    listPages(
+        Map.of("prefix", bucket.prefix() + key(folder) + "/", "delimiter", "/"),
+        page -> {
+          found.putAll(page);
+          return true;
+        });
+    return found;
+  }
+
+  /** Lists all folders with one request for each 1,000 records, unless most are unwanted. */
+  @Override
+  public Map<String, SortedMap<String, String>> listTogether(Set<String> folders) {
+    String prefix = bucket.prefix() + key("");
+    long unwantedMax = (long) UNWANTED_PER_FOLDER * folders.size();
+    if (unwantedRecords > unwantedMax) {
+      return Map.of();
+    }
+    Map<String, SortedMap<String, String>> found = new HashMap<>();
+    folders.forEach(folder -> found.put(folder, new TreeMap<>()));
+    long[] unwanted = {0};
+    boolean isComplete =
+        listPages(
+            Map.of("prefix", prefix),
+            page -> {
+              page.forEach(
+                  (name, version) ->
+                      Optional.ofNullable(found.get(name.substring(0, name.indexOf('/'))))
+                          .ifPresentOrElse(one -> one.put(name, version), () -> unwanted[0]++));
+              return unwanted[0] <= unwantedMax;
+            });
+    unwantedRecords = unwanted[0];
+    return isComplete ? found : Map.of();
+  }
+
+  /**
+   * Passes the records of each page to a visitor, with their versions, while the visitor returns
+   * true. Returns true if the visitor has received the last page.
+   */
+  private boolean listPages(Map<String, String> selection, Predicate<Map<String, String>> visitor) {
+    int prefixLength = (bucket.prefix() + key("")).length();
+    Map<String, String> query = new TreeMap<>(selection);
+    query.put("list-type", "2");
+    while (true) {
       List<Map<String, String>> page = page(bucket.query(query));
+      Map<String, String> records = new HashMap<>();
       for (Map<String, String> object : page.subList(1, page.size())) {
-        String name = folder + "/" + object.getOrDefault("Key", "").substring(prefix.length());
+        String name = object.getOrDefault("Key", "").substring(prefixLength);
         if (NAME.matcher(name).matches() && isWithinSizeLimit(object)) {
-          found.put(name, BucketClient.version(object.getOrDefault("ETag", "")));
+          records.put(name, BucketClient.version(object.getOrDefault("ETag", "")));
         }
       }
-      next = Optional.ofNullable(page.get(0).get("NextContinuationToken"));
-    } while (next.isPresent());
-    return found;
+      boolean wantsMore = visitor.test(records);
+      String next = page.get(0).get("NextContinuationToken");
+      if (next == null || !wantsMore) {
+        return next == null;
+      }
+      query.put("continuation-token", next);
+    }
   }
 
   private List<Map<String, String>> page(BucketClient.Response response) {

@@ -19,7 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +89,40 @@ class S3StorageTest {
           .parallel()
           .forEach(i -> storage.names().write("f/" + i, BYTES, Optional.empty()));
       assertThat(storage.names().list("f")).hasSize(1_001);
+      assertThat(storage.names().listTogether(Set.of("f", "g")).get("f")).hasSize(1_001);
     }
+  }
+
+  @Test
+  void listTogether_severalFolders_sendsOneRequest() throws Exception {
+    try (ScriptedServer server = new ScriptedServer(listing("", Stream.of("f/1", "g/1", "h/1")));
+        RemoteStorage storage = server.open()) {
+      assertThat(storage.names().listTogether(Set.of("f", "g", "empty")))
+          .isEqualTo(Map.of("f", Map.of("f/1", "v"), "g", Map.of("g/1", "v"), "empty", Map.of()));
+      assertThat(server.requests).hasSize(1);
+    }
+  }
+
+  @Test
+  void listTogether_prefixHasManyOtherRecords_givesUpAfterOneRequest() throws Exception {
+    Reply page = listing("more", IntStream.range(0, 1_000).mapToObj(i -> "other" + i + "/1"));
+    try (ScriptedServer server = new ScriptedServer(page);
+        RemoteStorage storage = server.open()) {
+      assertThat(storage.names().listTogether(Set.of("f", "g"))).isEmpty();
+      assertThat(storage.names().listTogether(Set.of("f", "g"))).isEmpty();
+      assertThat(server.requests).hasSize(1);
+    }
+  }
+
+  /** Returns a page of a listing. The token of the last page is empty. */
+  private static Reply listing(String token, Stream<String> names) {
+    String next = "<NextContinuationToken>" + token + "</NextContinuationToken>";
+    String contents =
+        names
+            .map(name -> "<Contents><Key>a/records/" + name + "</Key><ETag>v</ETag></Contents>")
+            .collect(Collectors.joining());
+    return new Reply(
+        200, Map.of(), "<List>" + (token.isEmpty() ? "" : next) + contents + "</List>");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -128,6 +129,20 @@ public abstract class NameSystemTck extends ContractSuite {
     ContractAssertions.assertEqual(
         "the names listed", List.copyOf(expected.keySet()), List.copyOf(listed.keySet()));
     ContractAssertions.assertEqual("the versions listed", expected, listed);
+  }
+
+  @Test
+  @DisplayName("N2: listTogether agrees with list for each folder that it returns")
+  void required_n2_2_listTogether_agreesWithList() {
+    for (String name : List.of("f/a", "f/b", "f-g/a", "ff/a", "e/f")) {
+      write(names, name, ascii(name), Optional.empty());
+    }
+    other
+        .listTogether(Set.of("f", "f-g", "empty"))
+        .forEach(
+            (folder, listed) ->
+                ContractAssertions.assertEqual(
+                    "the joint listing of '" + folder + "'", other.list(folder), listed));
   }
 
   @Test
