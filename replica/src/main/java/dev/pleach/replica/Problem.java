@@ -72,7 +72,10 @@ public record Problem(
      * blocks.
      */
     DOCUMENT_DAMAGED,
-    /** A remote storage cannot be used. The access is retried. */
+    /**
+     * A remote storage cannot be used, and the access is retried. Also reports a storage that has
+     * lost all its files, such as a renamed folder, which the device has filled again.
+     */
     STORAGE_FAILED,
     /**
      * Local writes to a document have no effect, because this device's write access was revoked.

@@ -50,7 +50,7 @@ public sealed interface StorageFinding {
 
   /**
    * The storage returns an older record than before, because the storage was restored from a backup
-   * or withholds data. Reported once.
+   * or withholds data. The finding ends when the writer continues the log or starts a new log.
    *
    * @param seen the number of the record that was read earlier
    * @param offered the number of the record that the storage returns now

@@ -188,7 +188,7 @@ class FolderErasureTest extends AlbumFixture {
   }
 
   @Test
-  void join_writerHasRestartedBeforeTheDeletions_isCompleteWhenTheWriterRuns() {
+  void join_writerHasRestartedBeforeTheDeletions_findsARepairedLog() {
     deliverDeletionsAfterTheirReport(
         () -> {
           laptop.restart();
@@ -199,10 +199,6 @@ class FolderErasureTest extends AlbumFixture {
     laptop.stop();
     TestDevice next = add("next", invite, options -> {});
     useFolder(next);
-    network.pass(Duration.ofMinutes(20));
-    assertThat(next.pleach().sync(TIMEOUT).unreachable()).as("KF-153").containsKey(ADDRESS);
-
-    laptop.start();
     network.pass(Duration.ofMinutes(20));
 
     assertThat(next.pleach().sync(TIMEOUT).unreachable()).doesNotContainKey(ADDRESS);

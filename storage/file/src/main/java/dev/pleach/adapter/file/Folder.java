@@ -111,7 +111,9 @@ final class Folder {
     if (!isFolder(contents) || !isFolder(records)) {
       if (drive.isPresent() && !drive.equals(driveOfRoot())) {
         throw new StorageException(
-            "folder '" + root + "' no longer exists: is its drive plugged in?");
+            "folder '"
+                + root
+                + "' no longer exists: is its drive plugged in? If the folder was moved or renamed, correct the address");
       }
       createLayout(contents, records); // This is the first use, or someone has emptied the folder.
     }

@@ -25,14 +25,20 @@ final class DeletionGates {
           entry("HostedChunks.delete", Set.of("AttachmentHost")),
           entry("HostedChunks.deleteAny", Set.of("AttachmentHost")),
           entry("ScopeDiscarder.record", Set.of("ErasureApplier", "ErasureBatch")),
+          entry("NameSystem.delete", Set.of("ErasureSweep", "IncompleteLogs", "LogFiles")),
           // These classes ask other holders.
           entry(
-              "Receipt.<init>", Set.of("AttachmentReceipts", "DocumentDiscarder", "ScopeReceipts")),
+              "Receipt.<init>",
+              Set.of(
+                  "AttachmentReceipts", "DamagedLogRepair", "DocumentDiscarder", "ScopeReceipts")),
+          entry("DamagedLogRepair.deleteDamaged", Set.of("ScopeSync")),
           entry("ScopeReceipts.grant", Set.of("DeferredLeaves")),
           entry("ScopeReceipts.receiptFor", Set.of("DeferredLeaves")),
           // These classes delete without another copy.
           entry("WithoutReceipt.DISCARD", Set.of("DeferredLeaves", "Replica", "ScopeReceipts")),
-          entry("WithoutReceipt.ERASURE", Set.of("AttachmentSweeper", "Committer", "ErasureBatch")),
+          entry(
+              "WithoutReceipt.ERASURE",
+              Set.of("AttachmentSweeper", "Committer", "ErasureBatch", "ErasureSweep")),
           entry(
               "WithoutReceipt.BEGUN",
               Set.of("AttachmentHost", "AttachmentSweeper", "ScopeDiscarder", "ScopeReceipts")),

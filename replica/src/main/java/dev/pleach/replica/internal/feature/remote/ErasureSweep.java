@@ -10,11 +10,11 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.AbandonedLog;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.SweepMark;
+import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
 import dev.pleach.replica.internal.kernel.store.PurgeRecord;
 import dev.pleach.replica.internal.kernel.store.Tombstones;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +45,7 @@ import java.util.stream.Collectors;
  * <p>Must be used only on the storage's worker thread.
  */
 final class ErasureSweep {
+  private final ScopeFolder scopeFolder;
   private final ScopeId scope;
   private final String folder;
   private final RemoteStorage storage;
@@ -58,17 +59,19 @@ final class ErasureSweep {
   /**
    * The result of scanning one log record.
    *
-   * @param contents all objects that the record references, as far as they could be determined
    * @param absent the referenced objects that were missing
    * @param containsErased true if the log contains an erased document
    */
   private record ScannedRecord(
-      String version,
-      Digest digest,
-      String log,
-      Set<Digest> contents,
-      Set<Digest> absent,
-      boolean containsErased) {}
+      String version, LogFiles files, Set<Digest> absent, boolean containsErased) {
+    String log() {
+      return files.record().log();
+    }
+
+    Digest digest() {
+      return files.digest();
+    }
+  }
 
   /**
    * The records that the sweep has not finished yet, including copies that sync tools have made.
@@ -82,6 +85,7 @@ final class ErasureSweep {
   private Optional<SweepMark> running = Optional.empty();
 
   ErasureSweep(ScopeFolder scopeFolder, LocalStore local, ContentFetcher fetcher) {
+    this.scopeFolder = scopeFolder;
     this.local = local;
     this.scope = scopeFolder.scope();
     this.folder = scopeFolder.name();
@@ -132,6 +136,9 @@ final class ErasureSweep {
     if (containsErased || discards != now.discards()) {
       startNewLog.run();
     }
+    if (discards != now.discards()) {
+      engineCalls.run(syncState::deleteFormerProgress);
+    }
     if (containsErased) {
       unfinished.values().forEach(found -> logsToDelete.add(found.log()));
     }
@@ -171,20 +178,11 @@ final class ErasureSweep {
   }
 
   private ScannedRecord scan(NameSystem.Named storedRecord) {
-    LogRecord record = LogRecord.read(cipher.decrypt(storedRecord.bytes()), folder);
-    Set<Digest> contents = new TreeSet<>(record.replaced());
-    List<LogEntry> entries = new ArrayList<>(record.page().entries());
-    Optional<Digest> older = record.page().older();
+    LogFiles files = LogFiles.of(storedRecord, scopeFolder, fetcher);
     Set<Digest> absent = new TreeSet<>();
-    while (older.isPresent() && contents.add(older.get())) {
-      Digest address = older.get();
-      Optional<LogPage> page = fetchAndDecode(address, LogPage::read, absent);
-      page.ifPresent(found -> entries.addAll(found.entries()));
-      older = page.flatMap(LogPage::older);
-    }
+    files.missingPage().ifPresent(absent::add);
     boolean containsErased = tombstones.isScopeErased(scope);
-    for (LogEntry entry : entries) {
-      entry.address().ifPresent(contents::add);
+    for (LogEntry entry : files.entries()) {
       containsErased =
           containsErased
               || entry
@@ -202,18 +200,12 @@ final class ErasureSweep {
     // other logs.
     containsErased =
         containsErased
-            || record.replaced().stream()
+            || files.record().replaced().stream()
                 .anyMatch(
                     at ->
                         fetchAndDecode(at, this::containsErasedDocument, new HashSet<>())
                             .orElse(false));
-    return new ScannedRecord(
-        storedRecord.version(),
-        Digest.sha256(storedRecord.bytes()),
-        record.log(),
-        contents,
-        absent,
-        containsErased);
+    return new ScannedRecord(storedRecord.version(), files, absent, containsErased);
   }
 
   private <T> Optional<T> fetchAndDecode(
@@ -325,12 +317,12 @@ final class ErasureSweep {
     unfinished.forEach(
         (name, found) -> {
           if (deletable.contains(found.log())) {
-            delete(name, found);
+            delete(Optional.of(name), found);
           }
         });
     own.stream()
         .filter(found -> deletable.contains(found.log()))
-        .forEach(found -> found.contents().forEach(storage.contents()::drop));
+        .forEach(found -> delete(Optional.empty(), found));
     unfinished.values().removeIf(found -> deletable.contains(found.log()));
     engineCalls.run(() -> syncState.write(abandoned.stream().map(syncState::delete).toList()));
   }
@@ -339,22 +331,19 @@ final class ErasureSweep {
     return scan(new NameSystem.Named(log.record(), ""));
   }
 
-  /**
-   * Deletes a log. The record is deleted last, so that it still lists the remaining objects if the
-   * deletion is interrupted.
-   */
-  private void delete(String name, ScannedRecord found) {
-    found.contents().forEach(storage.contents()::drop);
-    storage.names().delete(name);
+  private void delete(Optional<String> name, ScannedRecord found) {
+    found.files().delete(name, scopeFolder, DeletionPermit.WithoutReceipt.ERASURE);
   }
 
   /** Deletes all logs of a scope that was erased entirely. */
   void deleteAllLogs() {
     for (String name : storage.names().list(folder).keySet()) {
-      scan(name).ifPresentOrElse(found -> delete(name, found), () -> storage.names().delete(name));
+      scan(name)
+          .ifPresentOrElse(
+              found -> delete(Optional.of(name), found), () -> storage.names().delete(name));
     }
     List<AbandonedLog> abandoned = engineCalls.call(syncState::abandoned);
-    abandoned.forEach(log -> scan(log).contents().forEach(storage.contents()::drop));
+    abandoned.forEach(log -> delete(Optional.empty(), scan(log)));
     engineCalls.run(() -> syncState.write(abandoned.stream().map(syncState::delete).toList()));
     deleteStateIfDiscarded();
   }
@@ -368,8 +357,12 @@ final class ErasureSweep {
         tombstones.isScopeErased(scope)
             || tombstones.removals(scope).discards()
                 != engineCalls.call(syncState::swept).discards();
-    while (isStale) {
-      isStale = engineCalls.call(syncState::deleteSome);
+    if (isStale) {
+      boolean isMore = true;
+      while (isMore) {
+        isMore = engineCalls.call(syncState::deleteSome);
+      }
+      engineCalls.run(syncState::deleteFormerProgress);
     }
   }
 }

@@ -17,13 +17,20 @@ final class IncompleteLogs {
   private static final int LOG_NAME_CHARS = 32;
 
   private final NameSystem names;
+  private final RecordLister lister;
   private final String folder;
   private boolean mayHaveOwnMark = true;
   private Set<String> knownSources = Set.of();
 
-  IncompleteLogs(NameSystem names, ScopeMembership scope) {
+  IncompleteLogs(NameSystem names, RecordLister lister, ScopeMembership scope) {
     this.names = names;
-    this.folder = scope.secret().storageFolder() + SUFFIX;
+    this.lister = lister;
+    this.folder = folderOf(scope);
+  }
+
+  /** Returns the folder of the marks of a scope. */
+  static String folderOf(ScopeMembership scope) {
+    return scope.secret().storageFolder() + SUFFIX;
   }
 
   /** A copy of a record has a suffix after the name of the log, and shares the mark of the log. */
@@ -37,7 +44,7 @@ final class IncompleteLogs {
    * ends after an upload.
    */
   Set<String> unmarked(Set<String> logs) {
-    Set<String> marks = logs.isEmpty() ? Set.of() : names.list(folder).keySet();
+    Set<String> marks = logs.isEmpty() ? Set.of() : lister.list(folder).keySet();
     return logs.stream().filter(log -> !marks.contains(markOf(log))).collect(Collectors.toSet());
   }
 

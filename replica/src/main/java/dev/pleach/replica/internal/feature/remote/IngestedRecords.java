@@ -2,24 +2,36 @@ package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tracks the log records whose blocks are all on this device. The information outlasts a reset of
- * the read progress, so that the device does not wait for a lost file that the device has already
- * read or written. The information becomes invalid when documents of the scope are discarded.
+ * the read progress and a restart, so that the device does not wait for a lost file that the device
+ * has already read or written, and can repair the log. The information becomes invalid when
+ * documents of the scope are discarded.
  *
  * <p>Must be used only on the storage's worker thread.
  */
 final class IngestedRecords {
+  /**
+   * The number of deleted records that are remembered at least. A sync tool can bring such a record
+   * back without its objects.
+   */
+  private static final int DELETED_MIN = 64;
+
   private final StorageSyncState syncState;
   private final BlockingEngineCalls engineCalls;
   private final LongSupplier discards;
-  private final Map<String, ReadProgress> progressByName = new HashMap<>();
+
+  /** The records in the order in which they were added. */
+  private final Map<String, ReadProgress> progressByName = new LinkedHashMap<>();
 
   /** The discard count for which the progress is valid. */
   private long validDiscards;
@@ -47,16 +59,40 @@ final class IngestedRecords {
     }
     progress.forEach(
         (name, read) -> {
-          if (read.isComplete()) {
-            progressByName.put(name, read);
+          ReadProgress before = read.isComplete() ? progressByName.put(name, read) : null;
+          if (before != null && before.number() > read.number()) {
+            addRolledBack(name, before);
           }
         });
+  }
+
+  /** Remembers a record that an older record has replaced in the storage. */
+  void addRolledBack(String name, ReadProgress read) {
+    String key = name + " " + read.number();
+    if (isValid() && read.isComplete() && progressByName.put(key, read) == null) {
+      engineCalls.run(() -> syncState.write(List.of(syncState.putFormer(key, read))));
+    }
+  }
+
+  /**
+   * Forgets the older records that the storage no longer has, if there are many.
+   *
+   * @param names the records in the folder
+   */
+  void prune(Set<String> names) {
+    List<String> deleted =
+        progressByName.keySet().stream().filter(name -> !names.contains(name)).toList();
+    if (deleted.size() > 2 * DELETED_MIN) {
+      List<String> oldest = deleted.subList(0, deleted.size() - DELETED_MIN);
+      engineCalls.run(() -> syncState.write(oldest.stream().map(syncState::deleteFormer).toList()));
+      oldest.forEach(progressByName::remove);
+    }
   }
 
   /** Returns true for an added record, and for the last record of a former log of this device. */
   boolean contains(Digest record) {
     long current = discards.getAsLong();
-    return (current == validDiscards
+    return (isValid()
             && progressByName.values().stream().anyMatch(read -> read.digest().equals(record)))
         || engineCalls.call(syncState::abandoned).stream()
             .anyMatch(
@@ -65,11 +101,21 @@ final class IngestedRecords {
 
   /** Returns the entry ends up to which this device has all blocks of a log. */
   Set<Long> endsOf(String log) {
-    return discards.getAsLong() != validDiscards
-        ? Set.of()
-        : progressByName.values().stream()
-            .filter(read -> read.log().equals(log))
-            .flatMap(read -> read.ends().stream())
-            .collect(Collectors.toSet());
+    return recordsOf(log).flatMap(read -> read.ends().stream()).collect(Collectors.toSet());
+  }
+
+  /** Returns the number of the newest added record of a log, or empty if there is none. */
+  OptionalLong newestNumberOf(String log) {
+    return recordsOf(log).mapToLong(ReadProgress::number).max();
+  }
+
+  private Stream<ReadProgress> recordsOf(String log) {
+    return isValid()
+        ? progressByName.values().stream().filter(read -> read.log().equals(log))
+        : Stream.empty();
+  }
+
+  private boolean isValid() {
+    return discards.getAsLong() == validDiscards;
   }
 }

@@ -62,7 +62,7 @@ final class LocalLogPublisher {
    * The time for which merged objects are retained, for readers that have an older record and until
    * the new record reaches them.
    */
-  private static final long REPLACED_RETENTION_SECONDS = 7L * 24 * 60 * 60;
+  static final long REPLACED_RETENTION_SECONDS = 7L * 24 * 60 * 60;
 
   private static final int REPLACED_MAX = 128;
 
@@ -116,6 +116,9 @@ final class LocalLogPublisher {
 
   /** True if the stored record references objects that no longer exist. */
   private boolean isRewriting;
+
+  /** True if an upload since the last reset of the position has omitted a corrupt document. */
+  private boolean hasOmittedDocuments;
 
   /**
    * Creates the publisher of this device's log.
@@ -195,9 +198,9 @@ final class LocalLogPublisher {
     if (!isUnchanged(names.get(recordName()))) {
       if (names.containsKey(recordName())) {
         copyIfUnreadable(recordName(), own().record());
-        LOG.warn(
-            "{}: the log of this device is not as it was left; starting a new log and"
-                + " writing everything that the storage lacks",
+        LOG.info(
+            "{}: the log of this device is not as it was left, as happens after a restore;"
+                + " starting a new log and writing everything that the storage lacks",
             storage.address());
       } else {
         LOG.info(
@@ -229,6 +232,12 @@ final class LocalLogPublisher {
     return hasCandidates;
   }
 
+  /** Returns true if a former log of this device has reported that it has read other logs. */
+  boolean hasFormerLogWithReports() {
+    return engineCalls.call(syncState::abandoned).stream()
+        .anyMatch(log -> !LogRecord.read(cipher.decrypt(log.record()), folder).seen().isEmpty());
+  }
+
   /**
    * Checks once that all objects that the log references exist. If some are missing, or the log is
    * suspect, discards the local state about the storage, so that everything is written again under
@@ -239,7 +248,7 @@ final class LocalLogPublisher {
       isChecked = true;
       return true;
     }
-    LOG.warn("{}: some stored data is missing; writing it again", storage.address());
+    LOG.info("{}: files of this device were deleted; writing their data again", storage.address());
     // Objects that nothing lists would remain permanently, even after an erasure.
     List<Digest> former =
         new ArrayList<>(own().replaced().stream().map(ReplacedObject::content).toList());
@@ -295,7 +304,8 @@ final class LocalLogPublisher {
    * number.
    */
   private void reset(String name, long number) {
-    own.filter(log -> !log.name().equals(name) && log.record().length > 0).ifPresent(this::abandon);
+    own.filter(log -> log.record().length > 0)
+        .ifPresent(log -> rememberLastRecord(log, !log.name().equals(name)));
     while (engineCalls.call(syncState::deleteSome)) {
       LOG.debug("{}: discarding the local state about the storage", storage.address());
     }
@@ -310,20 +320,29 @@ final class LocalLogPublisher {
     isPageLoaded = true;
     isChecked = true;
     isSuspect = false;
+    hasOmittedDocuments = false;
   }
 
   /**
-   * Remembers the last record of a log, so that a {@link ErasureSweep} can find its objects
-   * whatever happens to the log.
+   * Remembers that this device has the blocks of the last record of a log, so that the device can
+   * repair the log if a sync tool brings a record back.
+   *
+   * @param isAbandoned true to keep the record itself, so that an {@link ErasureSweep} can find the
+   *     objects whatever happens to the log
    */
-  private void abandon(OwnLog log) {
+  private void rememberLastRecord(OwnLog log, boolean isAbandoned) {
+    LogRecord record = LogRecord.read(cipher.decrypt(log.record()), folder);
+    ReadProgress progress = ReadProgress.ofOwn(record, Digest.sha256(log.record()));
     engineCalls.run(
-        () ->
-            syncState.write(
-                List.of(
-                    syncState.put(
-                        new StorageSyncState.AbandonedLog(
-                            syncState.swept().discards(), log.record())))));
+        () -> {
+          List<IndexRow> rows = new ArrayList<>();
+          rows.add(syncState.putFormer(recordName() + " " + record.number(), progress));
+          if (isAbandoned) {
+            long discards = syncState.swept().discards();
+            rows.add(syncState.put(new StorageSyncState.AbandonedLog(discards, log.record())));
+          }
+          syncState.write(rows);
+        });
   }
 
   /**
@@ -406,6 +425,31 @@ final class LocalLogPublisher {
    */
   void rewind() {
     setPosition(Position.START);
+    hasOmittedDocuments = false;
+  }
+
+  /** Returns true if the storage may lack blocks of a document that is corrupt on this device. */
+  boolean hasOmittedDocuments() {
+    return hasOmittedDocuments;
+  }
+
+  /**
+   * Returns an empty record for another log. The record reports this device's log as read, so that
+   * a reader recognizes an older record of this device, which lacks the blocks, as stale. The
+   * report about the other log tells a reader not to wait for that log.
+   */
+  byte[] newPlaceholder(String log) {
+    LogRecord record =
+        new LogRecord(
+            LogPage.EMPTY,
+            key.publicKey(),
+            log,
+            DamagedLogRepair.PLACEHOLDER_NUMBER,
+            Map.of(logName(), own().added(), log, DamagedLogRepair.PLACEHOLDER_NUMBER),
+            Set.of(),
+            Set.of(),
+            ReadRequest.NONE);
+    return cipher.encrypt(record.toBytes(key, folder));
   }
 
   private boolean exists(LogEntry entry) {
@@ -569,6 +613,7 @@ final class LocalLogPublisher {
     boolean isLast = false;
     while (!isLast) {
       UploadScanner.UploadBatch part = engineCalls.call(() -> scanner.next(stored));
+      hasOmittedDocuments |= scanner.hasOmittedDocuments();
       int known = packs.size();
       part.documents().forEach((name, some) -> packs.addAll(DocumentPacks.write(name, some)));
       bytes += packs.subList(known, packs.size()).stream().mapToLong(pack -> pack.length).sum();

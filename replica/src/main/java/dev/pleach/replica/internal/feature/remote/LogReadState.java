@@ -35,6 +35,7 @@ final class LogReadState {
   private final List<LogEntry> entries = new ArrayList<>();
 
   private final Set<Digest> ingested = new HashSet<>();
+  private final Set<Digest> missingFiles = new HashSet<>();
 
   /**
    * True if the entries reach back to an entry that was ingested earlier, or to the start of the
@@ -117,6 +118,15 @@ final class LogReadState {
     return remaining;
   }
 
+  /** Returns the objects and the page that the storage has not delivered. */
+  Set<Digest> missingFiles() {
+    return missingFiles;
+  }
+
+  void addMissingFile(Digest address) {
+    missingFiles.add(address);
+  }
+
   void markIngested(LogEntry entry) {
     ingested.add(entry.id());
   }
@@ -129,24 +139,16 @@ final class LogReadState {
 
   /**
    * Records that this device has all blocks up to the newest entry that has one of the given ends.
-   *
-   * @return the objects of that entry and of the older entries, and the older page of the record
    */
-  List<Digest> markIngestedUpTo(Set<Long> knownEnds) {
-    List<Digest> objects = new ArrayList<>();
+  void markIngestedUpTo(Set<Long> knownEnds) {
     boolean isKnown = false;
     for (LogEntry entry : entries) {
       isKnown |= knownEnds.contains(entry.end().prefix64());
       if (isKnown) {
         markIngested(entry);
-        entry.address().ifPresent(objects::add);
       }
     }
-    if (isKnown) {
-      reachesBase = true;
-      record.page().older().ifPresent(objects::add);
-    }
-    return objects;
+    reachesBase |= isKnown;
   }
 
   boolean isComplete() {

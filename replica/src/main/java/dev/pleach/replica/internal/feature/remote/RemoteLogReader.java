@@ -25,10 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads the logs of one scope that other devices have written to a remote storage. Entries are read
@@ -43,9 +40,6 @@ final class RemoteLogReader {
   /** The number of entries after which the read progress is persisted. */
   private static final int ENTRIES_PER_CHECKPOINT = 16;
 
-  /** Finds the name of a log in the name of its record, or of a copy of the record. */
-  private static final Pattern LOG_NAME = Pattern.compile("/([0-9a-f]{32})");
-
   private final ScopeId scope;
   private final String folder;
   private final RemoteStorage storage;
@@ -59,16 +53,7 @@ final class RemoteLogReader {
   private final LongConsumer received;
 
   private Optional<SortedMap<String, ReadProgress>> logs = Optional.empty();
-  private final List<StorageFinding> findings = new ArrayList<>();
-
-  /**
-   * The rollbacks and forks that were detected, by record name. Each remains until its log
-   * advances.
-   */
-  private final SortedMap<String, StorageFinding> rollbacks = new TreeMap<>();
-
-  /** For each log, the newest record number that any other device reports to have read. */
-  private final Map<String, Long> newest = new HashMap<>();
+  private final LogFindings findings;
 
   /**
    * The objects that were missing in the last read. {@link #missing} has those that were also
@@ -78,11 +63,17 @@ final class RemoteLogReader {
 
   private Set<Digest> missing = Set.of();
 
+  /** The records of the last read that have lost files whose blocks are on this device. */
+  private final List<LogReadState> withSkippedFiles = new ArrayList<>();
+
   /**
-   * The lost objects of continued logs that this device does not wait for. The objects are still
-   * reported as missing, so that their writers repair the logs for new readers.
+   * The progress of those records without the lost files, by record name. Only this progress is
+   * persisted, so that each poll looks for the files again until the log is repaired.
    */
-  private final Set<Digest> skipped = new HashSet<>();
+  private final Map<String, ReadProgress> progressBeforeSkipping = new HashMap<>();
+
+  /** The records whose reports may still cause a repair. */
+  private final Set<String> reporting = new HashSet<>();
 
   /** The objects that other devices report as missing. */
   private final Set<Digest> requestedByOthers = new HashSet<>();
@@ -116,20 +107,8 @@ final class RemoteLogReader {
 
   private record WaitingEntry(LogReadState log, LogEntry entry, List<Block> blocks) {}
 
-  /**
-   * The writer of a record, the record numbers up to which that device has read other logs, and the
-   * objects that the device could not find.
-   */
-  private record ReadReport(PeerId writer, Map<String, Long> seen, Set<Digest> missing) {}
-
-  /** The reports in the records that were read since the start, by record name. */
-  private final Map<String, ReadReport> reports = new HashMap<>();
-
   /** The record name of this device's log in the last read. */
   private String ownRecord = "";
-
-  /** The records that were unreadable in the last read, or whose objects were missing. */
-  private final Set<String> withMissingFiles = new HashSet<>();
 
   /** An entry that remains to be read, and its log. */
   private record PendingEntry(LogReadState log, LogEntry entry) {}
@@ -158,6 +137,7 @@ final class RemoteLogReader {
     this.fetcher = fetcher;
     this.ingestedRecords = ingestedRecords;
     this.received = received;
+    this.findings = new LogFindings(self, this::logs);
   }
 
   /** Returns the read progress of the logs, by record name. */
@@ -165,66 +145,14 @@ final class RemoteLogReader {
     return logs.orElseGet(TreeMap::new);
   }
 
-  /** Returns the problems that the last read has found. */
-  List<StorageFinding> findings() {
-    return Stream.concat(rollbacks.values().stream(), findings.stream()).toList();
+  /** Returns the anomalies that the last read has found. */
+  LogFindings findings() {
+    return findings;
   }
 
-  /** Returns true if the last read has found no sign of data that this device lacks. */
-  boolean hasReadAll() {
-    return rollbacks.isEmpty() && findings.stream().allMatch(this::isObsolete);
-  }
-
-  /**
-   * Returns the findings about logs whose files have not arrived. A log with rejected blocks is not
-   * late, because further files would not change the result.
-   */
-  List<StorageFinding> lateLogs() {
-    return findings.stream()
-        .filter(one -> one instanceof StorageFinding.Stale || withMissingFiles.contains(one.name()))
-        .filter(one -> !isObsolete(one))
-        .toList();
-  }
-
-  /** Returns true for a finding about a foreign file, or a record that another one supersedes. */
-  private boolean isObsolete(StorageFinding finding) {
-    if (finding.name().startsWith(ownRecord)) {
-      return true;
-    }
-    ReadProgress read = logs().get(finding.name());
-    if (read != null && finding instanceof StorageFinding.Stale) {
-      return isAbandoned(finding.name(), read.log())
-          || reports.values().stream()
-              .allMatch(one -> one.seen().getOrDefault(read.log(), 0L) <= read.number());
-    }
-    if (read != null && finding.writer().isPresent()) {
-      return hasCompleteCopy(finding.name(), read.log(), read.number() + 1);
-    }
-    Matcher log = LOG_NAME.matcher(finding.name());
-    return !log.find()
-        || hasCompleteCopy(finding.name(), log.group(1), read == null ? 0 : read.number());
-  }
-
-  /** Returns true if the writer of a record has started a new log, to which it writes all data. */
-  private boolean isAbandoned(String name, String log) {
-    ReadReport report = reports.get(name);
-    return report != null
-        && (report.writer().equals(self)
-            || reports.values().stream()
-                .anyMatch(
-                    one -> one.writer().equals(report.writer()) && one.seen().containsKey(log)));
-  }
-
-  private boolean hasCompleteCopy(String name, String log, long minNumber) {
-    return logs().entrySet().stream()
-        .filter(one -> !one.getKey().equals(name))
-        .map(Map.Entry::getValue)
-        .anyMatch(one -> one.log().equals(log) && one.isComplete() && one.number() >= minNumber);
-  }
-
-  /** Returns the newest record number of a log that another device is known to have read. */
-  long readByOthers(String log) {
-    return newest.getOrDefault(log, 0L);
+  /** Returns the records of the last read that have lost files whose blocks are on this device. */
+  List<LogReadState> withSkippedFiles() {
+    return withSkippedFiles;
   }
 
   /** Returns the newest number of this device's log that another device has reported as read. */
@@ -235,7 +163,9 @@ final class RemoteLogReader {
   /** Records that the chunks which a record lists are in the storage. */
   void onChunksArrived(String name) {
     ReadProgress progress = Objects.requireNonNull(logs().get(name)).withoutChunkList();
-    engineCalls.run(() -> syncState.write(List.of(syncState.put(name, progress))));
+    if (!progressBeforeSkipping.containsKey(name)) {
+      engineCalls.run(() -> syncState.write(List.of(toRow(name, progress))));
+    }
     logs().put(name, progress);
   }
 
@@ -253,25 +183,11 @@ final class RemoteLogReader {
     return received;
   }
 
-  /** Returns the objects that the records of other devices currently report as missing. */
-  Set<Digest> missingOnOtherDevices() {
-    return reports.values().stream()
-        .flatMap(report -> report.missing().stream())
-        .collect(Collectors.toSet());
-  }
-
-  /** Remembers the completely read records. Must be called before the progress is reset. */
-  void rememberIngestedRecords() {
-    if (logs.isEmpty()) {
-      ingestedRecords.addAll(engineCalls.call(syncState::deletedProgress));
-    }
-    ingestedRecords.addAll(logs.orElseGet(() -> engineCalls.call(syncState::readProgress)));
-  }
-
   /** Discards the in-memory state after the local state about the storage was reset. */
   void discardProgress() {
+    ingestedRecords.addAll(logs());
     isRecordLost = false;
-    skipped.clear();
+    progressBeforeSkipping.clear();
     logs = Optional.empty();
   }
 
@@ -280,6 +196,8 @@ final class RemoteLogReader {
    * a writer that has not seen the deletion yet continues its log.
    */
   void onDeleted(Set<String> names) {
+    findings.onDeleted(names);
+    progressBeforeSkipping.keySet().removeAll(names);
     Map<String, ReadProgress> deleted = new TreeMap<>(logs());
     deleted.keySet().retainAll(names);
     if (logs().keySet().removeAll(names)) {
@@ -324,15 +242,21 @@ final class RemoteLogReader {
   long read(SortedMap<String, String> names, String own) {
     if (logs.isEmpty()) {
       logs = Optional.of(engineCalls.call(syncState::readProgress));
+      ingestedRecords.addAll(engineCalls.call(syncState::formerProgress));
+      ingestedRecords.prune(names.keySet());
     }
+    ingestedRecords.addAll(logs());
+    logs().putAll(progressBeforeSkipping);
+    progressBeforeSkipping.clear();
+    withSkippedFiles.clear();
     ownRecord = own;
-    findings.clear();
-    withMissingFiles.clear();
-    reports.keySet().retainAll(names.keySet());
+    findings.beginRead(names.keySet(), own);
     waiting.clear();
     Set<Digest> before = absent;
     absent = new HashSet<>();
     List<LogReadState> readings = openChanged(names, own);
+    readings.forEach(log -> reporting.remove(log.name()));
+    readings.stream().filter(this::mayCauseRepair).forEach(log -> reporting.add(log.name()));
     long blocks = ingest(readings);
     isOwnBroken = readings.stream().anyMatch(log -> log.isOwn() && !log.isComplete());
     readings.removeIf(LogReadState::isOwn);
@@ -340,16 +264,13 @@ final class RemoteLogReader {
       engineCalls.run(() -> syncState.write(List.of(syncState.delete(own))));
     }
     for (LogReadState log : readings) {
-      reports.put(
-          log.name(), new ReadReport(log.writer(), log.record().seen(), log.record().missing()));
+      log.record().missing().stream().filter(handledRequests::add).forEach(requestedByOthers::add);
       if (!log.isComplete() && !lacksOnlyAdmission(log)) {
         reportIncomplete(log);
       }
     }
-    findStale(readings);
-    missing =
-        Stream.concat(absent.stream().filter(before::contains), skipped.stream())
-            .collect(Collectors.toSet());
+    findings.addReports(readings);
+    missing = absent.stream().filter(before::contains).collect(Collectors.toSet());
     return blocks;
   }
 
@@ -386,18 +307,14 @@ final class RemoteLogReader {
     try {
       record = LogRecord.read(cipher.decrypt(bytes), folder);
     } catch (MalformedException e) {
-      withMissingFiles.add(name);
-      findings.add(
-          new StorageFinding.Incomplete(
-              name,
-              Optional.empty(),
-              1,
-              "its record cannot be read ("
-                  + e.getMessage()
-                  + "); its writer will write it again, and if it stays unreadable it can be deleted"));
+      findings.addUnreadable(name, String.valueOf(e.getMessage()));
       return Optional.empty();
     }
-    detectRollback(name, record, digest);
+    if (findings.detectRollback(name, record, digest)) {
+      isRecordLost = true;
+      ingestedRecords.addRolledBack(name, Objects.requireNonNull(logs().get(name)));
+    }
+    beginProgress(name, record, digest);
     LogReadState log =
         new LogReadState(
             name, isOwn, storedRecord.get().version(), record, digest, logs().values());
@@ -405,27 +322,10 @@ final class RemoteLogReader {
     return Optional.of(log);
   }
 
-  private void detectRollback(String name, LogRecord record, Digest digest) {
-    Optional<PeerId> writer = Optional.of(new PeerId(record.writer()));
+  private void beginProgress(String name, LogRecord record, Digest digest) {
     ReadProgress before = logs().get(name);
-    if (before != null && before.log().equals(record.log())) {
-      if (before.number() > record.number()) {
-        isRecordLost = true;
-        rollbacks.put(
-            name, new StorageFinding.RolledBack(name, writer, before.number(), record.number()));
-      } else if (before.number() < record.number()) {
-        rollbacks.remove(name);
-      }
-    }
-    boolean isForked =
-        logs().values().stream()
-            .anyMatch(
-                other ->
-                    other.log().equals(record.log())
-                        && other.number() == record.number()
-                        && !other.digest().equals(digest));
-    if (isForked) {
-      rollbacks.put(name, new StorageFinding.Forked(name, writer, record.number()));
+    if (before != null && before.digest().equals(digest)) {
+      handledRequests.addAll(record.missing()); // An earlier run has handled these requests.
     }
     logs()
         .put(
@@ -449,12 +349,17 @@ final class RemoteLogReader {
       Digest older = page.older().orElseThrow();
       Optional<LogPage> next = visited.add(older) ? page(older) : Optional.empty();
       if (next.isEmpty()) {
-        absent.add(older);
-        withMissingFiles.add(log.name());
+        addMissingFile(log, older);
         return;
       }
       page = next.get();
     }
+  }
+
+  private void addMissingFile(LogReadState log, Digest address) {
+    absent.add(address);
+    log.addMissingFile(address);
+    findings.addMissingFile(log.name());
   }
 
   private Optional<LogPage> page(Digest address) {
@@ -519,8 +424,7 @@ final class RemoteLogReader {
         if (message.isPresent()) {
           blocks += ingest(one, message.get());
         } else {
-          one.entry().address().ifPresent(absent::add);
-          withMissingFiles.add(one.log().name());
+          one.entry().address().ifPresent(address -> addMissingFile(one.log(), address));
         }
         if (++since % ENTRIES_PER_CHECKPOINT == 0) {
           persistProgress(readings);
@@ -528,10 +432,10 @@ final class RemoteLogReader {
       }
     }
     recheckWaiting();
-    readings.stream()
-        .filter(log -> !log.isOwn() && withMissingFiles.contains(log.name()))
-        .forEach(this::skipLostFiles);
     persistProgress(readings);
+    readings.stream()
+        .filter(log -> !log.isOwn() && findings.hasMissingFile(log.name()))
+        .forEach(this::skipLostFiles);
     return blocks;
   }
 
@@ -543,9 +447,12 @@ final class RemoteLogReader {
     if (ingestedRecords.contains(log.digest())) {
       log.markAllIngested();
     } else {
-      log.markIngestedUpTo(ingestedRecords.endsOf(log.record().log())).stream()
-          .filter(absent::contains)
-          .forEach(skipped::add);
+      log.markIngestedUpTo(ingestedRecords.endsOf(log.record().log()));
+    }
+    if (log.isComplete()) {
+      withSkippedFiles.add(log);
+      progressBeforeSkipping.put(
+          log.name(), Objects.requireNonNull(logs().put(log.name(), progressOf(log))));
     }
   }
 
@@ -639,17 +546,42 @@ final class RemoteLogReader {
           List<IndexRow> rows = new ArrayList<>();
           unpersisted.forEach((document, stored) -> rows.add(syncState.put(document, stored)));
           for (LogReadState log : readings) {
-            String ownLog = ownRecord.substring(ownRecord.lastIndexOf('/') + 1);
-            ReadProgress read =
-                log.toProgress(
-                    log.writer().equals(self) ? 0 : log.record().seen().getOrDefault(ownLog, 0L));
+            ReadProgress read = progressOf(log);
             if (!read.equals(logs().put(log.name(), read))) {
-              rows.add(syncState.put(log.name(), read));
+              rows.add(toRow(log.name(), read));
             }
           }
           syncState.write(rows);
           unpersisted.clear();
         });
+  }
+
+  /**
+   * The reports of other devices are kept only in memory, so a record is opened again after a
+   * restart if its reports may still cause a repair. For example, the deletion of a reported object
+   * may reach this device only after the restart.
+   */
+  private IndexRow toRow(String name, ReadProgress read) {
+    boolean isNeededAgain = reporting.contains(name);
+    return syncState.put(name, isNeededAgain ? read.withUnknownVersion() : read);
+  }
+
+  /**
+   * Returns true if a record reports a missing object, or reports a record as read that this device
+   * has read too, and that the storage no longer has.
+   */
+  private boolean mayCauseRepair(LogReadState log) {
+    Map<String, Long> seen = log.record().seen();
+    return !log.record().missing().isEmpty()
+        || logs().values().stream()
+            .filter(read -> seen.getOrDefault(read.log(), 0L) > read.number())
+            .anyMatch(read -> ingestedRecords.newestNumberOf(read.log()).orElse(0) > read.number());
+  }
+
+  private ReadProgress progressOf(LogReadState log) {
+    String ownLog = ownRecord.substring(ownRecord.lastIndexOf('/') + 1);
+    return log.toProgress(
+        log.writer().equals(self) ? 0 : log.record().seen().getOrDefault(ownLog, 0L));
   }
 
   /**
@@ -659,7 +591,7 @@ final class RemoteLogReader {
   private boolean lacksOnlyAdmission(LogReadState log) {
     List<WaitingEntry> entries = waiting.stream().filter(one -> one.log() == log).toList();
     return !entries.isEmpty()
-        && !withMissingFiles.contains(log.name())
+        && !findings.hasMissingFile(log.name())
         && entries.stream().map(WaitingEntry::entry).toList().containsAll(log.remaining())
         && engineCalls.call(
             () ->
@@ -679,31 +611,5 @@ final class RemoteLogReader {
             isWaiting
                 ? missing + " of its entries depend on data that is not there yet"
                 : Math.max(1, missing) + " of its parts are not there yet, or were lost"));
-  }
-
-  /**
-   * Detects stale records, using the record numbers up to which other writers report to have read
-   * each log.
-   */
-  private void findStale(List<LogReadState> readings) {
-    readings.forEach(
-        log -> log.record().seen().forEach((other, upTo) -> newest.merge(other, upTo, Math::max)));
-    readings.forEach(
-        log ->
-            log.record().missing().stream()
-                .filter(handledRequests::add)
-                .forEach(requestedByOthers::add));
-    Map<String, Long> newestStored =
-        new HashMap<>(); // copies made by sync tools are older, and ignored
-    logs().values().forEach(log -> newestStored.merge(log.log(), log.number(), Math::max));
-    logs()
-        .forEach(
-            (name, log) -> {
-              long known = newest.getOrDefault(log.log(), 0L);
-              if (known > log.number()
-                  && newestStored.getOrDefault(log.log(), 0L) == log.number()) {
-                findings.add(new StorageFinding.Stale(name, Optional.empty(), log.number(), known));
-              }
-            });
   }
 }

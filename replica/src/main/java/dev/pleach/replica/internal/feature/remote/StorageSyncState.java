@@ -33,7 +33,8 @@ import java.util.TreeMap;
  * <ul>
  *   <li>0 → {@link OwnLog}
  *   <li>1 name of a record (UTF-8) → {@link ReadProgress}; the name has the prefix {@code deleted/}
- *       if this device has deleted the record
+ *       for the former progress of a record, which this device has written, has deleted, or is
+ *       reading again
  *   <li>2 document id (32) → {@link RangeSet} of the ordinals of the blocks that are in the storage
  *   <li>3 → {@link SweepMark}, as erasures (8) discards (8)
  *   <li>4 SHA-256 (32) of a record → {@link AbandonedLog}, as discards (8) and the record
@@ -139,6 +140,22 @@ final class StorageSyncState {
       ingestedAfterGap = List.copyOf(ingestedAfterGap);
     }
 
+    private static final String UNKNOWN_VERSION = "?";
+
+    /** Returns the progress of a record that this device has written itself. */
+    static ReadProgress ofOwn(LogRecord record, Digest digest) {
+      List<Long> ends = record.page().entries().stream().map(one -> one.end().prefix64()).toList();
+      return new ReadProgress(
+          UNKNOWN_VERSION,
+          record.log(),
+          record.number(),
+          digest,
+          ends,
+          List.of(),
+          ReadRequest.NONE,
+          0);
+    }
+
     /** The progress of a log that has not been read yet. */
     static final ReadProgress UNREAD =
         new ReadProgress(
@@ -152,6 +169,19 @@ final class StorageSyncState {
     /** Returns true if this device may report the record as read. */
     boolean isReportable() {
       return isComplete() && request.chunkList().isEmpty();
+    }
+
+    /** Returns a copy that matches no version, so that the record is opened again. */
+    ReadProgress withUnknownVersion() {
+      return new ReadProgress(
+          isComplete() ? UNKNOWN_VERSION : "",
+          log,
+          number,
+          digest,
+          ends,
+          ingestedAfterGap,
+          request,
+          confirmed);
     }
 
     ReadProgress withoutChunkList() {
@@ -287,25 +317,40 @@ final class StorageSyncState {
     return found;
   }
 
-  /** Returns the last read progress of the records that this device has deleted. */
-  SortedMap<String, ReadProgress> deletedProgress() {
-    return scanProgress(DELETED_PREFIX);
+  /** Returns the former read progress of the records, by record name. */
+  SortedMap<String, ReadProgress> formerProgress() {
+    SortedMap<String, ReadProgress> found = new TreeMap<>();
+    scanProgress(DELETED_PREFIX)
+        .forEach((name, read) -> found.put(name.substring(DELETED_PREFIX.length()), read));
+    return found;
   }
 
-  /** Moves the read progress of records, by record name, to {@link #deletedProgress}. */
+  IndexRow putFormer(String name, ReadProgress log) {
+    return put(DELETED_PREFIX + name, log);
+  }
+
+  IndexRow deleteFormer(String name) {
+    return delete(DELETED_PREFIX + name);
+  }
+
+  /** Deletes the former progress, which is invalid after documents have been discarded. */
+  void deleteFormerProgress() {
+    write(formerProgress().keySet().stream().map(this::deleteFormer).toList());
+  }
+
+  /** Moves the read progress of records, by record name, to {@link #formerProgress}. */
   void markDeleted(Map<String, ReadProgress> records) {
     List<IndexRow> rows = new ArrayList<>();
     records.forEach(
         (name, progress) -> {
           rows.add(delete(name));
-          rows.add(put(DELETED_PREFIX + name, progress));
+          rows.add(putFormer(name, progress));
         });
     write(rows);
   }
 
   private SortedMap<String, ReadProgress> scanProgress(String namePrefix) {
     SortedMap<String, ReadProgress> found = new TreeMap<>();
-    byte[] from = key(READ, new byte[0]);
     store
         .indexes()
         .scan(
@@ -313,9 +358,7 @@ final class StorageSyncState {
             key(namePrefix),
             key(namePrefix),
             (key, row) -> {
-              found.put(
-                  new String(key, from.length, key.length - from.length, StandardCharsets.UTF_8),
-                  readLog(row));
+              found.put(nameIn(key), readLog(row));
               return true;
             });
     return found;
@@ -398,7 +441,8 @@ final class StorageSyncState {
   }
 
   /**
-   * Deletes one batch of the state, except for abandoned logs. Returns false once nothing is left.
+   * Deletes one batch of the state, except for abandoned logs and the former progress. Returns
+   * false once nothing is left.
    */
   boolean deleteSome() {
     return deleteSome(OWN, SWEPT);
@@ -422,12 +466,35 @@ final class StorageSyncState {
             prefix,
             key(firstKind, new byte[0]),
             (key, row) -> {
-              return key[PREFIX_BYTES] <= lastKind
-                  && rows.add(IndexRow.delete(TABLE, key))
-                  && rows.size() < DELETIONS_PER_BATCH;
+              if (key[PREFIX_BYTES] > lastKind) {
+                return false;
+              }
+              rows.addAll(
+                  key[PREFIX_BYTES] == READ
+                      ? retire(key, row)
+                      : List.of(IndexRow.delete(TABLE, key)));
+              return rows.size() < DELETIONS_PER_BATCH;
             });
     write(rows);
     return !rows.isEmpty();
+  }
+
+  /**
+   * Returns the rows that turn the progress of a completely read record into former progress. The
+   * device can then still prove after a crash that it has the blocks of a damaged log.
+   */
+  private List<IndexRow> retire(byte[] key, byte[] row) {
+    String name = nameIn(key);
+    if (name.startsWith(DELETED_PREFIX)) {
+      return List.of();
+    }
+    ReadProgress read = readLog(row);
+    return read.isComplete() ? List.of(delete(name), putFormer(name, read)) : List.of(delete(name));
+  }
+
+  private static String nameIn(byte[] key) {
+    int start = PREFIX_BYTES + 1;
+    return new String(key, start, key.length - start, StandardCharsets.UTF_8);
   }
 
   private static List<Value> fields(byte[] row) {

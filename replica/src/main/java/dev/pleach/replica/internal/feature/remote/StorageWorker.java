@@ -22,7 +22,6 @@ import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
 import dev.pleach.replica.internal.feature.purge.PurgeApplier;
-import dev.pleach.replica.internal.feature.remote.LocalLogPublisher.LogStatus;
 import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
@@ -116,31 +115,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   private final ContentFetcher fetcher;
   private final ChunkUploader chunks;
   private final StorageReceipts receipts;
-
-  private record ScopeSync(
-      LocalLogPublisher log,
-      RemoteLogReader reader,
-      ErasureSweep sweep,
-      ReadConfirmations confirmations) {
-    void startNewLog() {
-      reader.discardProgress();
-      log.startNewLog();
-    }
-
-    /** Makes the next read determine again which blocks the storage has. */
-    void resetStoredBlocks() {
-      log.rewind();
-      reader.resetStoredBlocks(log.recordName());
-    }
-
-    long read(SortedMap<String, String> names) {
-      long blocks = reader.read(names, log.recordName());
-      if (reader.isOwnBroken()) {
-        log.markSuspect();
-      }
-      return blocks;
-    }
-  }
+  private final RecordLister lister;
+  private final EmptyStorageDetector emptyStorage;
 
   private final Map<ScopeId, ScopeSync> scopeSyncs = new HashMap<>();
 
@@ -232,6 +208,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     this.receipts =
         new StorageReceipts(
             storage, chunks, this.engineThread, engineThread, thread, () -> isFinishing);
+    this.lister = new RecordLister(storage.names());
+    this.emptyStorage = new EmptyStorageDetector(storage.address(), events, ports.scheduler()::run);
     this.status =
         new StorageStatus(
             storage.address(), Optional.empty(), false, 0, 0, 0, List.of(), Optional.empty());
@@ -375,6 +353,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
             events.removeObserver(this);
             events.endProblem(this);
             events.endProblem(partialScopesKey);
+            events.endProblem(emptyStorage);
           });
     } catch (ReplicaClosedException e) {
       LOG.debug("the replica is closed and sends no more events");
@@ -460,7 +439,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       List<ScopeMembership> selected =
           engineThread.call(
               () -> memberships().stream().filter(one -> target.contains(one.scopeId())).toList());
-      selected.forEach(membership -> sync(membership, true, Set.of()));
+      sync(selected, true, Map.of());
       repairLogs(selected);
       if (engineThread.call(
           () -> attachments.list().keySet().stream().anyMatch(target::contains))) {
@@ -523,9 +502,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
   private void syncScopes(boolean isFull) {
     Map<ScopeId, Set<DocumentId>> localWrites = engineThread.call(this::drainWritten);
     hadActivity = false;
-    for (ScopeMembership membership : engineThread.call(this::memberships)) {
-      sync(membership, isFull, localWrites.getOrDefault(membership.scopeId(), Set.of()));
-    }
+    sync(engineThread.call(this::memberships), isFull, localWrites);
     if (isFull) {
       // A repair resets the progress of the chunk upload, which must follow.
       repairLogs(engineThread.call(this::memberships));
@@ -533,6 +510,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     uploadChunks();
     if (isFull) {
       cleanUpRemovedScopes();
+      emptyStorage.check(scopeSyncs);
       backlog = 0;
     }
   }
@@ -630,32 +608,41 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     return erasures.hasList(scope.scopeId());
   }
 
+  private void sync(
+      List<ScopeMembership> memberships,
+      boolean isFull,
+      Map<ScopeId, Set<DocumentId>> localWrites) {
+    Set<String> folders = new HashSet<>();
+    for (ScopeMembership membership : memberships) {
+      if (isFull || scopeSyncOf(membership).needsRead()) {
+        folders.add(membership.secret().storageFolder());
+        if (!stored.completeness().isComplete(membership.scopeId())) {
+          folders.add(IncompleteLogs.folderOf(membership));
+        }
+      }
+    }
+    lister.poll(
+        folders,
+        () ->
+            memberships.forEach(
+                one -> sync(one, isFull, localWrites.getOrDefault(one.scopeId(), Set.of()))));
+  }
+
+  private ScopeSync scopeSyncOf(ScopeMembership membership) {
+    return scopeSyncs.computeIfAbsent(membership.scopeId(), any -> createScopeSync(membership));
+  }
+
   private void sync(ScopeMembership membership, boolean isFull, Set<DocumentId> localWrites) {
-    ScopeSync scopeSync =
-        scopeSyncs.computeIfAbsent(membership.scopeId(), any -> createScopeSync(membership));
+    ScopeSync scopeSync = scopeSyncOf(membership);
     ScopeId scope = membership.scopeId();
     ScopeCompleteness completeness = stored.completeness();
     IncompleteLogs incomplete =
-        marks.computeIfAbsent(scope, id -> new IncompleteLogs(storage.names(), membership));
+        marks.computeIfAbsent(scope, id -> new IncompleteLogs(storage.names(), lister, membership));
     long discards = local.tombstones().removals(scope).discards();
     long in = 0;
     long out = 0;
-    if (isFull || !scopeSync.log().isFound() || scopeSync.sweep().isDue()) {
-      SortedMap<String, String> names = storage.names().list(membership.secret().storageFolder());
-      scopeSync.reader().rememberIngestedRecords();
-      LogStatus log = scopeSync.log().verifyOrRestart(names);
-      if (log == LogStatus.CHANGED) {
-        scopeSync.reader().discardProgress();
-        scopeSync.sweep().reset();
-        chunks.resetProgress();
-      }
-      if (log == LogStatus.CHANGED
-          || log == LogStatus.RESUMED
-          || !scopeSync.log().isListedIn(names)) {
-        // The publisher may have copied a former record, or repeated an interrupted write.
-        names = storage.names().list(membership.secret().storageFolder());
-      }
-      scopeSync.sweep().begin(names, scopeSync::startNewLog);
+    if (isFull || scopeSync.needsRead()) {
+      SortedMap<String, String> names = scopeSync.beginPoll(lister, emptyStorage);
       Set<String> sources =
           completeness.isComplete(scope) ? names.keySet() : incomplete.unmarked(names.keySet());
       long leavesBefore = leaveRequests.get();
@@ -663,21 +650,26 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
         scopeSync.resetStoredBlocks();
         verified.add(scope);
       }
-      in = read(scopeSync, names);
+      in = scopeSync.read(names);
       if (isReadButAbsent(membership, scopeSync)) {
         scopeSync.resetStoredBlocks();
-        in += read(scopeSync, names);
+        in += scopeSync.read(names);
       }
+      in += scopeSync.findDamagedLogs(names);
       engineThread.await(erasures::whenIdle); // so that erased data is not written again
       engineThread.await(purges::whenIdle);
       boolean hasOtherLogs = sources.stream().anyMatch(scopeSync.reader().logs()::containsKey);
       if ((hasOtherLogs || completeness.acceptsAnySource(scope))
-          && scopeSync.reader().hasReadAll()) {
+          && scopeSync.reader().findings().hasReadAll()) {
         engineThread.run(() -> onDownloaded(scope, discards));
       }
       scopeSync.confirmations().checkOtherLogs();
+      boolean wasComplete = completeness.isComplete(scope);
       out = uploadAll(scope, scopeSync, incomplete, names.keySet(), leavesBefore);
       scopeSync.reader().onDeleted(scopeSync.sweep().finish(scopeSync.reader().logs()));
+      if (local.tombstones().removals(scope).discards() == discards) {
+        scopeSync.repairDamagedLogs(wasComplete);
+      }
       if (membership.isMemberLog()) {
         acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);
       }
@@ -736,8 +728,7 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     if (scopeSync.log().isSuspect()) {
       return out; // The repair of the log records the upload.
     }
-    boolean isSecondCopy =
-        !storage.contents().isOnThisDevice() || scopeSync.confirmations().isRead();
+    boolean isSecondCopy = scopeSync.isSecondCopy();
 
     ports
         .scheduler()
@@ -768,26 +759,6 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
       stored.completeness().markComplete(scope);
       events.notifySyncProgressListeners(any -> any.scopeDownloaded(scope));
     }
-  }
-
-  /**
-   * Ingests the new entries. If stored data has been lost, determines again which blocks the
-   * storage has.
-   */
-  private long read(ScopeSync scopeSync, SortedMap<String, String> names) {
-    RemoteLogReader reader = scopeSync.reader();
-    reader.setReliesOnOtherLogs(!scopeSync.sweep().isDeleting() && !scopeSync.log().isRewriting());
-    long in = scopeSync.read(names);
-    Set<Digest> requested = reader.drainRequested();
-    chunks.reupload(requested);
-    if (reader.hasLostData(names.keySet(), requested)) {
-      LOG.warn("{}: some stored data is missing; reading everything again", storage.address());
-      scopeSync.resetStoredBlocks();
-      chunks.resetProgress();
-      in += scopeSync.read(names);
-    }
-    scopeSync.log().checkReportedObjects(reader.missingOnOtherDevices());
-    return in;
   }
 
   /** Writes lost data again, once all logs have been read. */
@@ -827,7 +798,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     if (hasUnacknowledged) {
       scopeSync.log().acknowledge(scopeSync.reader().logs());
     }
-    if (scopeSync.log().isFullyReadAt(scopeSync.reader().readByOthers(scopeSync.log().logName()))) {
+    long read = scopeSync.reader().findings().readByOthers(scopeSync.log().logName());
+    if (scopeSync.log().isFullyReadAt(read)) {
       engineThread.run(() -> onLogRead.accept(scope));
     }
   }
@@ -867,10 +839,13 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
         new RemoteLogReader(
             folder, self, receiver, fetcher, ingested, blocks -> addBlockCounts(blocks, 0));
     return new ScopeSync(
+        folder,
         log,
         reader,
         new ErasureSweep(folder, local, fetcher),
-        new ReadConfirmations(folder, log, reader, chunks, attachments));
+        new DamagedLogRepair(folder, log, reader, ingested, fetcher, ports.wallClock()),
+        new ReadConfirmations(folder, log, reader, chunks, attachments),
+        chunks);
   }
 
   private void addBlockCounts(long in, long out) {
@@ -891,14 +866,14 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
     Map<ScopeId, String> unread = new HashMap<>();
     scopeSyncs.forEach(
         (scope, scopeSync) ->
-            scopeSync.reader().lateLogs().stream()
+            scopeSync.reader().findings().lateLogs().stream()
                 .map(log -> "the log " + log.name() + " is " + log.text())
                 .min(Comparator.naturalOrder())
                 .ifPresent(text -> unread.put(scope, text)));
     unreadLogs = unread;
     List<StorageFinding> findings =
         scopeSyncs.values().stream()
-            .flatMap(scopeSync -> scopeSync.reader().findings().stream())
+            .flatMap(scopeSync -> scopeSync.reader().findings().all().stream())
             .toList();
     status =
         new StorageStatus(

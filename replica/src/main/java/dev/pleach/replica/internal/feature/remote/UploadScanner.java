@@ -53,6 +53,7 @@ final class UploadScanner {
   private final Deque<DocumentId> documents = new ArrayDeque<>();
   private Optional<Position> position;
   private long bytes;
+  private boolean hasOmittedDocuments;
 
   private UploadScanner(
       ScopeId scope,
@@ -143,6 +144,11 @@ final class UploadScanner {
     return new UploadBatch(found, blocks, stored, reached, !refillQueue());
   }
 
+  /** Returns true if a batch has omitted the blocks of a document that is corrupt here. */
+  boolean hasOmittedDocuments() {
+    return hasOmittedDocuments;
+  }
+
   private boolean refillQueue() {
     if (documents.isEmpty() && position.isPresent()) {
       Changes changes = changeLog.changes(scope, position.get(), DOCUMENTS_MAX);
@@ -169,6 +175,7 @@ final class UploadScanner {
       return found.stream().map(ArrivalOrderReader.OrderedBlock::block).toList();
     } catch (CorruptDataException e) {
       LOG.warn("document {} is not written to the storage: {}", document, e.getMessage());
+      hasOmittedDocuments = true;
       return List.of(); // its repair will count as a change
     }
   }

@@ -29,7 +29,7 @@ public sealed interface DeletionPermit {
    * The statement of another holder that the holder stores some content and keeps the content. The
    * statement answers one request for a deletion.
    *
-   * @param content the ids of the scopes, documents or attachments
+   * @param content the ids of the scopes, documents or attachments, or the digests of log records
    */
   record Receipt(Set<Digest> content) implements DeletionPermit {
     /** Copies the set. */
@@ -39,7 +39,7 @@ public sealed interface DeletionPermit {
   }
 
   /**
-   * Checks that this permit covers a scope, a document or an attachment.
+   * Checks that this permit covers a scope, a document, an attachment or a log record.
    *
    * @throws IllegalArgumentException if this permit is a receipt for other content
    */

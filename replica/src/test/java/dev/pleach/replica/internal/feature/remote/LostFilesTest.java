@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.CloudDrive;
 import dev.pleach.replica.CloudDrive.Folder;
+import dev.pleach.replica.CorruptibleStore;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.OfflineDevice;
 import dev.pleach.replica.Replica;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that the remaining devices repair a remote storage that has lost the files of a writer that
@@ -104,6 +107,35 @@ class LostFilesTest {
       files.put(record, bytes);
       assertThat(await(sync.sync()).blocksOut()).isZero();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sync_objectIsLost_deletesTheLogUnlessALocalBlockIsCorrupt(boolean isCorrupt) {
+    write(departed, "list", "milk");
+    String record = files.lastKey();
+    remaining.runSession(replica -> {});
+    files.remove(files.firstKey());
+    CorruptibleStore store = new CorruptibleStore(remaining.store());
+    remaining.replaceStore(store);
+    if (isCorrupt) {
+      try (Replica replica = departed.open()) {
+        await(replica.heads(Histories.name("list").documentId())).heads().forEach(store::corrupt);
+      }
+    }
+    OfflineDevice newDevice = new OfflineDevice(folder::open, random);
+
+    for (int round = 0; round < 3; round++) {
+      newDevice.runSession(replica -> {});
+      try (Replica replica = remaining.open()) {
+        await(replica.join(SCOPE));
+        StorageSync sync = replica.via(folder.open());
+        await(sync.sync());
+        await(sync.sync());
+      }
+    }
+
+    assertThat(files.containsKey(record)).isEqualTo(isCorrupt);
   }
 
   @Test
