@@ -281,9 +281,14 @@ class FolderRecoveryTest {
     pass();
     TestDevice last = install("last");
     pass();
+    // The stolen device keeps its secret, because the last device never reads its whole log.
+    drive.setOnline(stolen, false);
+    members(stolen).inviteOwnDevice(Optional.empty());
     enterLink(last);
     pass();
     last.stop();
+    drive.setOnline(stolen, true);
+    pass();
 
     drive.setOnline(second, true);
     pass();
