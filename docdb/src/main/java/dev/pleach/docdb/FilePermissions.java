@@ -1,6 +1,5 @@
 package dev.pleach.docdb;
 
-import dev.pleach.port.OwnerAcl;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -8,11 +7,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
 import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,8 +44,30 @@ final class FilePermissions {
       return Channels.newOutputStream(Files.newByteChannel(file, options, mode));
     }
     OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
-    OwnerAcl.apply(file);
+    tryChange(file, () -> restrictAcl(file));
     return out;
+  }
+
+  /**
+   * Grants access to the owner only. The group Administrators owns the files of an elevated
+   * process, so the current user then gets access too.
+   */
+  private static void restrictAcl(Path file) throws IOException {
+    AclFileAttributeView view = Files.getFileAttributeView(file, AclFileAttributeView.class);
+    if (view != null) {
+      AclEntry.Builder entry =
+          AclEntry.newBuilder()
+              .setType(AclEntryType.ALLOW)
+              .setPermissions(AclEntryPermission.values());
+      List<AclEntry> entries = new ArrayList<>();
+      entries.add(entry.setPrincipal(view.getOwner()).build());
+      if (view.getOwner() instanceof GroupPrincipal) {
+        var users = file.getFileSystem().getUserPrincipalLookupService();
+        String user = System.getProperty("user.name", "");
+        entries.add(entry.setPrincipal(users.lookupPrincipalByName(user)).build());
+      }
+      view.setAcl(entries);
+    }
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.pleach.adapter.file;
 
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
-import dev.pleach.port.OwnerAcl;
 import dev.pleach.port.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

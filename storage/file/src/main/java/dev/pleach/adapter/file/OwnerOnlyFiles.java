@@ -1,6 +1,5 @@
 package dev.pleach.adapter.file;
 
-import dev.pleach.port.OwnerAcl;
 import dev.pleach.port.StoreException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,6 +1,5 @@
-package dev.pleach.port;
+package dev.pleach.adapter.file;
 
-import dev.pleach.dag.InternalApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -17,15 +16,16 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restricts a file to its owner on a file system that has access control lists (ACLs) instead of
  * POSIX permissions, as on Windows. The methods do nothing on other file systems.
- *
- * @hidden
  */
-@InternalApi
-public final class OwnerAcl {
+final class OwnerAcl {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnerAcl.class);
+
   private OwnerAcl() {}
 
   /**
@@ -33,7 +33,7 @@ public final class OwnerAcl {
    * Files that are later created in a directory inherit the ACL. A failure is not an error, because
    * FAT and some network drives have no ACLs; {@link #isMissing} detects such a drive.
    */
-  public static void apply(Path path) {
+  static void apply(Path path) {
     Optional<AclFileAttributeView> view = view(path);
     if (view.isEmpty()) {
       return;
@@ -45,12 +45,12 @@ public final class OwnerAcl {
       }
       view.get().setAcl(entries);
     } catch (IOException e) {
-      // The drive has no ACLs.
+      LOG.debug("the access control list of {} cannot be set", path, e);
     }
   }
 
   /** Returns true if the file system has ACLs, and the path is not restricted to its owner. */
-  public static boolean isMissing(Path path) {
+  static boolean isMissing(Path path) {
     Optional<AclFileAttributeView> view = view(path);
     if (view.isEmpty()) {
       return false;
@@ -66,7 +66,7 @@ public final class OwnerAcl {
   }
 
   private static Optional<AclFileAttributeView> view(Path path) {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+    return OwnerOnlyFiles.isPosix(path)
         ? Optional.empty()
         : Optional.ofNullable(
             Files.getFileAttributeView(
