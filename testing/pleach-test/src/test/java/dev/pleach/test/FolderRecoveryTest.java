@@ -13,8 +13,10 @@ import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Update;
 import dev.pleach.port.NameSystem;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
@@ -125,6 +127,14 @@ class FolderRecoveryTest {
     pass();
     second.stop();
     return second;
+  }
+
+  /** Uploads an update that is too large for a record, and therefore gets a file of its own. */
+  private void uploadLargeUpdate(int length) {
+    byte[] content = new byte[length];
+    new Random(length).nextBytes(content);
+    notes(laptop).updateOne(Filter.eq("_id", "first"), Update.set("content", content));
+    pass();
   }
 
   private static Database recover(Pleach pleach, String folder, String recoveryLink) {
@@ -272,6 +282,35 @@ class FolderRecoveryTest {
     assertThat(problems).extracting(Problem::kind).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
     members(replacement).acceptWrites("laptop");
     assertRecovered(replacement, "first", "late");
+  }
+
+  /**
+   * A write of a removed device has no effect until the last write that the removal lists arrives.
+   */
+  @Test
+  void watchProblems_lastWriteOfARemovedDeviceIsLate_reportsNoRevokedWrites() throws IOException {
+    uploadLargeUpdate(100_000);
+    List<String> earlierFiles = drive.localFolder(laptop).paths();
+    uploadLargeUpdate(5_000);
+    List<String> lateFiles = new ArrayList<>(drive.localFolder(laptop).paths());
+    lateFiles.removeAll(earlierFiles);
+    drive.setOnline(replaceWithoutUpload(true), true);
+    TestDevice third = install("third");
+    pass();
+    SharedFolder folder = drive.localFolder(third);
+    lateFiles.forEach(path -> folder.replace(path, Optional.empty()));
+    List<Problem> problems = new ArrayList<>();
+    third.onStart(pleach -> pleach.watchProblems(problems::add));
+
+    enterLink(third);
+    pass();
+    lateFiles.forEach(path -> folder.replace(path, drive.localFolder(laptop).file(path)));
+    network.pass(Duration.ofMinutes(10));
+
+    assertNotes(third, "first", "second");
+    assertThat(problems)
+        .extracting(Problem::kind)
+        .doesNotContain(Problem.Kind.MEMBER_WRITES_REVOKED);
   }
 
   @Test

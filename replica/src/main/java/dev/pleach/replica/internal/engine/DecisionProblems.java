@@ -42,7 +42,11 @@ public final class DecisionProblems {
         List.of(
             new VoidedEntryReporter(engine.scopes().logs(), withSubject(receiver)),
             new RevokedWriteReporter(
-                executor, engine.scopes(), engine::newRevokedWriteScan, withSubject(receiver)));
+                executor,
+                engine.scopes(),
+                engine::isLoading,
+                engine::newRevokedWriteScan,
+                withSubject(receiver)));
     reporters.forEach(engine.events()::addObserver);
     var unused =
         executor.call(

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Reports the revoked writes to one receiver, in the databases in which this device is an admin.
@@ -48,18 +49,31 @@ public final class RevokedWriteReporter
   private final Function<DatabaseId, RevokedWriteScan> newScan;
   private final BiConsumer<DatabaseId, Problem> receiver;
   private final Scheduler scheduler;
+  private final Predicate<ScopeId> isLoading;
+
+  /** The collections whose findings were withheld, and that are searched again once complete. */
+  private final Set<ScopeId> postponed = new HashSet<>();
+
   private final Set<DatabaseId> searched = new HashSet<>();
   private final Map<ScopeId, Set<DocumentId>> changed = new TreeMap<>();
 
   /** The tips that have had a problem of their own, by collection and member. */
   private final Map<ScopeId, Map<Cid, Set<Cid>>> named = new HashMap<>();
 
+  /**
+   * Creates the reporter.
+   *
+   * @param isLoading returns true during the first download of a collection, in which a listed
+   *     block may be late for hours
+   */
   public RevokedWriteReporter(
       Scheduler scheduler,
       Scopes scopes,
+      Predicate<ScopeId> isLoading,
       Function<DatabaseId, RevokedWriteScan> newScan,
       BiConsumer<DatabaseId, Problem> receiver) {
     this.scopes = scopes;
+    this.isLoading = isLoading;
     this.newScan = newScan;
     this.receiver = receiver;
     this.scheduler = scheduler;
@@ -79,6 +93,13 @@ public final class RevokedWriteReporter
   @Override
   public void scopeJoined(ScopeId scope) {
     searchedDatabaseOf(scope).ifPresent(database -> search(database, List.of(scope)));
+  }
+
+  @Override
+  public void completenessChanged(ScopeId scope) {
+    if (postponed.remove(scope)) {
+      scopeJoined(scope);
+    }
   }
 
   private void search(DatabaseId database, List<ScopeId> collections) {
@@ -126,6 +147,10 @@ public final class RevokedWriteReporter
   private void report(LocalMemberLog log, Map<ScopeId, List<RevokedWriteScan.Finding>> found) {
     found.forEach(
         (scope, findings) -> {
+          if (isLoading.test(scope)) {
+            postponed.add(scope);
+            return;
+          }
           Map<Cid, Set<DocumentId>> further = new TreeMap<>();
           for (RevokedWriteScan.Finding finding : findings) {
             Cid member = finding.member();
