@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -24,7 +25,6 @@ final class SyncStory {
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
   private static final String SHARED_TEXT = "shared";
   private static final String UNFINISHED_FILE = "Cloud/~pleach-1.tmp";
-  private static final String OUTAGE = "cannot be reached";
 
   /** The number of uploads after which a log has merged some of its files. */
   private static final int UPLOADS = 20;
@@ -37,8 +37,8 @@ final class SyncStory {
   private final List<String> typedWords = new ArrayList<>();
   private final List<String> falseAlarms = new ArrayList<>();
 
-  /** For each computer, a pattern of the alarms that the current step has really caused. */
-  private final Map<String, String> trueAlarms = new HashMap<>();
+  /** The devices that have lost their bucket in the current step, and may report the outage. */
+  private final Set<Device> withOutage = new HashSet<>();
 
   SyncStory(IsolatedHost host, SyncTool tool) {
     this.host = host;
@@ -147,9 +147,6 @@ final class SyncStory {
 
   /** Restores the whole storage from the history of the drive, with the current time. */
   private void restoreSnapshot(Device desktop, Device laptop) throws IOException {
-    for (Device device : List.of(desktop, laptop)) {
-      trueAlarms.put(device.name(), "is not as it was left|some stored data is missing");
-    }
     host.run(
         "desktop",
         "find snapshot -type f -exec touch {} +; rclone sync --checksum snapshot "
@@ -206,7 +203,7 @@ final class SyncStory {
 
   /** Writes the changes into the storage, unless the call would only wait for its timeout. */
   private void upload(Device device) throws IOException {
-    if (!OUTAGE.equals(trueAlarms.get(device.name()))) {
+    if (!withOutage.contains(device)) {
       device.request("sync");
     }
   }
@@ -214,7 +211,7 @@ final class SyncStory {
   private void disconnect(Device device) throws IOException {
     tool.disconnect(device.name());
     if (tool.isBucket()) {
-      trueAlarms.put(device.name(), OUTAGE);
+      withOutage.add(device);
     }
   }
 
@@ -273,10 +270,9 @@ final class SyncStory {
 
   private void awaitSettled(String step, Device device) throws IOException {
     awaitStep(step + ", on " + device.name(), () -> assertSettled(device));
-    String expected = trueAlarms.getOrDefault(device.name(), "$^");
-    trueAlarms.remove(device.name());
+    boolean hadOutage = withOutage.remove(device);
     device.takeAlarms().stream()
-        .filter(line -> !line.matches(".*(" + expected + ").*"))
+        .filter(line -> !(hadOutage && line.contains("cannot be reached")))
         .forEach(line -> falseAlarms.add(device.name() + " after " + step + ": " + line));
   }
 
