@@ -28,14 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,12 +63,6 @@ final class LocalLogPublisher {
 
   private static final int REPLACED_MAX = 128;
 
-  /** The maximum number of other logs for which a record reports the read progress. */
-  private static final int SEEN_MAX = 800;
-
-  /** The maximum number of missing objects that a record requests. */
-  private static final int MAX_REPORTED_MISSING = 64;
-
   private static final byte[] NONE = {};
   private static final String COPY_SUFFIX = "-copy";
 
@@ -86,6 +77,7 @@ final class LocalLogPublisher {
   private final LongConsumer written;
   private final LogWriter writer;
   private final String folder;
+  private final ReadReporter reporter = new ReadReporter();
 
   private Optional<OwnLog> own = Optional.empty();
   private LogPage page = LogPage.EMPTY;
@@ -95,9 +87,6 @@ final class LocalLogPublisher {
    * record is found.
    */
   private boolean isPageLoaded;
-
-  /** The record numbers up to which the current record reports the other logs as read. */
-  private Map<String, Long> reportedSeen = Map.of();
 
   /** The request of the current record. */
   private ReadRequest request = ReadRequest.NONE;
@@ -110,9 +99,6 @@ final class LocalLogPublisher {
    * may exist.
    */
   private boolean isSuspect;
-
-  /** The objects that the log reports as missing on this device. */
-  private Set<Digest> reportedMissing = Set.of();
 
   /** True if the stored record references objects that no longer exist. */
   private boolean isRewriting;
@@ -315,7 +301,7 @@ final class LocalLogPublisher {
         new OwnLog(
             name, number, number, record, version, Optional.empty(), Position.START, List.of()));
     page = LogPage.EMPTY;
-    reportedSeen = Map.of();
+    reporter.setReported(Map.of());
     request = ReadRequest.NONE;
     isPageLoaded = true;
     isChecked = true;
@@ -368,7 +354,7 @@ final class LocalLogPublisher {
     if (!isPageLoaded && isFound()) {
       LogRecord record = LogRecord.read(cipher.decrypt(own().record()), folder);
       page = record.page();
-      reportedSeen = record.seen();
+      reporter.setReported(record.seen());
       request = record.request();
       isPageLoaded = true;
     }
@@ -484,7 +470,7 @@ final class LocalLogPublisher {
 
   /** Writes all local blocks that the storage lacks, and returns their number. */
   long writeAll(Map<String, ReadProgress> seen, Set<Digest> missing) {
-    boolean shouldReport = updateReportedMissing(missing);
+    boolean shouldReport = reporter.updateMissing(missing);
     long blocks =
         write(
             seen,
@@ -492,25 +478,16 @@ final class LocalLogPublisher {
                 UploadScanner.since(
                     scope, syncState, engineCalls.store(), engineCalls.rows(), own().position()));
     if (blocks == 0
-        && (isRewriting || shouldReport || reportsLostRecord(seen) || isConfirmationDue(seen))) {
+        && (isRewriting || shouldReport || reporter.isDue(seen, logName()) || isRequestDue(seen))) {
       acknowledge(seen);
     }
     isRewriting = false;
     return blocks;
   }
 
-  /**
-   * Returns true if another writer waits for this device's report, or this device for another's.
-   */
-  private boolean isConfirmationDue(Map<String, ReadProgress> seen) {
-    return request.number() < awaitedNumber(own().added())
-        || mayHaveBeenSkipped(seen)
-        || reportable(seen)
-            .anyMatch(
-                log ->
-                    !log.log().equals(logName())
-                        && Math.min(log.number(), log.request().number())
-                            > reportedSeen.getOrDefault(log.log(), 0L));
+  /** Returns true if this device must ask the readers to confirm its log. */
+  private boolean isRequestDue(Map<String, ReadProgress> seen) {
+    return request.number() < awaitedNumber(own().added()) || mayHaveBeenSkipped(seen);
   }
 
   /**
@@ -529,10 +506,6 @@ final class LocalLogPublisher {
     return storage.contents().isOnThisDevice() ? added : 0;
   }
 
-  private static Stream<ReadProgress> reportable(Map<String, ReadProgress> seen) {
-    return seen.values().stream().filter(ReadProgress::isReportable).limit(SEEN_MAX);
-  }
-
   /** Returns the newest list of chunks that the current record asks the readers to confirm. */
   Optional<Digest> chunkList() {
     return request.chunkList();
@@ -548,36 +521,6 @@ final class LocalLogPublisher {
   /** Returns true if this device has added nothing to its log. */
   boolean isEmpty() {
     return own().added() == 0;
-  }
-
-  /**
-   * Returns true if the current record reports a record as read that has been rolled back. Readers
-   * wait for that record until the report is withdrawn.
-   */
-  private boolean reportsLostRecord(Map<String, ReadProgress> seen) {
-    Map<String, Long> newest = new HashMap<>();
-    seen.values().forEach(log -> newest.merge(log.log(), log.number(), Math::max));
-    return newest.entrySet().stream()
-        .anyMatch(log -> reportedSeen.getOrDefault(log.getKey(), 0L) > log.getValue());
-  }
-
-  /**
-   * Updates the list of missing objects, and returns true if it should be published. While a file
-   * sync tool downloads a large folder, the list is long and keeps shrinking. It is therefore
-   * published again only after half of the reported objects have arrived.
-   */
-  private boolean updateReportedMissing(Set<Digest> missing) {
-    Set<Digest> stillMissing = new TreeSet<>(reportedMissing);
-    stillMissing.retainAll(missing);
-    boolean hasChanged =
-        stillMissing.size() <= MAX_REPORTED_MISSING / 2 && !stillMissing.containsAll(missing);
-    if (hasChanged) {
-      Set<Digest> more = new TreeSet<>(missing);
-      more.removeAll(stillMissing);
-      more.stream().limit(MAX_REPORTED_MISSING / 2).forEach(stillMissing::add);
-    }
-    reportedMissing = stillMissing;
-    return hasChanged;
   }
 
   /** Publishes how far the other logs have been read, even though there are no new blocks. */
@@ -654,9 +597,7 @@ final class LocalLogPublisher {
       Optional<Position> position,
       Optional<Digest> chunkList) {
     OwnLog last = own();
-    Map<String, Long> numbers = new TreeMap<>();
-    reportable(seen).forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
-    numbers.remove(last.name());
+    Map<String, Long> numbers = ReadReporter.readNumbers(seen, last.name());
     boolean hasChanged =
         !written.page().equals(page) || (chunkList.isPresent() && !chunkList.equals(chunkList()));
     long added = hasChanged ? last.number() + 1 : last.added();
@@ -668,7 +609,7 @@ final class LocalLogPublisher {
             last.name(),
             last.number() + 1,
             numbers,
-            reportedMissing,
+            reporter.missing(),
             replaced.stream().map(ReplacedObject::content).collect(Collectors.toSet()),
             new ReadRequest(awaitedNumber(added), chunkList));
     byte[] bytes = cipher.encrypt(record.toBytes(key, folder));
@@ -687,7 +628,7 @@ final class LocalLogPublisher {
     persistWithRanges(next, stored);
     own = Optional.of(next);
     page = written.page();
-    reportedSeen = numbers;
+    reporter.setReported(numbers);
     request = record.request();
     hasPublishedSinceStart = true;
     Optional<String> version = put(last.version());
