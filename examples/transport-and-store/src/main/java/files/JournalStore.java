@@ -1,6 +1,5 @@
 package files;
 
-import java.nio.file.attribute.BasicFileAttributes;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.port.Batch;
 import dev.pleach.port.BlockStore;
@@ -21,6 +20,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.zip.CRC32;
 
 /**
