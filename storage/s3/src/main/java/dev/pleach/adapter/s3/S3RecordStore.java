@@ -23,15 +23,15 @@ final class S3RecordStore implements NameSystem {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]+/(?!\\.{1,2}$)[^/]+");
 
   /**
-   * The number of unwanted records that a listing of all folders may contain for each wanted
-   * folder. Other users or databases may share the prefix, and 50 entries are about 15 KB of XML.
+   * The number of records that a listing of all folders may contain for each wanted folder. Other
+   * users or databases may share the prefix, and 50 entries are about 15 KB of XML.
    */
-  private static final int UNWANTED_PER_FOLDER = 50;
+  private static final int RECORDS_PER_FOLDER = 50;
 
   private final BucketClient bucket;
 
-  /** The number of unwanted records in the last listing of all folders. */
-  private volatile long unwantedRecords;
+  /** The number of records that the last listing of all folders has received. */
+  private volatile long knownRecords;
 
   private volatile boolean isClosed;
 
@@ -62,13 +62,13 @@ final class S3RecordStore implements NameSystem {
   @Override
   public Map<String, SortedMap<String, String>> listTogether(Set<String> folders) {
     String prefix = bucket.prefix() + key("");
-    long unwantedMax = (long) UNWANTED_PER_FOLDER * folders.size();
-    if (unwantedRecords > unwantedMax) {
+    long recordsMax = (long) RECORDS_PER_FOLDER * folders.size();
+    if (knownRecords > recordsMax) {
       return Map.of();
     }
     Map<String, SortedMap<String, String>> found = new HashMap<>();
     folders.forEach(folder -> found.put(folder, new TreeMap<>()));
-    long[] unwanted = {0};
+    long[] records = {0};
     boolean isComplete =
         listPages(
             Map.of("prefix", prefix),
@@ -76,10 +76,11 @@ final class S3RecordStore implements NameSystem {
               page.forEach(
                   (name, version) ->
                       Optional.ofNullable(found.get(name.substring(0, name.indexOf('/'))))
-                          .ifPresentOrElse(one -> one.put(name, version), () -> unwanted[0]++));
-              return unwanted[0] <= unwantedMax;
+                          .ifPresent(listing -> listing.put(name, version)));
+              records[0] += page.size();
+              return records[0] <= recordsMax;
             });
-    unwantedRecords = unwanted[0];
+    knownRecords = records[0];
     return isComplete ? found : Map.of();
   }
 

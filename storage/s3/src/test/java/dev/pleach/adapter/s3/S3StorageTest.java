@@ -89,7 +89,7 @@ class S3StorageTest {
           .parallel()
           .forEach(i -> storage.names().write("f/" + i, BYTES, Optional.empty()));
       assertThat(storage.names().list("f")).hasSize(1_001);
-      assertThat(storage.names().listTogether(Set.of("f", "g")).get("f")).hasSize(1_001);
+      assertThat(storage.names().listTogether(folders(21)).get("f")).hasSize(1_001);
     }
   }
 
@@ -112,6 +112,24 @@ class S3StorageTest {
       assertThat(storage.names().listTogether(Set.of("f", "g"))).isEmpty();
       assertThat(server.requests).hasSize(1);
     }
+  }
+
+  @Test
+  void listTogether_fewOfManyFoldersAfterAPoll_sendsNoRequest() throws Exception {
+    Reply all = listing("", folders(300).stream().map(folder -> folder + "/1"));
+    try (ScriptedServer server = new ScriptedServer(all);
+        RemoteStorage storage = server.open()) {
+      assertThat(storage.names().listTogether(folders(300))).hasSize(300);
+      assertThat(storage.names().listTogether(folders(3))).isEmpty();
+      assertThat(server.requests).hasSize(1);
+    }
+  }
+
+  /** Returns the folder "f" and further folders. */
+  private static Set<String> folders(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> i == 0 ? "f" : "f" + i)
+        .collect(Collectors.toSet());
   }
 
   /** Returns a page of a listing. The token of the last page is empty. */
