@@ -167,6 +167,25 @@ class FolderAccidentsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void sync_folderIsEmptiedAndTheOtherDeviceIsGone_endsTheProblemAfterAWeek(boolean isPrivate) {
+    create(isPrivate);
+    bob.stop();
+    Optional<SharedFolder> empty = Optional.of(new SharedFolder(ADDRESS, path -> {}));
+    restartWith(empty);
+    ann.setClockOffset(Duration.ofDays(6));
+    restartWith(empty);
+    assertReportedOnce();
+
+    ann.setClockOffset(Duration.ofDays(8));
+    write(ann, 3);
+    network.pass(Duration.ofMinutes(10));
+    assertThat(isOngoing()).isFalse();
+    restartWith(empty);
+    assertThat(problems).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void sync_folderIsRestored_raisesNoAlarm(boolean isPrivate) {
     create(isPrivate);
     SharedFolder folder = drive.localFolder(ann);

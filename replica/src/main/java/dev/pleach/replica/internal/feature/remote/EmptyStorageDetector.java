@@ -1,9 +1,11 @@
 package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.WallClock;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.feature.remote.LocalLogPublisher.LogStatus;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,12 +18,15 @@ import org.slf4j.LoggerFactory;
  * Reports a storage that has lost the logs of all scopes. For example, a user renames the sync
  * folder, or starts the application before the drive is mounted. The device cannot distinguish such
  * a folder from one that was emptied on purpose, and fills the folder again. No sync tool may copy
- * the new files, so the problem lasts until the storage has a log of another device.
+ * the new files, so the problem lasts until the storage has a log of another device. The other
+ * devices may be gone, so the problem also ends after a week.
  *
  * <p>Must be used only on the storage's worker thread.
  */
 final class EmptyStorageDetector {
   private static final Logger LOG = LoggerFactory.getLogger(EmptyStorageDetector.class);
+
+  private static final Duration REPORT_DURATION = Duration.ofDays(7);
 
   /** What the storage has of one scope. */
   private enum Content {
@@ -37,11 +42,14 @@ final class EmptyStorageDetector {
   private final String address;
   private final ReplicaEvents events;
   private final Executor engineThread;
+  private final WallClock clock;
   private final Map<ScopeId, Content> contents = new HashMap<>();
   private boolean isChecked;
   private boolean isReported;
 
-  EmptyStorageDetector(String address, ReplicaEvents events, Executor engineThread) {
+  EmptyStorageDetector(
+      String address, ReplicaEvents events, Executor engineThread, WallClock clock) {
+    this.clock = clock;
     this.address = address;
     this.events = events;
     this.engineThread = engineThread;
@@ -67,7 +75,7 @@ final class EmptyStorageDetector {
   void check(Map<ScopeId, ScopeSync> scopes) {
     contents.keySet().retainAll(scopes.keySet());
     Collection<Content> found = contents.values();
-    if (found.contains(Content.OTHER_LOGS)) {
+    if (found.contains(Content.OTHER_LOGS) || hasOldLog(scopes.values())) {
       end();
     } else if (!isReported
         && ((found.contains(Content.EMPTIED) && !found.contains(Content.OWN_LOG))
@@ -76,6 +84,11 @@ final class EmptyStorageDetector {
     }
     isChecked |= !scopes.isEmpty();
     contents.replaceAll((scope, content) -> content == Content.EMPTIED ? Content.OWN_LOG : content);
+  }
+
+  private boolean hasOldLog(Collection<ScopeSync> scopes) {
+    long limit = (clock.millis() - REPORT_DURATION.toMillis()) / 1_000;
+    return scopes.stream().anyMatch(one -> one.log().oldestEntrySeconds().orElse(limit) < limit);
   }
 
   private static boolean wasEmptiedBeforeTheStart(Collection<ScopeSync> scopes) {
@@ -88,14 +101,14 @@ final class EmptyStorageDetector {
         address
             + " has lost all its files. This device has written its data there again, but no other"
             + " device has used the new files. If the folder was moved or renamed, correct the"
-            + " address. If its drive is not mounted, delete the new files and mount the drive.";
+            + " address. If its drive is not mounted, delete the new files and mount the drive. If the files were deleted on purpose, this problem ends after a week.";
     LOG.warn("{}", message);
     Problem problem = Problem.of(Problem.Kind.STORAGE_FAILED, message);
     engineThread.execute(() -> events.reportOngoing(this, problem));
   }
 
   /** Ends the problem, if the problem has been reported. */
-  void end() {
+  private void end() {
     if (isReported) {
       isReported = false;
       engineThread.execute(() -> events.endProblem(this));

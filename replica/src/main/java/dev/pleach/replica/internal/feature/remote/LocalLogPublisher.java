@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -222,6 +223,11 @@ final class LocalLogPublisher {
   boolean hasFormerLogWithReports() {
     return engineCalls.call(syncState::abandoned).stream()
         .anyMatch(log -> !LogRecord.read(cipher.decrypt(log.record()), folder).seen().isEmpty());
+  }
+
+  /** Returns the time of the oldest entry in the record of this log, in seconds since 1970. */
+  OptionalLong oldestEntrySeconds() {
+    return page.entries().stream().mapToLong(LogEntry::seconds).min();
   }
 
   /**

@@ -209,7 +209,9 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
         new StorageReceipts(
             storage, chunks, this.engineThread, engineThread, thread, () -> isFinishing);
     this.lister = new RecordLister(storage.names());
-    this.emptyStorage = new EmptyStorageDetector(storage.address(), events, ports.scheduler()::run);
+    this.emptyStorage =
+        new EmptyStorageDetector(
+            storage.address(), events, ports.scheduler()::run, ports.wallClock());
     this.status =
         new StorageStatus(
             storage.address(), Optional.empty(), false, 0, 0, 0, List.of(), Optional.empty());
