@@ -378,6 +378,14 @@ public final class Accounts {
     return state.rejoins().retiredAuthors().containsKey(author);
   }
 
+  /**
+   * Returns true if the revocation of an invite has revoked all later writes of an author key. A
+   * recovery makes the device active again, but does not restore that key.
+   */
+  public boolean isRevokedWithInvite(AuthorId author) {
+    return state.rejoins().revokedAuthors().containsKey(author);
+  }
+
   /** Returns true if a new device could join with an invite at the given time. */
   public boolean isUsableInvite(byte[] secret, long nowMillis) {
     return invites(secret)

@@ -259,7 +259,8 @@ public final class LocalJoin {
   public boolean needsNewAuthor() {
     Accounts accounts = accounts();
     if (log.role().isPresent()) {
-      return accounts.isRetired(log.author());
+      return accounts.isRetired(log.author())
+          || (accounts.isRevokedWithInvite(log.author()) && accounts.hasRecovered(self()));
     }
     // The writes that have followed a recovery take effect again if the author key stays.
     boolean isRecovering = recovery.isReady() && !accounts.hasLostRecoveryWithInvite(self());
