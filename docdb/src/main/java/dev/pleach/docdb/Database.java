@@ -423,7 +423,8 @@ public final class Database implements JsonConvertible {
   /**
    * Declares this device's copy of a collection complete, when every complete copy is lost. The
    * other devices become complete when they sync with this device. A later removal of a member
-   * revokes the writes that this device lacks.
+   * revokes the writes that this device lacks. The call also declares the list of collections and
+   * the member log complete, because their complete copies are lost too.
    *
    * @throws IllegalStateException unless the collection is {@code ARRIVING} or {@code HERE}
    */
@@ -433,8 +434,15 @@ public final class Database implements JsonConvertible {
       throw new IllegalStateException(
           "the collection '" + collection + "' is " + state + "; sync the whole collection first");
     }
-    ScopeId scope = scope(collection).scopeId();
-    executor.awaitWrite(() -> replica.syncStates().setComplete(scope, true));
+    Set<ScopeId> declared = new TreeSet<>(List.of(collections().catalogue().scope()));
+    if (isPrivate()) {
+      declared.add(database().commonScope());
+      declared.add(ScopeMembership.memberLog(id()).scopeId());
+    }
+    declared.removeIf(replica.syncStates()::isComplete);
+    declared.add(scope(collection).scopeId());
+    declared.forEach(
+        scope -> executor.awaitWrite(() -> replica.syncStates().setComplete(scope, true)));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.NameSystem.Named;
 import dev.pleach.replica.Problem;
+import dev.pleach.replica.StorageSync;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ class FolderAccidentsTest {
   private final TestNetwork network = TestNetwork.of(1);
   private final CloudFolder drive = network.cloudFolder(ADDRESS);
   private final List<Problem> problems = new ArrayList<>();
+  private final Map<String, StorageSync> storages = new TreeMap<>();
 
   /** The folder that Ann finds at the address instead of the folder of her sync tool. */
   private Optional<SharedFolder> otherFolder = Optional.empty();
@@ -60,7 +62,7 @@ class FolderAccidentsTest {
                   problems.add(problem);
                 }
               });
-          pleach.syncThrough(ADDRESS);
+          storages.put(name, pleach.syncThrough(ADDRESS));
         });
   }
 
@@ -113,7 +115,7 @@ class FolderAccidentsTest {
     network.pass(Duration.ofMinutes(20));
     assertThat(problems).isEmpty();
     for (TestDevice device : network.devices()) {
-      assertThat(device.pleach().syncThrough(ADDRESS).status().findings()).isEmpty();
+      assertThat(storages.get(device.name()).status().findings()).isEmpty();
       assertThat(DamagedFolderFixture.database(device).syncState().isLoading()).isFalse();
     }
   }
@@ -201,6 +203,24 @@ class FolderAccidentsTest {
 
     assertNoAlarm();
     assertThat(DamagedFolderFixture.ids(ann)).containsExactly(1, 2, 3, 4, 5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void upload_bucketWasRestoredSinceTheLastPoll_raisesNoAlarm(boolean isPrivate) {
+    SharedFolder bucket = new SharedFolder(ADDRESS);
+    otherFolder = Optional.of(bucket);
+    createAlone(isPrivate);
+    network.pass(Duration.ofMinutes(1));
+    Map<String, Named> earlier = new TreeMap<>();
+    bucket.paths().forEach(path -> earlier.put(path, bucket.file(path).orElseThrow()));
+    write(ann, 2);
+    network.pass(Duration.ofMinutes(21));
+
+    earlier.forEach((path, file) -> bucket.replace(path, Optional.of(file)));
+    write(ann, 3);
+
+    assertNoAlarm();
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
@@ -147,9 +148,33 @@ class FolderAttachmentErasureTest extends AlbumFixture {
     assertThat(countPhotosInFolder()).isOne();
   }
 
+  @Test
+  void open_folderHasLostAnEvictedAttachment_evictingDeviceUploadsTheAttachment()
+      throws IOException {
+    connectThroughFolder(true);
+    Attachment photo = addPhoto(ann, "photo");
+    pass();
+    database(ann).evictCollection("notes");
+    pass();
+    for (TestDevice device : List.of(ann, laptop)) {
+      SharedFolder folder = drive.localFolder(device);
+      folder.paths().stream()
+          .filter(path -> folder.file(path).orElseThrow().bytes().length > LARGE_FILE_BYTES)
+          .forEach(path -> folder.replace(path, Optional.empty()));
+    }
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatIOException()
+          .isThrownBy(() -> laptop.pleach().attachments().open(photo).readAllBytes());
+    }
+    pass();
+
+    assertThat(countPhotosInFolder()).isOne();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void sync_folderWasEmptied_refillsOnlyTheReferencedDownloads(boolean isSyncCalled)
+  void sync_folderWasEmptied_refillsOnlyTheReferencedDownloadsAtOnce(boolean isSyncCalled)
       throws IOException {
     connectThroughFolder(true);
     sharePhoto(ann, "kept");
@@ -162,7 +187,7 @@ class FolderAttachmentErasureTest extends AlbumFixture {
     if (isSyncCalled) {
       laptop.pleach().sync(TIMEOUT);
     } else {
-      pass();
+      network.pass(Duration.ofSeconds(10));
     }
 
     assertThat(folder.files()).filteredOn(file -> file.length > LARGE_FILE_BYTES).hasSize(1);

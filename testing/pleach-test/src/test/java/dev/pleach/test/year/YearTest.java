@@ -18,6 +18,7 @@ class YearTest {
       List.of(
           new Plan(Application.NOTES, 13, 42, FACTOR),
           new Plan(Application.NOTES, 14, 42, FACTOR),
+          new Plan(Application.NOTES, 18, 42, FACTOR),
           new Plan(Application.FIELD, 1, 35, FACTOR),
           new Plan(Application.FARM, 1, 20, FACTOR),
           new Plan(Application.TILLS, 2, 35, FACTOR),

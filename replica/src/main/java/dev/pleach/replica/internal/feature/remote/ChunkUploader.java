@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.StateRecord;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +66,9 @@ final class ChunkUploader {
 
   private Optional<DelayedReset> delayedReset = Optional.empty();
 
+  /** The scopes in which the log of this device was deleted during the delay. */
+  private final Set<ScopeId> withDeletedLog = new HashSet<>();
+
   ChunkUploader(
       Store store,
       ContentStore contents,
@@ -113,9 +118,7 @@ final class ChunkUploader {
    * replaces corrupt copies in the storage.
    */
   void reupload(Set<Digest> names) {
-    skipped.clearCache();
-    names.forEach(
-        name -> table.find(name).filter(any -> !skipped.contains(name)).ifPresent(contents::put));
+    names.forEach(name -> table.find(name).ifPresent(contents::put));
   }
 
   /** Visits the hash and the length of each stored chunk of an attachment. */
@@ -158,10 +161,24 @@ final class ChunkUploader {
    */
   void resetProgress() {
     if (contents.isOnThisDevice() && delayedReset.isEmpty()) {
+      withDeletedLog.clear();
       long end = ticker.nanos() + RECHECK_DELAY.toNanos();
       delayedReset = readProgress().map(number -> new DelayedReset(number, end));
     }
     engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.delete(record)))));
+  }
+
+  /**
+   * Resets the upload progress after the log of this device has changed in the storage. An erasure
+   * deletes the logs of one scope. Any other change indicates a restored or emptied storage, whose
+   * chunks must return without a delay.
+   */
+  void onLogChanged(ScopeId scope, boolean isDeleted) {
+    resetProgress();
+    withDeletedLog.add(scope);
+    if (!isDeleted || withDeletedLog.size() > 1) {
+      delayedReset = Optional.empty();
+    }
   }
 
   /** Ends the delay after a reset, and returns true if the next upload must check all chunks. */

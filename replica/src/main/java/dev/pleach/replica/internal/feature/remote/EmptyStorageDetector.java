@@ -64,7 +64,7 @@ final class EmptyStorageDetector {
   void onListed(ScopeId scope, Set<String> names, String own, LogStatus status) {
     if (!names.stream().allMatch(own::equals)) {
       contents.put(scope, Content.OTHER_LOGS);
-    } else if (status == LogStatus.CHANGED) {
+    } else if (status == LogStatus.DELETED) {
       contents.put(scope, Content.EMPTIED);
     } else if (contents.get(scope) != Content.EMPTIED) {
       contents.put(scope, names.isEmpty() ? Content.NOTHING : Content.OWN_LOG);

@@ -164,8 +164,15 @@ final class LocalLogPublisher {
     RESUMED,
     /** There is no log, because this device has never written to the storage. */
     NEW,
-    /** The log was changed or deleted, so the local state about the storage was discarded. */
-    CHANGED
+    /** The record was replaced, for example by an older record. */
+    CHANGED,
+    /** The record was deleted. */
+    DELETED;
+
+    /** Returns true if the local state about the storage was discarded, and a new log begun. */
+    boolean isRestarted() {
+      return this == CHANGED || this == DELETED;
+    }
   }
 
   /**
@@ -183,7 +190,8 @@ final class LocalLogPublisher {
       return LogStatus.NEW;
     }
     if (!isUnchanged(names.get(recordName()))) {
-      if (names.containsKey(recordName())) {
+      boolean isListed = names.containsKey(recordName());
+      if (isListed) {
         copyIfUnreadable(recordName(), own().record());
         LOG.info(
             "{}: the log of this device is not as it was left, as happens after a restore;"
@@ -196,7 +204,7 @@ final class LocalLogPublisher {
             storage.address());
       }
       reset(newName(), 0);
-      return LogStatus.CHANGED;
+      return isListed ? LogStatus.CHANGED : LogStatus.DELETED;
     }
     return isFirstCall && copyAbandonedRecords(names.keySet())
         ? LogStatus.RESUMED
@@ -501,11 +509,15 @@ final class LocalLogPublisher {
    * the last copied record. A sync tool that compares only sizes then needs one more record.
    */
   private boolean mayHaveBeenSkipped(Map<String, ReadProgress> seen) {
-    long confirmed = seen.values().stream().mapToLong(ReadProgress::confirmed).max().orElse(0);
+    long confirmed = confirmedNumber(seen);
     return !hasPublishedSinceStart
         && confirmed > 0
         && confirmed < request.number()
         && own().number() - confirmed >= LogRecord.SIZE_PERIOD;
+  }
+
+  private static long confirmedNumber(Map<String, ReadProgress> seen) {
+    return seen.values().stream().mapToLong(ReadProgress::confirmed).max().orElse(0);
   }
 
   private long awaitedNumber(long added) {
@@ -588,8 +600,11 @@ final class LocalLogPublisher {
       Map<String, ReadProgress> seen,
       Map<DocumentId, RangeSet> stored,
       Optional<Position> position) {
-    publish(
-        writer.append(page, message, clock.millis() / 1_000), seen, stored, position, chunkList());
+    // Inline messages later move into a new object. If the sync tool then uploads only the record,
+    // the cloud loses those messages. That is harmless only if another device reads this log.
+    boolean mayInline = !storage.contents().isOnThisDevice() || confirmedNumber(seen) > 0;
+    AppendResult appended = writer.append(page, message, clock.millis() / 1_000, mayInline);
+    publish(appended, seen, stored, position, chunkList());
   }
 
   /**
@@ -640,11 +655,20 @@ final class LocalLogPublisher {
     Optional<String> version = put(last.version());
     recordVersion(version);
     if (version.isEmpty()) {
-      if (storage.names().read(recordName()).isEmpty()) {
+      if (storage.names().read(recordName()).filter(now -> !isOlder(now, last)).isEmpty()) {
         throw new LogDeletedException(storage.address());
       }
       throw new StorageException(
           storage.address() + ": another writer has modified the log of this device");
+    }
+  }
+
+  /** Returns true if a restore or a sync tool has brought an older record of a log back. */
+  private boolean isOlder(NameSystem.Named stored, OwnLog log) {
+    try {
+      return LogRecord.read(cipher.decrypt(stored.bytes()), folder).number() < log.number();
+    } catch (MalformedException e) {
+      return false;
     }
   }
 

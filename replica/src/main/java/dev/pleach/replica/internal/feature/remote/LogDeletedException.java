@@ -4,12 +4,14 @@ import dev.pleach.port.StorageException;
 
 /**
  * Thrown if this device's log was deleted after the last listing of its folder, as happens after an
- * erasure on another device. The next full sync starts a new log.
+ * erasure on another device, or was replaced by an older record. The next full sync starts a new
+ * log.
  */
 final class LogDeletedException extends StorageException {
   private static final long serialVersionUID = 1L;
 
   LogDeletedException(String address) {
-    super(address + ": the log of this device was deleted while the device was writing");
+    super(
+        address + ": the log of this device was deleted or restored while the device was writing");
   }
 }

@@ -75,15 +75,16 @@ final class LogWriter {
    * method returns.
    *
    * @param seconds the time of writing, in seconds since 1970
+   * @param mayInline false to store even a small message as an object
    */
-  AppendResult append(LogPage page, LogMessage message, long seconds) {
+  AppendResult append(LogPage page, LogMessage message, long seconds, boolean mayInline) {
     List<LogEntry> entries = new ArrayList<>(page.entries());
     byte[] bytes = message.toBytes();
     Digest id = message.id();
     entries.add(
         0, new LogEntry(Optional.empty(), id, Optional.of(bytes), id, seconds, bytes.length));
     List<Digest> replaced = new ArrayList<>();
-    mergeInline(entries);
+    mergeInline(entries, mayInline ? INLINE_BYTES_MAX : 0);
     mergeSmallObjects(entries, replaced);
     Optional<Digest> older = page.older();
     if (entries.size() > entriesMax) {
@@ -95,14 +96,14 @@ final class LogWriter {
   }
 
   /** Merges the inline messages into one object if their total size exceeds the limit. */
-  private void mergeInline(List<LogEntry> entries) {
+  private void mergeInline(List<LogEntry> entries, int bytesMax) {
     int count = 0;
     long bytes = 0;
     while (count < entries.size() && entries.get(count).data().isPresent()) {
       bytes += entries.get(count).length();
       count++;
     }
-    if (bytes > INLINE_BYTES_MAX) {
+    if (bytes > bytesMax) {
       List<LogEntry> inline = entries.subList(0, count);
       merge(inline, inline.stream().flatMap(entry -> entry.data().stream()).toList());
     }

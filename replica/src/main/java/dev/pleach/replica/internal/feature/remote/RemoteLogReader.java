@@ -13,6 +13,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -71,6 +73,9 @@ final class RemoteLogReader {
    * persisted, so that each poll looks for the files again until the log is repaired.
    */
   private final Map<String, ReadProgress> progressBeforeSkipping = new HashMap<>();
+
+  /** The replaced objects that were ingested in place of a missing object. */
+  private final Set<Digest> ingestedReplaced = new HashSet<>();
 
   /** The records whose reports may still cause a repair. */
   private final Set<String> reporting = new HashSet<>();
@@ -169,6 +174,11 @@ final class RemoteLogReader {
     logs().put(name, progress);
   }
 
+  /** Returns true if the last read has missed an object for the first time. */
+  boolean awaitsNewObject() {
+    return absent.size() > missing.size();
+  }
+
   /** Returns the objects that are still missing although they have had time to arrive. */
   Set<Digest> missingObjects() {
     return missing;
@@ -188,6 +198,7 @@ final class RemoteLogReader {
     ingestedRecords.addAll(logs());
     isRecordLost = false;
     progressBeforeSkipping.clear();
+    ingestedReplaced.clear();
     logs = Optional.empty();
   }
 
@@ -258,6 +269,11 @@ final class RemoteLogReader {
     readings.forEach(log -> reporting.remove(log.name()));
     readings.stream().filter(this::mayCauseRepair).forEach(log -> reporting.add(log.name()));
     long blocks = ingest(readings);
+    for (LogReadState log : readings) {
+      if (!log.isComplete() && !Collections.disjoint(log.missingFiles(), before)) {
+        blocks += ingestReplaced(log);
+      }
+    }
     isOwnBroken = readings.stream().anyMatch(log -> log.isOwn() && !log.isComplete());
     readings.removeIf(LogReadState::isOwn);
     if (logs().remove(own) != null) {
@@ -437,6 +453,41 @@ final class RemoteLogReader {
         .filter(log -> !log.isOwn() && findings.hasMissingFile(log.name()))
         .forEach(this::skipLostFiles);
     return blocks;
+  }
+
+  /**
+   * Ingests the objects that a log has replaced. The writer may have been lost before its sync tool
+   * has uploaded the merged object. The log stays incomplete, and the blocks do not count as
+   * stored.
+   */
+  private long ingestReplaced(LogReadState log) {
+    long blocks = 0;
+    for (Digest address : new TreeSet<>(log.record().replaced())) {
+      for (List<DocumentPacks.Part> group : splitIntoGroups(unreadParts(address))) {
+        StorageBlockReceiver.Result result =
+            engineCalls.call(() -> receiver.ingest(group, log.writer(), any -> new RangeSet()));
+        received.accept(result.added());
+        blocks += result.added();
+        if (!result.waiting().isEmpty()) {
+          ingestedReplaced.remove(address); // The objects are not in the order of the log.
+        }
+      }
+    }
+    return blocks;
+  }
+
+  private List<DocumentPacks.Part> unreadParts(Digest address) {
+    try {
+      return ingestedReplaced.contains(address)
+          ? List.of()
+          : fetcher
+              .get(address)
+              .filter(found -> ingestedReplaced.add(address))
+              .map(found -> LogMessage.read(scope, cipher.decrypt(found)).parts())
+              .orElse(List.of());
+    } catch (MalformedException e) {
+      return List.of(); // A rewritten log also lists its former pages.
+    }
   }
 
   /**

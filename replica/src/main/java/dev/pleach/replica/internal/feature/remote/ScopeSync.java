@@ -33,12 +33,12 @@ record ScopeSync(
   SortedMap<String, String> beginPoll(RecordLister lister, EmptyStorageDetector emptyStorage) {
     SortedMap<String, String> names = lister.list(folder.name());
     LogStatus status = log.verifyOrRestart(names);
-    if (status == LogStatus.CHANGED) {
+    if (status.isRestarted()) {
       reader.discardProgress();
       sweep.reset();
-      chunks.resetProgress();
+      chunks.onLogChanged(folder.scope(), status == LogStatus.DELETED);
     }
-    if (status == LogStatus.CHANGED || status == LogStatus.RESUMED || !log.isListedIn(names)) {
+    if (status.isRestarted() || status == LogStatus.RESUMED || !log.isListedIn(names)) {
       // The publisher may have copied a former record, or repeated an interrupted write.
       names = lister.list(folder.name());
     }

@@ -681,7 +681,8 @@ public final class StorageWorker implements CommitListener, ScopeListener, SyncP
               .log()
               .write(scopeSync.reader().logs(), engineThread.call(this::authors), localWrites);
     }
-    hadActivity |= in > 0 || out > 0;
+    // A late object causes no notification, so only the next poll can find the object.
+    hadActivity |= in > 0 || out > 0 || scopeSync.reader().awaitsNewObject();
   }
 
   /** Earlier releases have discarded a member log without resetting the progress of its readers. */

@@ -68,7 +68,8 @@ class LogWriterProperties {
         LogMessage.of(
             SCOPE, DocumentPacks.write(NAME, List.of(SignedBlock.sign(block, Histories.key(1)))));
     page =
-        LogPage.read(writer.append(page, message, number++).page().toBytes()); // as after a restart
+        LogPage.read(
+            writer.append(page, message, number++, true).page().toBytes()); // as after a restart
     assertThat(page.toBytes()).hasSizeLessThan(RECORD_BYTES_MAX);
     assertThat(page.entries()).hasSizeLessThanOrEqualTo(ENTRIES_MAX);
   }
