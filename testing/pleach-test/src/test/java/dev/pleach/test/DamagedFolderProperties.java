@@ -35,6 +35,9 @@ class DamagedFolderProperties extends DamagedFolderFixture {
   /** The files that have not arrived yet, and the real bytes of half-written records, by path. */
   private final Map<String, byte[]> late = new TreeMap<>();
 
+  /** The objects that are never damaged. */
+  private final Set<String> intact = new TreeSet<>();
+
   private final Set<Integer> expected = new TreeSet<>();
   private Random random = new Random(0);
   private int nextId;
@@ -110,6 +113,7 @@ class DamagedFolderProperties extends DamagedFolderFixture {
   @MethodSource("seeds")
   void sync_folderIsDamaged_deletesNoDocumentFromTheFolder(int seed) {
     begin(seed);
+    intact.addAll(files().keySet()); // A reader needs the catalogue to find the notes.
     for (int step = 0; step < 2 * STEPS; step++) {
       int kind = random.nextInt(12);
       if (kind < 2) {
@@ -242,7 +246,10 @@ class DamagedFolderProperties extends DamagedFolderFixture {
     records().forEach(path -> earlierRecords.add(Map.entry(path, bytes(path))));
     Map.Entry<String, byte[]> record = earlierRecords.get(random.nextInt(earlierRecords.size()));
     String path = record.getKey();
-    List<String> contents = files().keySet().stream().filter(p -> p.startsWith(CONTENTS)).toList();
+    List<String> contents =
+        files().keySet().stream()
+            .filter(p -> p.startsWith(CONTENTS) && !intact.contains(p))
+            .toList();
     switch (random.nextInt(contents.isEmpty() ? 4 : 6)) {
       case 0:
         put(path, record.getValue());
