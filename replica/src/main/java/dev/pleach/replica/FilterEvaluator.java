@@ -99,6 +99,14 @@ public interface FilterEvaluator {
    */
   List<CompiledFilter> matching(DocumentId document, DocumentSnapshot state);
 
+  /**
+   * Returns true if a state has content, but no id that currently names the document. No filter
+   * matches such a state until the erasure of the id's previous document has arrived.
+   */
+  default boolean lacksId(DocumentId document, DocumentSnapshot state) {
+    return false;
+  }
+
   /** Returns false if the initial sync of the scope has not finished. */
   boolean hasAllDocuments();
 

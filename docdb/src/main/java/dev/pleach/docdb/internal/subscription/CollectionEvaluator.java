@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
@@ -127,6 +128,13 @@ public final class CollectionEvaluator implements FilterEvaluator {
 
   private Optional<Document> materialize(DocumentId id, DocumentSnapshot state) {
     return scope.materializer().find(id, state, () -> replica.historyOnLane(id));
+  }
+
+  @Override
+  public boolean lacksId(DocumentId id, DocumentSnapshot state) {
+    return state.exists()
+        && DocumentIdMapper.idOfErased(state).isPresent()
+        && scope.idMapper().findIdInState(id, state).isEmpty();
   }
 
   @Override

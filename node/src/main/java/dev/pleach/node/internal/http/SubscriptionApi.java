@@ -136,6 +136,7 @@ final class SubscriptionApi {
       case TOO_MANY_DOCUMENTS -> "narrow the filter, or give the peer a larger heap";
       case FILTER_TOO_EXPENSIVE ->
           "simplify the expressions and regular expressions of the filters";
+      case MISSING_KEY -> "wait until a member that has the key has been online";
       case PEER_CANNOT_FILTER ->
           "subscribe to ids, or connect to a peer that may read the collection";
       case PEER_TOO_OLD -> "upgrade the peer";

@@ -105,16 +105,26 @@ final class LocalFilters implements InterestMatcher.Owner {
     onDecided.accept(document);
   }
 
-  /** Tests a state during its commit. Returns true if the filters cannot be evaluated now. */
-  boolean mayWant(DocumentId document, DocumentSnapshot state) {
+  /** Returns true if a document has taken the id of a document whose erasure is still unknown. */
+  boolean awaitsErasure(DocumentId document) {
+    return matcher.read(document).filter(state -> evaluator().lacksId(document, state)).isPresent();
+  }
+
+  /**
+   * Tests a state during its commit.
+   *
+   * @param ifUndecided the result if the filters cannot be evaluated now
+   */
+  boolean mayWant(DocumentId document, DocumentSnapshot state, boolean ifUndecided) {
+    if (evaluator.isEmpty() || !compile()) {
+      return ifUndecided;
+    }
     try {
-      return evaluator.isEmpty()
-          || !compile()
-          || scope.fetched().contains(document)
+      return scope.fetched().contains(document)
           || scope.wanted().idPrefixes().contains(document.prefix64())
           || compiled.values().stream().anyMatch(filter -> filter.matches(document, state));
     } catch (FilterEvaluator.UndecidedException e) {
-      return true;
+      return ifUndecided;
     }
   }
 

@@ -80,8 +80,12 @@ final class RuleFilter {
     return writeRule.isPresent();
   }
 
+  long writeRuleVersion() {
+    return writeRule.map(MemberRule::version).orElse(RulesHandle.NO_WRITE_RULE);
+  }
+
   boolean hasOtherWriteRule() {
-    long own = writeRule.map(MemberRule::version).orElse(RulesHandle.NO_WRITE_RULE);
+    long own = writeRuleVersion();
     return RuleRecords.of(log.state()).writeRule().orElse(own) != own;
   }
 

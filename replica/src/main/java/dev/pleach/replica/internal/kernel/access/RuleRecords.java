@@ -113,6 +113,11 @@ public final class RuleRecords {
     return writeRule;
   }
 
+  /** Returns true if the members must have a write rule. */
+  public boolean requiresWriteRule() {
+    return writeRule.orElse(RulesHandle.NO_WRITE_RULE) != RulesHandle.NO_WRITE_RULE;
+  }
+
   public static byte[] encodeWriteRule(long version) {
     return ByteBuffer.allocate(1 + Long.BYTES).put(WRITE_RULE).putLong(version).array();
   }

@@ -12,6 +12,7 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
+import dev.pleach.replica.RulesHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -232,6 +233,11 @@ public interface ScopeAccess {
    */
   default boolean hasWriteRule() {
     return false;
+  }
+
+  /** Returns the version of this device's write rule, in the form that the member log records. */
+  default long writeRuleVersion() {
+    return RulesHandle.NO_WRITE_RULE;
   }
 
   /**
