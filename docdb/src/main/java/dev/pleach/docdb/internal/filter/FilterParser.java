@@ -219,7 +219,8 @@ public final class FilterParser {
             });
   }
 
-  private static boolean isOperatorMap(String path, Value operand) {
+  /** Returns true if the operand of a path is a map of operators, and not a literal value. */
+  public static boolean isOperatorMap(String path, Value operand) {
     if (!(operand instanceof Value.MapValue map)
         || map.entries().isEmpty()
         || TypedValue.isTyped(map)) {
