@@ -44,6 +44,20 @@ public final class NetworkInspector {
     return Environment.hasCause(thrown, InDoubtCommitException.class);
   }
 
+  /** Lets two devices reach each other, and leaves all other partitions as they are. */
+  public static void connect(TestNetwork network, TestDevice one, TestDevice other) {
+    network.environment().network().heal(one.peerId(), other.peerId());
+    network.environment().links().connectReachable();
+  }
+
+  /**
+   * Restores a snapshot from another network. The networks must have the same seed and the devices
+   * the same name, so that the devices have the same peer key.
+   */
+  public static void restoreFromOtherNetwork(TestDevice device, DeviceSnapshot snapshot) {
+    device.restore(new DeviceSnapshot(device, snapshot.copyDisk(), snapshot.authorKey()));
+  }
+
   public static SimulatedDisk disk(TestDevice device) {
     return device.disk();
   }

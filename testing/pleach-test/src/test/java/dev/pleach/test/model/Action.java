@@ -109,7 +109,15 @@ enum Action {
   THIEF_LEAVES(1, ThiefActions::leaveOrStepDown, Feature.THEFT),
   THIEF_SIGNS_OUT(1, ThiefActions::signOut, Feature.THEFT),
   THIEF_RESTORES_COPY(1, ThiefActions::restoreCopy, Feature.THEFT),
-  THIEF_CONNECTS(3, ThiefActions::connect, Feature.THEFT);
+  THIEF_CONNECTS(3, ThiefActions::connect, Feature.THEFT),
+  SCAN_HOST(18, HostScanActions::scan, Feature.HOST_SCANS),
+  WRITE_AND_UPLOAD(10, HostScanActions::writeAndUpload, Feature.HOST_SCANS),
+  WRITE_AND_MEET_SUBSCRIBER(4, HostScanActions::writeAndMeetSubscriber, Feature.HOST_SCANS),
+  UPLOAD(5, HostScanActions::upload, Feature.HOST_SCANS),
+  MOVE_BOUND(4, HostScanActions::moveBound, Feature.HOST_SCANS),
+  SWITCH_SCANS(2, HostScanActions::switchScans, Feature.HOST_SCANS),
+  CRASH_HOST(1, HostScanActions::crashHost, Feature.HOST_SCANS),
+  ROLL_BACK_HOST(5, HostLossActions::rollBack, Feature.HOST_SCANS, Feature.HOST_LOSS);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {
@@ -135,7 +143,10 @@ enum Action {
     boolean isRedundant =
         features.contains(Feature.SEQUENTIAL)
             && Set.of(MEET, MEET_CUT_OFF, MEET_RELAY).contains(this);
-    return features.containsAll(required) && !isRedundant ? weight : 0;
+    boolean isPossible =
+        features.containsAll(required)
+            && (!required.contains(Feature.HOST_SCANS) || features.containsAll(Feature.SCANS));
+    return isPossible && !isRedundant ? weight : 0;
   }
 
   void perform(Run run, SeededRandom random) throws IOException {

@@ -113,7 +113,12 @@ enum Feature {
    * Adds a member with two phones. A thief takes one phone, and goes on using the phone while the
    * member and the admins remove the phone.
    */
-  THEFT;
+  THEFT,
+  /** Lets subscribers scan the private host. Needs {@link #SCANS}. */
+  HOST_SCANS;
+
+  /** The features that a scenario with scans needs. */
+  static final Set<Feature> SCANS = EnumSet.of(HOST_SCANS, SUBSCRIPTIONS, PRIVATE_HOST);
 
   /** The features with which a device may store the last copy of data that it does not want. */
   static final Set<Feature> STORAGE = EnumSet.of(STORAGE_LIMITS, SELECTIONS);
@@ -147,7 +152,8 @@ enum Feature {
           FOLDER_JOINS,
           STORAGE_LIMITS,
           SELECTIONS,
-          THEFT);
+          THEFT,
+          HOST_SCANS);
 
   boolean isCompatibleWith(Feature other) {
     return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))

@@ -63,6 +63,17 @@ final class HostLossActions {
     run.resetLinks();
   }
 
+  /** Takes a snapshot of the host's disk, or restores the previous snapshot. */
+  static void rollBack(Run run, SeededRandom random) {
+    if (run.model.hostSnapshot.isEmpty() || random.chance(0.2) || !hasOtherCopies(run)) {
+      run.log("the host takes a snapshot");
+      run.model.hostSnapshot = Optional.of(run.host().snapshot());
+    } else {
+      run.log("the host is restored from its snapshot");
+      run.host().restore(run.model.hostSnapshot.orElseThrow());
+    }
+  }
+
   private static BackupOptions options(SeededRandom random) {
     BackupOptions options = BackupOptions.defaults();
     return random.chance(0.5) ? options.withDatabasesPerArchive(1) : options;
@@ -122,6 +133,7 @@ final class HostLossActions {
     run.model.hostName = "host2";
     run.model.emptyHost = Optional.of(run.host().snapshot());
     run.model.hostArchive = Optional.empty();
+    run.model.hostSnapshot = Optional.empty();
     String address = Setup.startHosting(run.host(), Integer.MAX_VALUE);
     connect(run, former);
     try {

@@ -11,6 +11,15 @@ enum Invariant {
    */
   SUBSCRIBED_EXACTLY,
   /**
+   * A subscriber with a complete coverage or a current sync has every document that matches on a
+   * full member with the host's blocks.
+   */
+  SCAN_FINDS_ALL,
+  /** After a current sync with a host, a subscriber shows no unwanted document. */
+  SCAN_SHOWS_NO_OTHER,
+  /** A subscriber that stays connected to a complete host reaches a complete coverage. */
+  SCAN_FINISHES,
+  /**
    * A write that was acknowledged or visible is never lost, unless the write was removed on
    * purpose.
    */

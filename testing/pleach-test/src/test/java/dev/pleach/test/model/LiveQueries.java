@@ -91,6 +91,12 @@ final class LiveQueries {
     }
   }
 
+  /** Returns true if a text watch keeps a document on a subscriber. */
+  static boolean watchesText(Peer peer, String collection, Value id) {
+    LiveQueries queries = peer.liveQueries.get(collection);
+    return queries != null && queries.texts.containsKey(id);
+  }
+
   /** Lets a subscriber evict the documents of the watched texts. */
   static void closeTextWatches(Peer peer) {
     peer.textWatches.forEach(Watch::close);

@@ -27,5 +27,11 @@ enum Milestone {
   /** A device had to ignore a device that a thief has added. */
   THIEF_DEVICE_IGNORED,
   /** A device had to ignore a thief's removal of the member's other phone. */
-  THIEF_REMOVAL_IGNORED
+  THIEF_REMOVAL_IGNORED,
+  /** A subscriber that reached only the host was compared with a full member. */
+  COMPARED_AT_HOST,
+  /** A subscriber that reached the host and a member was compared with a full member. */
+  COMPARED_AT_HOST_AND_MEMBER,
+  /** A subscriber that reached only the host had to report a complete coverage. */
+  COVERAGE_REQUIRED
 }

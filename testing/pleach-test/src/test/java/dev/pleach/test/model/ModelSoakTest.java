@@ -30,6 +30,7 @@ class ModelSoakTest {
   private final List<Long> failed = new ArrayList<>();
   private final Map<String, Integer> known = new TreeMap<>();
   private final Map<Milestone, Integer> milestones = new TreeMap<>();
+  private final Map<Milestone, Integer> comparisons = new TreeMap<>();
 
   private static Optional<Long> number(String name) {
     Optional<String> text = Optional.ofNullable(System.getProperty("pleach.soak." + name));
@@ -50,6 +51,9 @@ class ModelSoakTest {
     }
     if (Feature.fromProperty("pleach.model.with").orElse(Set.of()).contains(Feature.THEFT)) {
       features.addAll(Scenario.theftFeaturesOf(seed));
+    }
+    if (Feature.fromProperty("pleach.model.with").orElse(Set.of()).contains(Feature.HOST_SCANS)) {
+      features.addAll(Scenario.scanFeaturesOf(seed));
     }
     if (Boolean.getBoolean("pleach.model.accounts")) {
       features.remove(Feature.SEQUENTIAL);
@@ -77,12 +81,14 @@ class ModelSoakTest {
     }
     System.out.println("Scenarios with known failures: " + known);
     System.out.println("Scenarios with milestones: " + milestones);
+    System.out.println("Comparisons of subscribers: " + comparisons);
     assertThat(failed).as("the seeds with unknown failures").isEmpty();
   }
 
   private void run(Scenario scenario) {
     Outcome outcome = Run.execute(scenario);
     outcome.milestones().forEach(one -> milestones.merge(one, 1, Integer::sum));
+    outcome.comparisons().forEach((one, count) -> comparisons.merge(one, count, Integer::sum));
     Map<Violation, String> messages = outcome.violations();
     Set<Violation> violations = messages.keySet();
     violations.stream()

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_THEFT + 3_000;
+  private static final int CANDIDATE_SEEDS = Scenario.FIRST_SEED_WITH_SCANS + 3_000;
   private static final int FIRST_SEEDS = 8;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
@@ -42,6 +42,7 @@ class ModelTest {
             Scenario.FIRST_SEED_WITH_JOINS,
             Scenario.FIRST_SEED_WITH_STORAGE,
             Scenario.FIRST_SEED_WITH_THEFT,
+            Scenario.FIRST_SEED_WITH_STATUS_BARS,
             CANDIDATE_SEEDS)) {
       List<Set<Set<Feature>>> candidates = uncovered.subList(0, end);
       while (!candidates.stream().allMatch(Set::isEmpty)) {

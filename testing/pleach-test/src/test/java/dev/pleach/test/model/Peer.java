@@ -58,13 +58,16 @@ final class Peer {
   /** The collections of which the user has ever requested only some documents. */
   final Set<String> subscribed = new HashSet<>();
 
+  /** The documents that the user has ever fetched on this device. */
+  final Set<DocumentLocation> fetched = new HashSet<>();
+
   /** True if the device has joined the database after the setup, for the first time or again. */
   boolean hasJoinedLate;
 
   /** True if the scenario has made the store throw after a write. */
   boolean hasInDoubtCommit;
 
-  private final DatabaseId databaseId;
+  final DatabaseId databaseId;
 
   Peer(TestDevice device, DatabaseId databaseId, Role initialRole) {
     this.initialRole = initialRole;

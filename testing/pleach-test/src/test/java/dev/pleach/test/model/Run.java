@@ -62,6 +62,7 @@ final class Run {
   final AttachmentChecks attachments = new AttachmentChecks(this);
   final SequentialLaw sequential = new SequentialLaw(this);
   final ConservationChecks conservation = new ConservationChecks(this);
+  final HostScanChecks scans = new HostScanChecks(this);
 
   /** The device that has made the most recent write. */
   Peer lastWriter;
@@ -111,7 +112,8 @@ final class Run {
     } catch (RuntimeException | ScenarioFailure e) {
       run.reportException(e);
     }
-    return new Outcome(run.violations, run.milestones, run.steps, run.network.traceHash());
+    return new Outcome(
+        run.violations, run.milestones, run.scans.comparisons, run.steps, run.network.traceHash());
   }
 
   private void setUp() {
@@ -235,6 +237,17 @@ final class Run {
 
   boolean hasHost() {
     return has(Feature.HOSTING) || has(Feature.PRIVATE_HOST);
+  }
+
+  boolean scansHost() {
+    return scenario.features().containsAll(Feature.SCANS);
+  }
+
+  /** Creates an empty network in which each device has the peer key of its namesake in this run. */
+  TestNetwork newNetwork() {
+    TestNetwork other = TestNetwork.of(scenario.seed());
+    other.pass(network.elapsed());
+    return other;
   }
 
   boolean staysConnected() {

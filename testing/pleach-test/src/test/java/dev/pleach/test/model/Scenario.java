@@ -36,10 +36,14 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never watch the sync state, because a listener makes a device ask its peers. */
   static final int FIRST_SEED_WITH_STATUS_BARS = 24_000;
 
+  /** Lower seeds never draw {@link Feature#HOST_SCANS}. */
+  static final int FIRST_SEED_WITH_SCANS = 27_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
   private static final double JOINS_SHARE = 0.2;
   private static final double STORAGE_SHARE = 0.2;
   private static final double THEFT_SHARE = 0.12;
+  private static final double SCANS_SHARE = 0.12;
 
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
@@ -83,6 +87,7 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
                     one != Feature.STORED_RULES
                         && one != Feature.HOST_LOSS
                         && one != Feature.THEFT
+                        && one != Feature.HOST_SCANS
                         && !Feature.ACCOUNTS.contains(one)
                         && !Feature.JOINS.contains(one)
                         && !Feature.STORAGE.contains(one))
@@ -126,6 +131,24 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
         && random.chance(THEFT_SHARE)) {
       features.addAll(theftFeaturesOf(seed));
     }
+    if (seed >= FIRST_SEED_WITH_SCANS
+        && !features.contains(Feature.SEQUENTIAL)
+        && random.chance(SCANS_SHARE)) {
+      features.addAll(scanFeaturesOf(seed));
+    }
+    return features;
+  }
+
+  /**
+   * Selects {@link Feature#SCANS}, and often the features that change documents without a new block
+   * or that invalidate a cursor.
+   */
+  static Set<Feature> scanFeaturesOf(long seed) {
+    SeededRandom random = SeededRandom.of(seed).split("scan features");
+    Set<Feature> features = EnumSet.copyOf(Feature.SCANS);
+    Stream.of(Feature.MEMBERS, Feature.HOST_LOSS)
+        .filter(any -> random.chance(0.4))
+        .forEach(features::add);
     return features;
   }
 

@@ -32,6 +32,9 @@ final class Setup {
     DocumentLocation.COLLECTIONS.forEach(database::createCollection);
     DocumentLocation.ALL_AND_ACCOUNTS.forEach(location -> insert(run, location));
     RuleActions.setUp(run);
+    if (run.scansHost()) {
+      HostScanActions.insertExtraJobs(run);
+    }
     run.join("bob", Role.ADMIN, "*");
     Peer cat =
         run.join("cat", Role.WRITE, run.has(Feature.PARTIAL_DEVICE) ? DocumentLocation.JOBS : "*");
@@ -61,6 +64,10 @@ final class Setup {
       Theft.addVictim(run, Theft.Victim.draw(run.randomFor("victim")));
     }
     run.resetLinks();
+    if (run.scansHost()) {
+      run.scans.start();
+      HostScanActions.subscribe(run, cat, DocumentLocation.JOBS, run.randomFor("subscription"));
+    }
     run.ledger.initial.addAll(run.ledger.edits());
     run.model.revertible.clear();
   }

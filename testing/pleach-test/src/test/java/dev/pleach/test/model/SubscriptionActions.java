@@ -103,6 +103,9 @@ final class SubscriptionActions {
                 ? " fetches " + location
                 : " queries " + location.collection() + " with filter " + filter));
     peer.subscribed.add(location.collection());
+    if (isFetch) {
+      peer.fetched.add(location);
+    }
     run.network.heal();
     try {
       Subscriptions subscriptions = peer.database().subscriptions(location.collection());
