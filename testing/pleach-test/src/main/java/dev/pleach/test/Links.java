@@ -72,7 +72,7 @@ final class Links {
         .toList();
   }
 
-  private void disconnect(TestDevice one, TestDevice other) {
+  void disconnect(TestDevice one, TestDevice other) {
     network.cut(one.peerId(), other.peerId());
     network.separate(one.peerId(), other.peerId());
   }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -89,9 +90,10 @@ class DeliveredAndCurrentTest {
   }
 
   @Test
-  void sync_subscriberReachesOnlyTheHost_isDeliveredButNotCurrent() {
+  void sync_subscriberWithoutScansReachesOnlyTheHost_isDeliveredButNotCurrent() {
     addHost();
     TestDevice phone = addSubscriber();
+    phone.pleach().setScansHosts(false);
     assertResult(phone.pleach().sync(TIMEOUT), Outcome.COMPLETE, true, true);
     assertThat(state(phone).isCurrent()).isTrue();
     switchOff(phone);
@@ -113,21 +115,27 @@ class DeliveredAndCurrentTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void signOut_subscriberReachesOnlyTheHost_deliversTheWork(boolean hasNewSubscription) {
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  void signOut_subscriberReachesOnlyTheHost_deliversTheWork(
+      boolean hasNewSubscription, boolean scans) {
     addHost();
     TestDevice phone = addSubscriber();
+    phone.pleach().setScansHosts(scans);
     switchOff(ann);
     if (hasNewSubscription) {
       subscribe(phone, "new", 1);
     }
     till(phone).updateOne(Filter.eq("_id", "x"), Update.inc("sum", 1));
 
-    Outcome outcome = hasNewSubscription ? Outcome.PARTIAL : Outcome.COMPLETE;
-    assertResult(phone.pleach().sync(TIMEOUT), outcome, true, false);
+    boolean lacksSource = hasNewSubscription && !scans;
+    assertResult(
+        phone.pleach().sync(TIMEOUT),
+        lacksSource ? Outcome.PARTIAL : Outcome.COMPLETE,
+        true,
+        scans);
     assertThat(state(phone).isSaved()).isTrue();
     assertThat(state(phone).reason())
-        .isEqualTo(Optional.of(SyncReason.NO_SOURCE).filter(any -> hasNewSubscription));
+        .isEqualTo(Optional.of(SyncReason.NO_SOURCE).filter(any -> lacksSource));
     team.database(phone).members().signOut();
     assertResult(phone.pleach().sync(TIMEOUT), Outcome.COMPLETE, true, false);
 
@@ -336,9 +344,28 @@ class DeliveredAndCurrentTest {
   }
 
   @Test
-  void sync_subscribingAdminReachesOnlyTheHost_isNotCompleteEnoughForARemoval() {
+  void revoke_subscribingAdminHasScannedTheHost_keepsTheWritesOutsideItsSubscriptions() {
+    addHost();
+    TestDevice bob = team.join("bob");
+    TestDevice phone = addSubscriber();
+    team.database(ann).members().grant("phone", Role.ADMIN, List.of());
+    network.settle();
+    switchOff(ann);
+    till(bob).insertOne(Document.of("_id", "ofBob", "sum", 7));
+    network.settle();
+
+    assertResult(phone.pleach().sync(TIMEOUT), Outcome.COMPLETE, true, true);
+    team.database(phone).members().revoke("bob");
+    team.connect();
+
+    assertThat(till(ann).findById("ofBob")).isPresent();
+  }
+
+  @Test
+  void sync_subscribingAdminWithoutScansReachesOnlyTheHost_isNotCompleteEnoughForARemoval() {
     addHost();
     TestDevice phone = addSubscriber();
+    phone.pleach().setScansHosts(false);
     team.database(ann).members().grant("phone", Role.ADMIN, List.of());
     network.settle();
     switchOff(ann);

@@ -262,6 +262,7 @@ class DiagnosisTest extends HostFixture {
   void diagnose_subscriberReachesOnlyTheHost_namesTheFilterWithoutItsValues() {
     hostAt(database(owner), host);
     TestDevice bob = addMember("bob", Role.WRITE);
+    bob.pleach().setScansHosts(false);
     database(bob).subscriptions("notes").subscribe("mine", Filter.eq("text", VALUE));
     network.settle();
     owner.stop();

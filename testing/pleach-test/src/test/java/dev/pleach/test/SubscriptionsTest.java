@@ -366,9 +366,10 @@ class SubscriptionsTest {
   @Test
   @Tag("long")
   @Tag("extended")
-  void relay_servesOnlyIds() {
+  void relay_scansAreOff_servesOnlyIds() {
     TestDevice relay = team.join("relay", Role.RELAY, "*");
     TestDevice phone = team.join("phone", Role.WRITE, "none");
+    phone.pleach().setScansHosts(false);
     network.heal();
     network.partition(phone, relay);
     subscriptions(phone).subscribe("ids", Filter.in("_id", 0, 2));

@@ -110,6 +110,10 @@ final class LimitedScopes {
     return find(scope).filter(LimitedScope::isPartial);
   }
 
+  boolean isHidden(DocumentId document) {
+    return local.hidden().contains(document);
+  }
+
   List<ScopeId> ids() {
     return List.copyOf(scopes.keySet());
   }

@@ -23,8 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -188,11 +186,9 @@ public final class ScanService {
     }
   }
 
-  /** Completes when the hosts have been scanned up to the start of the latest one-time sync. */
-  CompletionStage<Void> whenScanned(ScopeId scope) {
-    return find(scope)
-        .map(scanner -> scanner.whenScanned(syncVersion))
-        .orElse(CompletableFuture.completedFuture(null));
+  /** Returns true while the latest one-time sync must wait for the scan of a peer. */
+  public boolean awaits(PeerId peer, ScopeId scope) {
+    return find(scope).filter(scanner -> scanner.awaits(peer, syncVersion)).isPresent();
   }
 
   private final class ScopeEnvironment implements HostScanner.Environment {
