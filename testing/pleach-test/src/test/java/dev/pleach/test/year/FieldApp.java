@@ -11,10 +11,12 @@ import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.Update;
+import dev.pleach.replica.Coverage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -120,6 +122,23 @@ final class FieldApp extends App {
     return jobs.documents().countDocuments();
   }
 
+  List<String> jobIds() {
+    return jobs.find().toList().stream().map(Job::id).toList();
+  }
+
+  /** Counts the jobs in the store, including the jobs that queries do not show. */
+  CompletionStage<Long> countStoredJobs() {
+    return pleach.replica().documentCount(database().scope("jobs").scopeId());
+  }
+
+  Coverage coverage() {
+    return database().subscriptions("jobs").coverage();
+  }
+
+  boolean isScanning() {
+    return database().subscriptions("jobs").scanProgress().isPresent();
+  }
+
   long countParts(String id) {
     return stock.findById(id).map(Part::count).orElse(0L);
   }
@@ -138,6 +157,14 @@ final class FieldApp extends App {
 
   void reassign(String id, String technician) {
     jobs.updateOne(Filter.eq("_id", id), Update.set("technician", technician));
+  }
+
+  boolean handOver(String id, String remark, String technician) {
+    Update update =
+        Update.combine(
+            List.of(
+                Update.set("technician", technician), Update.pushEach("remarks", List.of(remark))));
+    return jobs.updateOne(Filter.eq("_id", id), update).matchedCount() > 0;
   }
 
   void archive(String id) {

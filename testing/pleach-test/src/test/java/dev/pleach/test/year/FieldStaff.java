@@ -11,7 +11,7 @@ final class FieldStaff {
   private static final int SECONDS_TO_JOIN = 15;
   private static final int DAYS_UNTIL_PHONE_IS_RETURNED = 7;
 
-  private final Year<FieldApp> year;
+  private final FieldYear year;
   private final World world;
   private final Devices<FieldApp> devices;
   private final Host host;
@@ -26,7 +26,7 @@ final class FieldStaff {
   private Device<FieldApp> office;
   private String recoveryLink = "";
 
-  FieldStaff(Year<FieldApp> year, Host host) {
+  FieldStaff(FieldYear year, Host host) {
     this.year = year;
     this.host = host;
     world = year.world;
@@ -70,16 +70,29 @@ final class FieldStaff {
   }
 
   private Device<FieldApp> join(String user, Rates.OfDevice rates, String link) {
+    boolean isOffice = user.equals(FieldApp.OFFICE);
+    boolean isAtHost =
+        !isOffice && year.hasClosures() && world.chance(Rates.Field.JOIN_AT_HOST_PROBABILITY);
+    if (isAtHost) {
+      // The host must have the invite.
+      devices.connect(List.of(office), host.ifUp());
+      devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_JOIN));
+    }
     Device<FieldApp> device = install(user, rates);
     device.app.join(link);
     year.status.checkBeforeFirstContact(device);
-    boolean isOffice = user.equals(FieldApp.OFFICE);
-    devices.connect(isOffice ? List.of(device) : List.of(office, device), host.ifUp());
+    devices.connect(isOffice || isAtHost ? List.of(device) : List.of(office, device), host.ifUp());
     devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_JOIN));
-    if (!accounts.checkJoined(device, isOffice ? "with the recovery link" : "in the office")) {
+    String place = isAtHost ? "with the host alone" : "in the office";
+    if (!accounts.checkJoined(device, isOffice ? "with the recovery link" : place)) {
       throw new IllegalStateException(device + " cannot join");
     }
-    devices.passSeconds(5);
+    if (isAtHost) {
+      world.findings.countEvent("joins with the host alone", device);
+      year.syncWithHost(List.of(device));
+    } else {
+      devices.passSeconds(5);
+    }
     return device;
   }
 

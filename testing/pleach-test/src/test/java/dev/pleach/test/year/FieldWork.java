@@ -58,7 +58,14 @@ final class FieldWork {
     }
   }
 
-  private void plan(Device<FieldApp> office, String technician) {
+  /** Lets a technician take a customer's call, and plan the job for any technician. */
+  void takeCall(Device<FieldApp> phone, List<String> technicians) {
+    if (!technicians.isEmpty() && world.chance(Rates.Field.JOB_PROBABILITY)) {
+      plan(phone, world.pick(technicians));
+    }
+  }
+
+  private void plan(Device<FieldApp> device, String technician) {
     String id = "job" + world.nextSerial();
     String customer = world.word();
     Operation operation =
@@ -69,7 +76,7 @@ final class FieldWork {
             .set(id, "archived", false)
             .set(id, "state", State.OPEN);
     current.add(id);
-    year.write(office, operation, () -> office.app.plan(id, customer, technician));
+    year.write(device, operation, () -> device.app.plan(id, customer, technician));
   }
 
   private void archive(Device<FieldApp> office, String id) {
@@ -98,16 +105,25 @@ final class FieldWork {
             operation -> year.write(office, operation, () -> office.app.reassign(id, technician)));
   }
 
-  /** Lets a technician do most of the open jobs that the phone shows. */
-  void doJobs(Device<FieldApp> phone) {
+  /** Lets a technician do most of the open jobs that the phone shows, and hand some over. */
+  void doJobs(Device<FieldApp> phone, List<String> technicians) {
     if (!year.devices.isReady(phone)) {
       return;
     }
     for (Job job : phone.app.openJobs()) {
-      if (world.chance(Rates.Field.FINISH_PROBABILITY)) {
+      if (!technicians.isEmpty() && world.chance(Rates.Field.HANDOVER_PROBABILITY)) {
+        handOver(phone, job.id(), world.pick(technicians));
+      } else if (world.chance(Rates.Field.FINISH_PROBABILITY)) {
         doJob(phone, job.id());
       }
     }
+  }
+
+  private void handOver(Device<FieldApp> phone, String id, String technician) {
+    String remark = world.word();
+    Operation operation =
+        new Operation("hand over " + id).set(id, remark, ONCE).set(id, "technician", technician);
+    year.writeIfPresent(phone, operation, () -> phone.app.handOver(id, remark, technician));
   }
 
   private void doJob(Device<FieldApp> phone, String id) {

@@ -1,12 +1,12 @@
 package dev.pleach.test.year;
 
-import static dev.pleach.test.year.Operation.ABSENT;
 import static dev.pleach.test.year.Operation.EXISTS;
 import static dev.pleach.test.year.Operation.ONCE;
 
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,14 +16,30 @@ import java.util.stream.Stream;
  * An office and seven technicians work on five days a week, with a host. The phones sync in the
  * office each morning, have a poor connection during the day, and reach only the host in the
  * evening, when the office computer is off.
+ *
+ * <p>If the seed is odd, the office also closes for days. The technicians then plan the jobs, and
+ * the phones get their jobs only by scanning the host.
  */
 class FieldYear extends Year<FieldApp> {
   private static final int SECONDS_TO_SYNC = 10;
+  private static final int METERED_FACTOR_MAX = 5;
   private static final int TEAM_MEETING_INTERVAL_DAYS = 35;
 
   private final Host host;
   private final FieldStaff staff;
   private final FieldWork work = new FieldWork(this);
+  private final FieldChecks checks = new FieldChecks(this);
+
+  /** The last day on which each phone is in a metered network. */
+  private final Map<Device<FieldApp>, Integer> lastMeteredDays = new HashMap<>();
+
+  /** The phones whose user has turned the scans off. */
+  private final Set<Device<FieldApp>> withoutScans = new HashSet<>();
+
+  /** The phones whose setting for scans has been replaced by the setting of a backup. */
+  private final Set<Device<FieldApp>> restored = new HashSet<>();
+
+  private int lastClosedDay = -1;
 
   FieldYear(World world) {
     super(world);
@@ -47,11 +63,71 @@ class FieldYear extends Year<FieldApp> {
     if (world.happensToday(Rates.Field.STAFF_CHANGES_PER_YEAR)) {
       staff.changeStaff();
     }
-    if (world.day() % 7 < 5) {
-      spendMorning();
-      spendWorkingHours();
-      spendEvening();
+    staff.phones().forEach(this::chooseScans);
+    if (world.day() % 7 >= 5) {
+      return;
     }
+    boolean isOpen = world.day() > lastClosedDay;
+    if (isOpen) {
+      spendMorning();
+    } else {
+      spendMorningWithoutOffice();
+    }
+    spendWorkingHours(isOpen);
+    if (isOpen && hasClosures() && world.chance(Rates.Field.CLOSURE_PROBABILITY)) {
+      closeOffice();
+    }
+    devices.idleUntil(19);
+    syncWithHost(phonesOnline(Rates.Field.LATER_ONLINE_PROBABILITY));
+  }
+
+  /** Returns true if the office closes for days in this run. */
+  boolean hasClosures() {
+    return world.plan.seed() % 2 != 0;
+  }
+
+  /** Lets a technician turn the scans off in a metered network, and on again afterwards. */
+  private void chooseScans(Device<FieldApp> phone) {
+    if (phone.hasSynced
+        && world.happensToday(Rates.Field.METERED_PERIODS_PER_PHONE_AND_YEAR, METERED_FACTOR_MAX)) {
+      findings.countEvent("metered periods", phone);
+      lastMeteredDays.put(phone, world.day() + world.between(0, Rates.Field.METERED_DAYS_MAX - 1));
+    }
+    boolean isMetered = world.day() <= lastMeteredDays.getOrDefault(phone, -1);
+    if (!working(List.of(phone)).isEmpty()
+        && (restored.remove(phone) || isMetered != withoutScans.contains(phone))) {
+      devices.runUntilDone(
+          phone, "setScansHosts", () -> phone.app.pleach.setScansHosts(!isMetered));
+      if (isMetered) {
+        withoutScans.add(phone);
+      } else {
+        withoutScans.remove(phone);
+      }
+    }
+  }
+
+  @Override
+  void beforeDataLoss(Device<FieldApp> device) {
+    super.beforeDataLoss(device);
+    restored.add(device);
+  }
+
+  /** Uploads the office's last changes, which no phone has seen, and closes the office. */
+  private void closeOffice() {
+    devices.idleUntil(17);
+    work.dispatch(staff.office(), staff.available());
+    work.reassign(staff.office(), staff.available());
+    syncInOffice(List.of());
+    findings.countEvent("office closures", staff.office());
+    lastClosedDay =
+        world.day() + world.between(Rates.Field.CLOSURE_DAYS_MIN, Rates.Field.CLOSURE_DAYS_MAX);
+  }
+
+  private void spendMorningWithoutOffice() {
+    devices.idleUntil(8);
+    devices.all().forEach(status::readProblems);
+    phonesOnline(Rates.Field.MORNING_ONLINE_PROBABILITY)
+        .forEach(phone -> syncWithHost(List.of(phone)));
   }
 
   private void spendMorning() {
@@ -84,21 +160,75 @@ class FieldYear extends Year<FieldApp> {
     return Stream.concat(Stream.of(staff.office()), phones.stream()).toList();
   }
 
+  /**
+   * Returns the operations that both the office and the host have. A phone can be complete as soon
+   * as one of them is connected.
+   */
+  private Copy sharedByOfficeAndHost() {
+    Copy shared = host.copy.backUp();
+    shared.operations.and(staff.office().copy.operations);
+    return shared;
+  }
+
   private void syncInOffice(List<Device<FieldApp>> phones) {
     List<Device<FieldApp>> group = withOffice(phones);
     devices.connect(group, host.ifUp());
+    checks.pollUntilComplete(working(phones), sharedByOfficeAndHost());
     devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_SYNC));
     if (host.isUp() && working(group).contains(staff.office())) {
+      String situation = "in the office";
+      working(phones).forEach(phone -> checks.checkServed(phone, host.copy, situation));
       // Every connection includes the host, so the host has all saved work.
       checkAfterSync(group, List.of(host.copy), true);
-      maybePressSyncButton(world.pick(working(group)), "in the office");
+      Device<FieldApp> device = world.pick(working(group));
+      if (callsSync(Rates.Field.SYNC_BUTTON_PROBABILITY)) {
+        if (isPartial(device)) {
+          checks.sync(device, host.copy, situation);
+        } else {
+          status.sync(device, situation);
+        }
+      }
     }
   }
 
-  private void maybePressSyncButton(Device<FieldApp> device, String situation) {
-    if (world.chance(Rates.Field.SYNC_BUTTON_PROBABILITY) && !devices.isAnyDiskFull()) {
-      status.sync(device, situation);
+  private boolean callsSync(double probability) {
+    return world.chance(probability) && !devices.isAnyDiskFull();
+  }
+
+  /** Connects phones with the host while the office is off, and checks the phones. */
+  void syncWithHost(List<Device<FieldApp>> phones) {
+    String situation = "with the host alone";
+    devices.connect(phones, host.ifUp());
+    if (!scanning(phones).isEmpty() && callsSync(Rates.Field.BACKGROUND_SYNC_PROBABILITY)) {
+      checks.sync(world.pick(scanning(phones)), host.copy, situation);
     }
+    checks.pollUntilComplete(scanning(phones), host.copy);
+    devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_SYNC));
+    for (Device<FieldApp> phone : working(phones)) {
+      status.checkStatusBar(phone);
+      status.compareAfterSync(phone, Expected.SYNCED, situation).forEach(findings::add);
+      if (withoutScans.contains(phone)) {
+        checks.checkWithoutScan(phone);
+      } else {
+        checks.checkServed(phone, host.copy, situation);
+      }
+      ledger.send(phone.copy, host.copy);
+    }
+    // The office can have the only copy of saved work, if a connection was too short for the host.
+    checkAfterSync(scanning(phones), List.of(host.copy), false);
+    for (Device<FieldApp> phone : working(phones)) {
+      if (callsSync(Rates.Field.SYNC_BUTTON_PROBABILITY)) {
+        if (withoutScans.contains(phone)) {
+          status.sync(phone, situation + " and without scans");
+        } else {
+          checks.sync(phone, host.copy, situation);
+        }
+      }
+    }
+  }
+
+  private List<Device<FieldApp>> scanning(List<Device<FieldApp>> phones) {
+    return working(phones).stream().filter(phone -> !withoutScans.contains(phone)).toList();
   }
 
   private void viewPhotos(String id) {
@@ -107,12 +237,17 @@ class FieldYear extends Year<FieldApp> {
     }
   }
 
-  private void spendWorkingHours() {
+  private void spendWorkingHours(boolean isOfficeOpen) {
     devices.idleUntil(world.between(11, 14));
-    devices.connect(withOffice(phonesOnline(Rates.Field.LATER_ONLINE_PROBABILITY)), host.ifUp());
+    List<Device<FieldApp>> phones = phonesOnline(Rates.Field.LATER_ONLINE_PROBABILITY);
+    devices.connect(isOfficeOpen ? withOffice(phones) : phones, host.ifUp());
     passBriefly();
-    staff.phones().forEach(work::doJobs);
-    if (world.chance(Rates.Field.REASSIGN_PROBABILITY)) {
+    Copy source = isOfficeOpen ? sharedByOfficeAndHost() : host.copy;
+    phones.forEach(phone -> checks.checkStatus(phone, source));
+    staff.phones().forEach(phone -> work.doJobs(phone, staff.available()));
+    if (!isOfficeOpen) {
+      staff.phones().forEach(phone -> work.takeCall(phone, staff.available()));
+    } else if (world.chance(Rates.Field.REASSIGN_PROBABILITY)) {
       work.reassign(staff.office(), staff.available());
     }
     passBriefly();
@@ -124,25 +259,6 @@ class FieldYear extends Year<FieldApp> {
   /** Passes a time that is sometimes too short for a sync. */
   private void passBriefly() {
     devices.pass(Duration.ofMillis(world.chance(0.3) ? world.between(0, 200) : 2000));
-  }
-
-  private void spendEvening() {
-    devices.idleUntil(19);
-    List<Device<FieldApp>> phones = phonesOnline(Rates.Field.LATER_ONLINE_PROBABILITY);
-    devices.connect(phones, host.ifUp());
-    devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_SYNC));
-    String situation = "with the host alone";
-    for (Device<FieldApp> phone : working(phones)) {
-      status.checkStatusBar(phone);
-      if (phone.hasSynced) {
-        ledger.send(phone.copy, host.copy);
-        status.compareAfterSync(phone, Expected.SYNCED, situation).forEach(findings::add);
-        if (phone.syncState().isCurrent()) {
-          findings.add(Symptom.FALSE_COMPLETE, phone, "current, although the host cannot filter");
-        }
-        maybePressSyncButton(phone, situation);
-      }
-    }
   }
 
   @Override
@@ -192,15 +308,8 @@ class FieldYear extends Year<FieldApp> {
   /** A phone must show exactly the jobs that match its subscription. */
   @Override
   public Set<String> allowedPresence(Ledger ledger, Device<FieldApp> device, String id) {
-    Set<String> allowed = ledger.allowed(device.copy, id, EXISTS);
-    if (!isPartial(device)) {
-      return allowed;
-    }
-    Set<String> technicians = ledger.allowed(device.copy, id, "technician");
-    Set<String> archived = ledger.allowed(device.copy, id, "archived");
-    if (!technicians.contains(device.user) || !archived.contains("false")) {
-      return Set.of(ABSENT);
-    }
-    return technicians.size() > 1 || archived.size() > 1 ? Set.of(ABSENT, ONCE) : allowed;
+    return isPartial(device)
+        ? checks.allowedPresence(device.copy, device.user, id)
+        : ledger.allowed(device.copy, id, EXISTS);
   }
 }

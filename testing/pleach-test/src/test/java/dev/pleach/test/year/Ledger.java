@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Records what the users did and which copies have synced, and computes the values that each copy
@@ -192,6 +193,19 @@ final class Ledger {
   /** Returns true if a copy must have received the first write of a field. */
   boolean mustHaveFirstWrite(Copy copy, String id, String field) {
     return writes(id, field).stream().limit(1).anyMatch(write -> copy.mustShow(write.operation));
+  }
+
+  /** Returns true if any operation has tried to give a value to a field. */
+  boolean hasEverHad(String id, String field, String value) {
+    return writes(id, field).stream().anyMatch(write -> write.fact.value().equals(value));
+  }
+
+  /** Returns the operations that may have changed a document, once for each changed field. */
+  Stream<Operation> operationsOn(String id) {
+    return documents.getOrDefault(id, Map.of()).values().stream()
+        .flatMap(List::stream)
+        .map(Write::operation)
+        .filter(operation -> operation.state != State.VOID);
   }
 
   private List<Write> writes(String id, String field) {

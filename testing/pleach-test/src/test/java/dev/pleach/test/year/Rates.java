@@ -77,6 +77,22 @@ final class Rates {
     static final double MORNING_ONLINE_PROBABILITY = 0.9;
     static final double LATER_ONLINE_PROBABILITY = 0.25;
     static final double SYNC_BUTTON_PROBABILITY = 0.05;
+
+    /** The probability that a technician hands an open job over to a colleague. */
+    static final double HANDOVER_PROBABILITY = 0.1;
+
+    /** The probability that a connection with the host alone begins with a call of {@code sync}. */
+    static final double BACKGROUND_SYNC_PROBABILITY = 0.15;
+
+    // A phone turns the scans off for some days. The rate is raised at most fivefold.
+    static final double METERED_PERIODS_PER_PHONE_AND_YEAR = 6;
+    static final int METERED_DAYS_MAX = 7;
+
+    // These rates apply only to the runs in which the office closes.
+    static final double CLOSURE_PROBABILITY = 0.12;
+    static final int CLOSURE_DAYS_MIN = 3;
+    static final int CLOSURE_DAYS_MAX = 9;
+    static final double JOIN_AT_HOST_PROBABILITY = 0.5;
   }
 
   /** The rates of the farm. The probabilities apply to a day or to a write. */

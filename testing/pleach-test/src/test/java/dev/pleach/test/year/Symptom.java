@@ -15,6 +15,7 @@ enum Symptom {
   PHOTO_DESTROYED(Severity.FAULT, "the last copy of a photo is deleted"),
   PHOTO_NOT_KEPT(Severity.FAULT, "a device with room does not keep a photo"),
   LIMIT_EXCEEDED(Severity.FAULT, "downloads exceed the storage limit"),
+  UNWANTED_DOCUMENTS_STORED(Severity.FAULT, "a subscriber stores the documents of others"),
   SAVED_WORK_LOST(Severity.FAULT, "saved work is lost with its device"),
   FALSE_SAVED(Severity.FAULT, "\"saved\" without a second copy"),
   FALSE_COMPLETE(Severity.FAULT, "\"complete\" without the data"),

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class YearTest {
   private static final int FACTOR = 20;
 
-  /** The club has a host if its seed is even. */
+  /** The club has a host if its seed is even. The field team's office closes if its seed is odd. */
   private static final List<Plan> PLANS =
       List.of(
           new Plan(Application.NOTES, 13, 42, FACTOR),
@@ -70,9 +70,12 @@ class YearTest {
             "full disks",
             "host outages",
             "interrupted sessions",
+            "joins with the host alone",
             "kills",
             "lost devices",
+            "metered periods",
             "moves to another shard",
+            "office closures",
             "opened photos",
             "quota changes",
             "recoveries from a folder",
