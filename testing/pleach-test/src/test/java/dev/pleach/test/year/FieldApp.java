@@ -127,8 +127,8 @@ final class FieldApp extends App {
   }
 
   /** Counts the jobs in the store, including the jobs that queries do not show. */
-  CompletionStage<Long> countStoredJobs() {
-    return pleach.replica().documentCount(database().scope("jobs").scopeId());
+  CompletionStage<Integer> countStoredJobs() {
+    return pleach.replica().documents(database().scope("jobs").scopeId()).thenApply(List::size);
   }
 
   Coverage coverage() {

@@ -160,7 +160,7 @@ final class FieldChecks {
                                 one -> isFrom(phone, one) || !phone.copy.operations.get(one.index))
                         || allowedPresence(phone.copy, phone.user, id).contains(ONCE))
             .count();
-    long stored = year.world.network.await(phone.app.countStoredJobs());
+    int stored = year.world.network.await(phone.app.countStoredJobs());
     if (stored > max) {
       String detail = stored + " jobs instead of at most " + max + " " + situation;
       findings.add(Symptom.UNWANTED_DOCUMENTS_STORED, phone, detail);
