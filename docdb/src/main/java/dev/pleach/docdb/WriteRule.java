@@ -37,8 +37,9 @@ public interface WriteRule {
    *
    * <p>The views and indexes of a private database depend on the rule. Without a version, a node
    * rebuilds them at every start. With a version, a node rebuilds them only if the version differs
-   * from the version of the previous start. An admin's device {@linkplain Database#recordWriteRule
-   * records} the highest version in the database.
+   * from the version of the previous start. The same applies to a subscriber's {@linkplain
+   * Pleach#setScansHosts scan of a host}, which downloads the whole collection. An admin's device
+   * {@linkplain Database#recordWriteRule records} the highest version in the database.
    */
   default OptionalInt version() {
     return OptionalInt.empty();

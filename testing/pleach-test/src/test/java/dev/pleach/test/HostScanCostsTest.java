@@ -132,9 +132,12 @@ class HostScanCostsTest extends HostScanFixture {
     jobs(office).insertOne(job("b", "bob"));
     upload(office);
     Pleach pleach = phone.pleach();
+    Subscriptions subscriptions = subscriptions();
 
-    pleach.setScansHosts(false);
+    Optional<ScanProgress> progress = subscriptions.scanProgress(); // empty without a scan
+    pleach.setScansHosts(false); // durable, and for all databases
 
+    assertThat(progress).isEmpty();
     phone.restart();
     connectOnly(phone, host);
     assertThat(phone.pleach().scansHosts()).isFalse();

@@ -165,6 +165,24 @@ class HostScanTest extends HostScanFixture {
     assertScanFinds(ids.toArray(String[]::new));
   }
 
+  @Test
+  void scan_hostNeverAppliesARevokedErasure_findsTheDocument() {
+    jobs(office).insertOne(job("a", "bob"));
+    TestDevice eve = member("eve", Role.ADMIN);
+    subscribe(MINE);
+    assertScanFinds("a");
+    jobs(eve).erase(Filter.eq("_id", "a"));
+    connectOnly(phone, eve);
+    phone.pleach().sync(TIMEOUT);
+    assertThat(shownJobs()).isEmpty();
+    network.disconnectAll();
+
+    database(office).members().revoke("eve");
+    upload(office);
+
+    assertScanFinds("a");
+  }
+
   /** Lets the phone join with an invite that is concurrent with the rotation of the key. */
   private void subscribeWithoutTheNewKey(boolean isKeyUsed) {
     jobs(office).insertOne(job("a", "bob"));

@@ -132,6 +132,11 @@ public final class ErasureBatch {
           .filter(entry -> !namesToKeep.contains(entry.name(scope)))
           .forEach(entry -> undo(entry.name(scope), entry, hiddenByRestored));
     }
+    // A host that has never applied an erasure does not enter the document in its change log.
+    hiddenByRestored.keySet().stream()
+        .map(DocumentName::scope)
+        .distinct()
+        .forEach(removal::deleteScanCursors);
     // If a key was erased several times, only its earliest restored incarnation is visible.
     Set<DocumentName> successors = new HashSet<>();
     hiddenByRestored.keySet().forEach(name -> successors.add(Tombstones.nextIncarnation(name)));

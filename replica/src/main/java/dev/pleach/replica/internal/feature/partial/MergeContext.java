@@ -8,6 +8,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.ContentKey;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerId;
 import dev.pleach.replica.RulesHandle;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.RuleRecords;
@@ -72,6 +73,10 @@ final class MergeContext {
         .logOf(scope)
         .filter(log -> scopes.access(scope).isReadableBy(log.self()))
         .isPresent();
+  }
+
+  boolean isMember(PeerId peer, ScopeId scope) {
+    return scopes.logOf(scope).flatMap(log -> log.state().role(peer.key())).isPresent();
   }
 
   List<Integer> missingKeys(ScopeId scope) {

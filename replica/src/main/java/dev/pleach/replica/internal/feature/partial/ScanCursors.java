@@ -107,6 +107,11 @@ final class ScanCursors {
     invalid.add(host);
   }
 
+  /** Removes the cursors whose records another component has deleted. Returns false if none. */
+  boolean removeDeleted() {
+    return valid.keySet().removeIf(host -> store.states().get(nameOf(host)).isEmpty());
+  }
+
   void invalidateAll() {
     valid.clear();
     forEachRecord((host, value) -> invalid.add(host));

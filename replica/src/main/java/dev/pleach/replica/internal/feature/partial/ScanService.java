@@ -172,6 +172,10 @@ public final class ScanService {
         .isPresent();
   }
 
+  void onErasuresChanged(ScopeId scope) {
+    find(scope).ifPresent(HostScanner::onErasuresChanged);
+  }
+
   void onCorruption(ScopeId scope) {
     try {
       find(scope).ifPresent(HostScanner::onCorruption);

@@ -25,6 +25,7 @@ import dev.pleach.replica.internal.kernel.store.OwnPurges;
 import dev.pleach.replica.internal.kernel.store.PartialScopeRecord;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
 import dev.pleach.replica.internal.kernel.store.PurgeRecord;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import dev.pleach.replica.internal.kernel.store.Tombstones;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,6 +84,15 @@ public final class DocumentRemoval {
     this.publisher = publisher;
     this.permit = permit;
     this.cause = permit.isErasure() ? ChangeCause.ERASED : ChangeCause.DISCARDED;
+  }
+
+  /** Makes a subscriber scan its hosts again. */
+  public void deleteScanCursors(ScopeId scope) {
+    store
+        .states()
+        .forEach(
+            StoreSchema.Records.SCAN_CURSORS + scope.hex(),
+            (name, value) -> put(StateRecord.delete(name)));
   }
 
   /** Adds a document to the removal, if the document is stored. */
