@@ -280,6 +280,21 @@ class HostScanCostsTest extends HostScanFixture {
   }
 
   @Test
+  void scan_largeDocuments_requestsSmallerPages() {
+    String text = Base64.getEncoder().encodeToString(randomBytes(150_000));
+    for (int i = 0; i < 120; i++) {
+      jobs(office).insertOne(job("large" + i, "cat").with("text", text));
+    }
+    subscribe(MINE);
+    int[] peak = {0};
+    phone.disk().watch(batch -> peak[0] = Math.max(peak[0], storedDocuments()));
+
+    assertScanFinds();
+
+    assertThat(peak[0]).isLessThan(70);
+  }
+
+  @Test
   void scan_largeOtherDocumentChangesOften_sendsOnlyTheEdits() {
     jobs(office)
         .insertOne(

@@ -259,6 +259,52 @@ class HostScanTest extends HostScanFixture {
   }
 
   @Test
+  void sync_documentReachesTheHostBeforeTheErasureThatFreesItsId_findsTheDocument() {
+    jobs(office).insertOne(job("a", "cat"));
+    subscribe(MINE);
+    assertScanFinds();
+    jobs(office).erase(Filter.eq("_id", "a"));
+    jobs(office).insertOne(job("a", "bob"));
+    List<TestDevice> devices = List.of(office, host, phone);
+    List<DeviceSnapshot> before = devices.stream().map(TestDevice::snapshot).toList();
+
+    for (int frames = 10; frames <= 25; frames++) {
+      for (int i = 0; i < devices.size(); i++) {
+        devices.get(i).restore(before.get(i));
+        devices.get(i).start();
+      }
+      network.setFrameLoss(0.3);
+      network.meet(office, host, frames);
+      network.setFrameLoss(0);
+      connectOnly(phone, host);
+      phone.pleach().sync(TIMEOUT);
+      upload(office);
+
+      connectOnly(phone, host);
+      assertThat(phone.pleach().sync(TIMEOUT).isCurrent()).isTrue();
+      assertThat(shownJobs()).containsExactly("a");
+    }
+  }
+
+  @Test
+  void sync_diskOfTheHostIsFull_endsWithoutClaimingToBeCurrent() {
+    jobs(office).insertOne(job("a", "bob"));
+    subscribe(MINE);
+    assertScanFinds("a");
+    jobs(office).insertOne(job("b", "bob"));
+    upload(office);
+    host.fillDisk();
+    connectOnly(phone, host);
+
+    SyncResult result = phone.pleach().sync(TIMEOUT);
+
+    assertThat(result.outcome()).isEqualTo(SyncResult.Outcome.PARTIAL);
+    assertThat(subscriptions().coverage()).isEqualTo(Coverage.PEER_INCOMPLETE);
+    host.freeDisk();
+    assertScanFinds("a", "b");
+  }
+
+  @Test
   void scan_localDocumentIsCorrupt_downloadsTheDocumentAgain() {
     String text =
         new Random(1).ints(200).mapToObj(Integer::toHexString).collect(Collectors.joining());
