@@ -9,6 +9,7 @@ import dev.pleach.benchmark.results.QuickRun;
 import dev.pleach.benchmark.results.ResultComparison;
 import dev.pleach.benchmark.scenario.GrowthFigures;
 import dev.pleach.benchmark.scenario.IdleFigures;
+import dev.pleach.benchmark.subscription.SubscriptionFigures;
 import dev.pleach.benchmark.support.Command;
 import dev.pleach.simulator.ReplicationFigures;
 import java.io.IOException;
@@ -36,7 +37,8 @@ public final class Benchmarks {
           CrowdFigures.COMMAND,
           TenantFigures.COMMAND,
           GrowthFigures.COMMAND,
-          IdleFigures.COMMAND);
+          IdleFigures.COMMAND,
+          SubscriptionFigures.COMMAND);
 
   private Benchmarks() {}
 

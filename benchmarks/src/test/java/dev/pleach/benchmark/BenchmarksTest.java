@@ -58,7 +58,8 @@ class BenchmarksTest {
         new Run(
             "TenantFigures --databases 5,6 --devices 5 --idle 0.1", "replicated write, ms +. +#"),
         new Run("GrowthFigures attachments=1", "attachments: .* # ms +# ms"),
-        new Run("IdleFigures 1 --warm-up 0 --seconds 1", "wake-ups of Pleach's threads +#"));
+        new Run("IdleFigures 1 --warm-up 0 --seconds 1", "wake-ups of Pleach's threads +#"),
+        new Run("SubscriptionFigures 100", "60 live changes in 10 minutes, kB( +. +#){4}"));
   }
 
   @BeforeEach
