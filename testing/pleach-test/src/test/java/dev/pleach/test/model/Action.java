@@ -110,14 +110,15 @@ enum Action {
   THIEF_SIGNS_OUT(1, ThiefActions::signOut, Feature.THEFT),
   THIEF_RESTORES_COPY(1, ThiefActions::restoreCopy, Feature.THEFT),
   THIEF_CONNECTS(3, ThiefActions::connect, Feature.THEFT),
-  SCAN_HOST(18, HostScanActions::scan, Feature.HOST_SCANS),
+  SCAN_HOST(15, HostScanActions::scan, Feature.HOST_SCANS),
   WRITE_AND_UPLOAD(10, HostScanActions::writeAndUpload, Feature.HOST_SCANS),
-  WRITE_AND_MEET_SUBSCRIBER(4, HostScanActions::writeAndMeetSubscriber, Feature.HOST_SCANS),
+  WRITE_AND_MEET_SUBSCRIBER(6, HostScanActions::writeAndMeetSubscriber, Feature.HOST_SCANS),
   UPLOAD(5, HostScanActions::upload, Feature.HOST_SCANS),
   MOVE_BOUND(4, HostScanActions::moveBound, Feature.HOST_SCANS),
   SWITCH_SCANS(2, HostScanActions::switchScans, Feature.HOST_SCANS),
   CRASH_HOST(1, HostScanActions::crashHost, Feature.HOST_SCANS),
-  ROLL_BACK_HOST(5, HostLossActions::rollBack, Feature.HOST_SCANS, Feature.HOST_LOSS);
+  RESTORE_BETWEEN_SCANS(
+      3, HostScanActions::restoreBetweenScans, Feature.HOST_SCANS, Feature.HOST_LOSS);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

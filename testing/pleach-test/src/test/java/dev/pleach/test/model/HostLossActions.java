@@ -63,17 +63,6 @@ final class HostLossActions {
     run.resetLinks();
   }
 
-  /** Takes a snapshot of the host's disk, or restores the previous snapshot. */
-  static void rollBack(Run run, SeededRandom random) {
-    if (run.model.hostSnapshot.isEmpty() || random.chance(0.2) || !hasOtherCopies(run)) {
-      run.log("the host takes a snapshot");
-      run.model.hostSnapshot = Optional.of(run.host().snapshot());
-    } else {
-      run.log("the host is restored from its snapshot");
-      run.host().restore(run.model.hostSnapshot.orElseThrow());
-    }
-  }
-
   private static BackupOptions options(SeededRandom random) {
     BackupOptions options = BackupOptions.defaults();
     return random.chance(0.5) ? options.withDatabasesPerArchive(1) : options;
@@ -133,7 +122,6 @@ final class HostLossActions {
     run.model.hostName = "host2";
     run.model.emptyHost = Optional.of(run.host().snapshot());
     run.model.hostArchive = Optional.empty();
-    run.model.hostSnapshot = Optional.empty();
     String address = Setup.startHosting(run.host(), Integer.MAX_VALUE);
     connect(run, former);
     try {
@@ -172,7 +160,7 @@ final class HostLossActions {
   }
 
   /** Returns true if writers that keep their data have everything that the host has. */
-  private static boolean hasOtherCopies(Run run) {
+  static boolean hasOtherCopies(Run run) {
     List<Peer> writers =
         run.honestPeers().stream()
             .filter(

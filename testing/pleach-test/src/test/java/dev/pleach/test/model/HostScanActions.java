@@ -1,6 +1,5 @@
 package dev.pleach.test.model;
 
-import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UndoManager;
@@ -8,6 +7,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.DeviceSnapshot;
 import dev.pleach.test.NetworkInspector;
 import java.time.Duration;
 import java.util.List;
@@ -55,8 +55,10 @@ final class HostScanActions {
 
   static void subscribe(Run run, Peer peer, String collection, SeededRandom random) {
     int bound = random.nextInt(RANKS - 1);
-    Filter filter = random.chance(0.8) ? Filter.lte("rank", bound) : Filter.gt("rank", bound);
-    run.log(peer + " subscribes to " + collection + " with " + filter + " as a");
+    boolean isUpper = random.chance(0.8);
+    Filter filter = isUpper ? Filter.lte("rank", bound) : Filter.gt("rank", bound);
+    run.log(
+        peer + " subscribes to " + collection + " with rank " + (isUpper ? "<= " : "> ") + bound);
     peer.subscribed.add(collection);
     peer.database().subscriptions(collection).subscribe("a", filter);
   }
@@ -91,51 +93,87 @@ final class HostScanActions {
     meetHost(run, writeAsOther(run, run.peers.get(2), random));
   }
 
-  /** Gives a subscriber a write that the host lacks. */
+  /** Gives a subscriber a write that the host lacks. The subscriber often scans the host next. */
   static void writeAndMeetSubscriber(Run run, SeededRandom random) {
     Peer subscriber = drawSubscriber(run, random);
     NetworkActions.meet(run, writeAsOther(run, subscriber, random), subscriber);
+    if (random.chance(0.6)) {
+      run.conservation.check();
+      scan(run, subscriber, random);
+    }
+  }
+
+  /** Restores the host after a scan, so that the host uses the numbers of the cursor again. */
+  static void restoreBetweenScans(Run run, SeededRandom random) {
+    Peer subscriber = run.peers.get(2);
+    DeviceSnapshot snapshot = run.host().snapshot();
+    run.log("the host takes a snapshot");
+    for (int writes = random.between(1, 4); writes > 0; writes--) {
+      writeAndUpload(run, random);
+    }
+    scan(run, subscriber, random);
+    meetHost(run, run.owner());
+    run.conservation.check();
+    if (HostLossActions.hasOtherCopies(run)) {
+      run.log("the host is restored from the snapshot");
+      run.host().restore(snapshot);
+      writeAndUpload(run, random);
+      scan(run, subscriber, random);
+    }
   }
 
   /** Changes a rank on another device than the subscriber, and returns that device. */
   private static Peer writeAsOther(Run run, Peer subscriber, SeededRandom random) {
     Peer peer = drawOther(run, subscriber, random);
-    int rank = random.nextInt(RANKS);
-    String id = "extra" + random.nextInt(EXTRA_JOBS);
+    DocumentLocation extra =
+        new DocumentLocation(DocumentLocation.JOBS, "extra" + random.nextInt(EXTRA_JOBS));
     // Only the owner writes the extra jobs, because the tester must know each revoked write.
-    Optional<Collection> jobs =
-        Optional.of(peer)
-            .filter(one -> one.equals(run.owner()) && random.chance(0.7))
-            .flatMap(owner -> owner.find(DocumentLocation.JOBS))
-            .filter(collection -> collection.findById(id).isPresent());
-    if (jobs.isPresent()) {
+    boolean isExtra =
+        random.chance(0.7) && peer.equals(run.owner()) && peer.read(extra).isPresent();
+    DocumentLocation location = isExtra ? extra : DocumentLocation.draw(random);
+    int rank = drawRank(subscriber, location, random);
+    if (isExtra) {
       // The tester does not track this write, so the tester starts a new undo manager afterwards.
       peer.undo.ifPresent(UndoManager::close);
       peer.undo = Optional.empty();
       peer.clearUndoSteps();
-      run.log(peer + " sets rank " + rank + " in jobs/" + id);
-      jobs.orElseThrow().updateOne(Filter.eq("_id", id), Update.set("rank", rank));
+      run.log(peer + " sets rank " + rank + " in " + extra);
+      peer.find(extra.collection())
+          .orElseThrow()
+          .updateOne(extra.filter(), Update.set("rank", rank));
     } else {
       EditActions.update(
-          run,
-          peer,
-          DocumentLocation.draw(random),
-          "sets rank " + rank,
-          (write, seen) -> Change.set("rank", rank));
+          run, peer, location, "sets rank " + rank, (write, seen) -> Change.set("rank", rank));
     }
     run.conservation.check();
     return peer;
+  }
+
+  /** Prefers a rank with which a document starts or stops to match an upper bound. */
+  private static int drawRank(Peer subscriber, DocumentLocation location, SeededRandom random) {
+    if (random.chance(0.3)) {
+      return random.nextInt(RANKS);
+    }
+    return subscriber.read(location).isPresent() ? RANKS - 1 : 0;
+  }
+
+  static void scan(Run run, SeededRandom random) {
+    Peer peer = drawSubscriber(run, random);
+    if (random.chance(0.5)
+        && peer.database().subscriptions(DocumentLocation.JOBS).list().isEmpty()) {
+      subscribe(run, peer, DocumentLocation.JOBS, random);
+    }
+    scan(run, peer, random);
   }
 
   /**
    * Connects a subscriber to the host, and sometimes also to a member that cannot reach the host.
    * Each report of complete documents is checked at once.
    */
-  static void scan(Run run, SeededRandom random) {
-    Peer peer = drawSubscriber(run, random);
+  private static void scan(Run run, Peer peer, SeededRandom random) {
     Optional<Peer> member =
         Optional.of(drawOther(run, peer, random)).filter(any -> random.chance(0.25));
-    boolean turnsScansOn = random.chance(0.3);
+    boolean turnsScansOn = random.chance(0.6);
     boolean staysOnline = random.chance(0.5);
     run.network.disconnectAll();
     try {

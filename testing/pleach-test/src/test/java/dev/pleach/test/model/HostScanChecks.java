@@ -3,7 +3,6 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
@@ -12,11 +11,11 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.replica.Coverage;
 import dev.pleach.test.DeviceSnapshot;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Compares a subscriber at a private host with a full member that has the host's blocks. */
 final class HostScanChecks {
@@ -78,7 +77,7 @@ final class HostScanChecks {
     Collection collection = peer.database().collection(name);
     List<Document> shown = collection.find().toList();
     Filter filter = SubscriptionActions.filterOf(peer, name);
-    Set<DocumentId> ahead = documentsAheadOfHost(peer);
+    Set<DocumentId> local = documentsWithLocalState(peer, name);
     FullMemberView full = fullMemberWith(peer, name).orElse(null);
     if (full == null || peer.database().subscriptions(name).list().isEmpty()) {
       return;
@@ -89,7 +88,7 @@ final class HostScanChecks {
       run.check(
           !filter.matches(expected)
               || shown.contains(expected)
-              || ahead.contains(id)
+              || local.contains(id)
               || Exemption.WAITING.covers(full.waiting().contains(id)),
           Invariant.SCAN_FINDS_ALL,
           () -> peer + " shows " + withId(shown, expected) + " instead of " + expected);
@@ -100,7 +99,7 @@ final class HostScanChecks {
     Collection collection = peer.database().collection(name);
     List<Document> shown = collection.find().toList();
     Filter filter = SubscriptionActions.filterOf(peer, name);
-    Set<DocumentId> ahead = documentsAheadOfHost(peer);
+    Set<DocumentId> local = documentsWithLocalState(peer, name);
     FullMemberView full = fullMemberWith(peer, name).orElse(null);
     if (full == null) {
       return;
@@ -111,7 +110,7 @@ final class HostScanChecks {
       DocumentId id = collection.documentId(key);
       run.check(
           (all.contains(document) && (filter.matches(document) || isKept(peer, name, key)))
-              || ahead.contains(id)
+              || local.contains(id)
               || Exemption.WAITING.covers(full.waiting().contains(id)),
           Invariant.SCAN_SHOWS_NO_OTHER,
           () ->
@@ -119,7 +118,7 @@ final class HostScanChecks {
                   + " shows "
                   + document
                   + " under "
-                  + filter
+                  + peer.database().subscriptions(name).list()
                   + ", and a full member shows "
                   + withId(all, document));
     }
@@ -133,22 +132,29 @@ final class HostScanChecks {
   private boolean isKept(Peer peer, String name, Value key) {
     return peer.fetched.stream()
             .anyMatch(one -> one.collection().equals(name) && Value.of(one.id()).equals(key))
-        || LiveQueries.watchesText(peer, name, key)
-        || peer.database()
-            .members()
-            .revokedLocalWrites()
-            .getOrDefault(name, List.of())
-            .contains(key);
+        || LiveQueries.watchesText(peer, name, key);
   }
 
-  /** Returns the documents of which a subscriber has a block that the host lacks. */
-  private Set<DocumentId> documentsAheadOfHost(Peer peer) {
+  /**
+   * Returns the documents of which a subscriber has a block that the host lacks, or still shows a
+   * revoked write of its own.
+   */
+  private Set<DocumentId> documentsWithLocalState(Peer peer, String name) {
     Set<Cid> own = run.ledger.blocksOn(peer.device);
     Set<Cid> hosted = run.ledger.blocksOn(run.host());
-    return run.recorder.blocksSince(0).stream()
+    Set<DocumentId> documents = new HashSet<>();
+    run.recorder.blocksSince(0).stream()
         .filter(block -> own.contains(block.cid()) && !hosted.contains(block.cid()))
-        .map(Block::document)
-        .collect(Collectors.toSet());
+        .forEach(block -> documents.add(block.document()));
+    if (Exemption.REVOKED.covers(run.rights.hasDecisions())) {
+      Collection collection = peer.database().collection(name);
+      peer.database()
+          .members()
+          .revokedLocalWrites()
+          .getOrDefault(name, List.of())
+          .forEach(key -> documents.add(collection.documentId(key)));
+    }
+    return documents;
   }
 
   /** Checks the coverage of a subscriber that has been connected to the host for minutes. */

@@ -107,7 +107,6 @@ final class Model {
   Optional<DeviceSnapshot> emptyHost = Optional.empty();
 
   Optional<byte[]> hostArchive = Optional.empty();
-  Optional<DeviceSnapshot> hostSnapshot = Optional.empty();
 
   /**
    * Describes an acknowledged purge of one document.

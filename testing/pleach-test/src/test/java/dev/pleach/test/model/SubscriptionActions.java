@@ -35,9 +35,10 @@ final class SubscriptionActions {
   }
 
   private static Peer drawSubscriber(Run run, SeededRandom random) {
-    return random.chance(0.5) || run.has(Feature.SEQUENTIAL)
-        ? run.peers.get(2)
-        : run.drawPeer(random);
+    Peer third = run.peers.get(2);
+    Peer peer = random.chance(0.5) || run.has(Feature.SEQUENTIAL) ? third : run.drawPeer(random);
+    // The host is restored only while a member has all documents.
+    return run.scansHost() && peer.equals(run.owner()) ? third : peer;
   }
 
   /** Returns the union of the subscriptions of a device. */
