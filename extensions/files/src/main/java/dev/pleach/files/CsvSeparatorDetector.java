@@ -48,7 +48,21 @@ final class CsvSeparatorDetector {
 
   /** Returns the number of rows that form a table with several columns, or 0. */
   static int tableLength(String sample, char separator) {
-    return findTable(sample, separator).size();
+    List<CsvRowReader.Row> rows = CsvRowReader.readSample(sample, separator);
+    int length = findTable(rows).size();
+    // Some programs end only the header, or only the other rows, with a separator.
+    return VISIBLE_SEPARATORS.indexOf(separator) < 0
+        ? length
+        : Math.max(
+            length, findTable(rows.stream().map(row -> withoutBlankEnd(row)).toList()).size());
+  }
+
+  private static CsvRowReader.Row withoutBlankEnd(CsvRowReader.Row row) {
+    int end = row.cells().size();
+    while (end > 0 && row.cell(end - 1).isBlank()) {
+      end--;
+    }
+    return new CsvRowReader.Row(row.line(), row.cells().subList(0, end));
   }
 
   /**
@@ -56,7 +70,7 @@ final class CsvSeparatorDetector {
    * that spreadsheets do not convert the cell to a number or a date.
    */
   private static Optional<Character> findSeparatorAfterTabs(String sample) {
-    List<CsvRowReader.Row> table = findTable(sample, '\t');
+    List<CsvRowReader.Row> table = findTable(CsvRowReader.readSample(sample, '\t'));
     String firstLine = sample.lines().skip(table.get(0).line() - 1).findFirst().orElse("");
     if (TAB_BEFORE_CELL.matcher(firstLine).find()) {
       return Optional.empty();
@@ -84,9 +98,14 @@ final class CsvSeparatorDetector {
           return rows.stream()
               .findFirst()
               .flatMap(first -> CsvPreamble.findHeader(rows, first))
-              .map(CsvRowReader.Row::nonBlankCount)
+              .map(header -> header.cells().stream().filter(cell -> isName(cell)).count())
               .orElse(0L);
         });
+  }
+
+  /** Returns false for a blank cell, and for the separators that end a line after a tab. */
+  private static boolean isName(String cell) {
+    return cell.strip().chars().anyMatch(c -> VISIBLE_SEPARATORS.indexOf(c) < 0);
   }
 
   /** Returns the first separator with the highest score, or empty if all scores are 0. */
@@ -108,8 +127,7 @@ final class CsvSeparatorDetector {
    * columns. The table starts at the first of two consecutive rows that have the most common number
    * of cells.
    */
-  private static List<CsvRowReader.Row> findTable(String sample, char separator) {
-    List<CsvRowReader.Row> rows = CsvRowReader.readSample(sample, separator);
+  private static List<CsvRowReader.Row> findTable(List<CsvRowReader.Row> rows) {
     int width = CsvRowReader.mostCommonCellCount(rows);
     int[] lengths = rows.stream().mapToInt(row -> row.cells().size()).toArray();
     int first = 0;

@@ -103,6 +103,24 @@ class StatementLayoutTest {
     assertThat(ParsedFile.of(text).documents()).as(text).isEqualTo(documents(count));
   }
 
+  /** A tilde stands for the separator. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Date~Payee~Amount~Order\t\n2026-01-10~Baker~3.25~A0\t~\n",
+        "Date~Payee~Amount~Order\t\n2026-01-10\t~Baker~3.25~A0~~\n",
+        "Date~Payee~Amount~Order~\n2026-01-10~Baker~3.25~A0\t\n",
+        "Date~Payee~Amount~Order~\n2026-01-10~Baker~3.25~A0\n",
+        "Statement\nStatement\nStatement\n"
+            + "Date\t~Payee\t~Amount\t~Order\t~\n2026-01-10\t~Baker\t~3.25\t~A0\t\n"
+      })
+  void separator_atTheEndOfOnlySomeLines_isDetected(String layout) {
+    for (String separator : List.of(",", ";", "|")) {
+      String text = layout.replace("~", separator);
+      assertThat(ParsedFile.of(text).documents()).as(text).isEqualTo(documents(1));
+    }
+  }
+
   @Test
   void preamble_withCommasInSentences_isSkipped() {
     for (int count : List.of(1, 9)) {
