@@ -6,6 +6,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -68,7 +69,8 @@ final class Jobs {
   void verify(String device, Collection collection, Filter filter) {
     long missing = IntStream.range(0, count).mapToObj(this::job).filter(filter::matches).count();
     try (Stream<Document> documents = collection.find().stream()) {
-      for (Document found : (Iterable<Document>) documents::iterator) {
+      for (Iterator<Document> each = documents.iterator(); each.hasNext(); ) {
+        Document found = each.next();
         String id = found.text("_id").orElseThrow();
         if (!filter.matches(found) || !found.equals(job(Integer.parseInt(id.substring(1))))) {
           throw new CheckFailedException(device + ": the job " + id + " is outdated or unwanted");
