@@ -24,6 +24,9 @@ final class HostScanActions {
   /** The time in which a subscriber must finish a scan of a few documents. */
   private static final Duration SCAN_TIME_MAX = Duration.ofMinutes(2);
 
+  /** The specified time after which a subscriber compares a member with the host again. */
+  private static final Duration COMPARISON_INTERVAL = Duration.ofMinutes(5);
+
   private HostScanActions() {}
 
   static void insertExtraJobs(Run run) {
@@ -189,6 +192,7 @@ final class HostScanActions {
       if (staysOnline) {
         checkQuietConnection(run, peer, member.isPresent());
         changeWhileConnected(run, peer, member, random);
+        member.ifPresent(any -> run.network.pass(COMPARISON_INTERVAL));
         checkQuietConnection(run, peer, member.isPresent());
       }
     } finally {

@@ -55,7 +55,10 @@ final class Refusals {
   static boolean isJustified(
       Run run, RuntimeException thrown, Set<Role> roles, Map<Intent, DocumentView> before) {
     if (thrown instanceof PeerTimeoutException) {
-      return run.has(Feature.FRAME_LOSS) || run.has(Feature.CRASHES);
+      // A subscriber with a full disk cannot store the document that the peer sends.
+      return run.has(Feature.FRAME_LOSS)
+          || run.has(Feature.CRASHES)
+          || before.values().stream().anyMatch(view -> view.peer().isDiskFull);
     }
     if (thrown instanceof UnknownCollectionException) {
       // The removal of the collection may arrive while a subscriber waits for a document.
