@@ -359,6 +359,39 @@ class HostScanTest extends HostScanFixture {
   }
 
   @Test
+  void scan_hostGetsADocumentThatTheMemberCannotGet_findsTheDocumentWithinAMinute() {
+    TestDevice desk = member("desk", Role.WRITE);
+    subscribe(MINE);
+    network.heal();
+    disconnect(desk, phone);
+    disconnect(desk, office);
+    network.pass(Duration.ofMinutes(2));
+    disconnect(office, host);
+
+    jobs(desk).insertOne(job("a", "bob"));
+    network.pass(Duration.ofMinutes(1));
+
+    assertThat(shownJobs()).containsExactly("a");
+  }
+
+  @Test
+  void scan_diskOfTheConnectedMemberIsFull_findsTheDocumentOnTheHost() {
+    TestDevice desk = member("desk", Role.WRITE);
+    subscribe(MINE);
+    connectOnly(phone, office, host);
+    network.pass(Duration.ofMinutes(1));
+    office.fillDisk();
+    jobs(desk).insertOne(job("a", "bob"));
+    upload(desk);
+    jobs(phone).insertOne(job("b", "bob"));
+
+    connectOnly(phone, office, host);
+    network.pass(Duration.ofMinutes(2));
+
+    assertThat(shownJobs()).containsExactly("a", "b");
+  }
+
+  @Test
   void scan_powerFailsAtAnyWrite_missesNoDocument() {
     addOthers(40);
     jobs(office).insertMany(List.of(job("a", "bob"), job("b", "bob"), job("c", "bob")));

@@ -65,12 +65,18 @@ final class ScanServer {
     this.subsets = subsets;
   }
 
-  /** Answers a request without a page. Only a device that cannot read issues a cursor. */
-  ScanMessages.Answer describe(ScopeView whole) {
+  /**
+   * Answers a request without a page. Only a device that cannot read issues a cursor, and reports
+   * the next change.
+   */
+  ScanMessages.Answer describe(ScopeView whole, Optional<PeerSubset> subset) {
     try {
-      Value.ByteString end =
-          context.canRead(whole.id()) ? EMPTY : issue(ChangeLog.positionAfter(currentCommit()));
-      return new ScanMessages.Answer(end, false, 0, 0, stateOf(whole));
+      if (context.canRead(whole.id())) {
+        return new ScanMessages.Answer(EMPTY, false, 0, 0, stateOf(whole));
+      }
+      Value.ByteString end = issue(ChangeLog.positionAfter(currentCommit()));
+      subset.ifPresent(open -> open.startFollowing(0));
+      return new ScanMessages.Answer(end, true, 0, 0, stateOf(whole));
     } catch (StoreException e) {
       return refuse(e);
     }
@@ -106,7 +112,10 @@ final class ScanServer {
     Value.ByteString cursor = isUnchanged ? request.after() : issue(end);
     long total = whole.documentCount();
     long remaining = isLast ? page.size() : log.estimateCountAfter(whole.id(), start, total);
-    subset.setPage(page, isLast ? max : 0);
+    subset.setPage(page);
+    if (isLast) {
+      subset.startFollowing(max);
+    }
     return new ScanMessages.Answer(
         cursor, isLast, Math.max(0, total - remaining), total, stateOf(whole));
   }
