@@ -139,6 +139,7 @@ async function checkSubscriptions() {
   await POST('/v2/subscription/peer', { body: { ...notes, peer, filter: { n: 0 } } });
   await POST('/v2/subscription/cache', { body: { ...notes, documents: 5 } });
   assert.deepEqual((await POST('/v2/subscription/list', { body: notes })).data?.subscriptions, { new: { n: 0 } });
+  assert.equal((await POST('/v2/subscription/scan-hosts', { body: { enabled: false } })).data?.enabled, false);
   await POST('/v2/subscription/fetch', { body: { ...notes, id: 1 } });
   await POST('/v2/subscription/query', { body: { ...notes, filter: {} } });
   await POST('/v2/subscription/remove', { body: { ...notes, name: 'new' } });

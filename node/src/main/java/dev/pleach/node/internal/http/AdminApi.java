@@ -80,7 +80,7 @@ public final class AdminApi {
     handlers.putAll(new SchemaApi(documents::collection).handlers());
     handlers.putAll(new IndexApi(documents::collection).handlers());
     handlers.putAll(new CollectionApi(node, documents::database).handlers());
-    handlers.putAll(new SubscriptionApi(documents::database).handlers());
+    handlers.putAll(new SubscriptionApi(node.pleach(), documents::database).handlers());
     handlers.putAll(attachments.handlers());
     handlers.putAll(new PageApi(node, this::statusWithoutRoots).handlers());
     handlers.putAll(erasures.handlers());
@@ -262,7 +262,7 @@ public final class AdminApi {
     }
   }
 
-  /** A subscriber can be in sync with a host, although the host sends no documents. */
+  /** A subscriber that does not scan a host is in sync with the host, but gets no new matches. */
   private ObjectNode privateDatabase(Database database) {
     ObjectNode json = MembersApi.toJson(replica, database);
     try {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RemoteResult;
 import dev.pleach.docdb.Subscriptions;
 import dev.pleach.node.internal.text.Failures;
@@ -20,10 +21,12 @@ import java.util.function.Function;
 
 /** Implements the HTTP endpoints that choose the documents of a collection on this node. */
 final class SubscriptionApi {
+  private final Pleach pleach;
   private final Function<JsonNode, Database> databases;
 
   /** Creates the endpoints with a function that resolves the database of a request. */
-  SubscriptionApi(Function<JsonNode, Database> databases) {
+  SubscriptionApi(Pleach pleach, Function<JsonNode, Database> databases) {
+    this.pleach = pleach;
     this.databases = databases;
   }
 
@@ -40,6 +43,7 @@ final class SubscriptionApi {
         "subscription/cache", change(SubscriptionApi::setCacheSize),
         "subscription/peer", change(SubscriptionApi::setPeerFilter),
         "subscription/list", change((in, all) -> {}),
+        "subscription/scan-hosts", this::scanHosts,
         "subscription/fetch", this::fetch,
         "subscription/query",
             (in, out) ->
@@ -67,6 +71,10 @@ final class SubscriptionApi {
           in.has("wait") && !all.list().isEmpty() ? all.awaitComplete(timeout) : all.coverage();
       ObjectNode json =
           toJson(coverage).put("cacheSize", all.cacheSize()).put("waited", in.has("wait"));
+      all.scanProgress()
+          .ifPresent(
+              scan ->
+                  json.set("scan", Json.node("checked", scan.checked(), "total", scan.total())));
       ObjectNode filters = json.putObject("subscriptions");
       all.list().forEach((name, filter) -> filters.set(name, DatabaseApi.json(filter)));
       ObjectNode peers = json.putObject("peerFilters");
@@ -105,6 +113,16 @@ final class SubscriptionApi {
     }
   }
 
+  private void scanHosts(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    JsonNode enabled = in.path("enabled");
+    if (enabled.isBoolean()) {
+      pleach.setScansHosts(enabled.asBoolean());
+    } else if (!enabled.isMissingNode()) {
+      throw new Failures.BadInputException("'enabled' must be true or false, got " + enabled);
+    }
+    out.send(Json.node("enabled", pleach.scansHosts()));
+  }
+
   private void fetch(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     if (!in.has("id")) {
       throw new Failures.BadInputException("'id' is required");
@@ -132,13 +150,15 @@ final class SubscriptionApi {
 
   private static String remedy(Coverage coverage) {
     return switch (coverage) {
-      case COMPLETE, SYNCING -> "wait longer, or add an index on the peer";
+      case COMPLETE, SYNCING -> "wait longer, or add an index on a peer that may read";
       case TOO_MANY_DOCUMENTS -> "narrow the filter, or give the peer a larger heap";
       case FILTER_TOO_EXPENSIVE ->
           "simplify the expressions and regular expressions of the filters";
       case MISSING_KEY -> "wait until a member that has the key has been online";
       case PEER_CANNOT_FILTER ->
-          "subscribe to ids, or connect to a peer that may read the collection";
+          "subscribe to ids, or connect to a peer that may read the collection; a private host"
+              + " answers no query, and serves subscriptions only with a current release and with"
+              + " 'subscription scan-hosts on'";
       case PEER_TOO_OLD -> "upgrade the peer";
       case PEER_INCOMPLETE, OFFLINE -> "connect to a peer that stores the whole collection";
       case UNKNOWN_COLLECTION ->

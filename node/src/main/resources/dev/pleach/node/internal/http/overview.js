@@ -55,7 +55,7 @@ function roomOf(room) {
 
 // A database whose devices are all absent needs no attention, unless data is unsent or missing.
 const isInSync = ({ saved, complete, reason }) => saved && complete && (!reason || reason === 'no_route');
-// A subscriber that reaches only a private host receives no changes, although nothing has failed.
+// A subscriber that reaches only a private host, and does not scan the host, gets no new matches, although nothing has failed.
 const mayBeOutOfDate = ({ complete, current, reason }) => complete && !current && !reason;
 
 function describeSyncState(sync) {

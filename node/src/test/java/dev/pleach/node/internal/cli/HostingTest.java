@@ -1,7 +1,10 @@
 package dev.pleach.node.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.node.CommandRun;
@@ -14,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HostingTest {
   private static final String SECRET = "0123456789abcdef0123456789abcdef";
   private static final PeerId PEER = new PeerId(PublicKey.of(new byte[32]));
+  private static final JsonNode ON = Json.node("enabled", true);
+  private static final JsonNode OFF = Json.node("enabled", false);
 
   @TempDir Path folder;
 
@@ -102,7 +109,7 @@ class HostingTest {
   @Test
   @Tag("long")
   @Tag("extended")
-  void subscriber_besideAPrivateHost_isDeliveredButNotCurrent() {
+  void subscriber_besideAPrivateHost_isCurrentOnlyWithScans() {
     List<String> hosting = List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--host-for", SECRET);
     try (NodeProcess host =
             NodeProcess.start(folder.resolve("host"), folder.resolve("host.log"), hosting);
@@ -115,6 +122,13 @@ class HostingTest {
       assertThat(run(alice, "sync").output()).contains("\"delivered\":true", "\"current\":true");
       assertThat(run(alice, "status", "--text").output()).doesNotContain("out of date");
 
+      assertThat(run(alice, "subscription", "scan-hosts").values()).containsExactly(ON);
+      assertThat(run(alice, "subscription", "scan-hosts", "off").values()).containsExactly(OFF);
+      assertThat(run(alice, "subscription", "scan-hosts", "of").exitCode()).isEqualTo(2);
+      assertThatThrownBy(
+              () -> alice.client().call("subscription/scan-hosts", Json.node("enabled", "on")))
+          .hasMessageContaining("true or false");
+      assertThat(run(alice, "subscription", "scan-hosts").values()).containsExactly(OFF);
       alice
           .client()
           .call(
@@ -125,7 +139,65 @@ class HostingTest {
       assertThat(run(alice, "database", "sync-state", "--json").output())
           .contains("\"saved\":true", "\"current\":false");
       assertThat(run(alice, "status", "--text").output()).contains("may be out of date");
+      assertThat(run(alice, "subscription", "list", "jobs").output())
+          .contains("peer_cannot_filter", "scan-hosts on");
+
+      assertThat(run(alice, "subscription", "scan-hosts", "on").values()).containsExactly(ON);
+
+      assertThat(run(alice, "sync").output()).contains("\"delivered\":true", "\"current\":true");
+      assertThat(run(alice, "status", "--text").output()).doesNotContain("out of date");
     }
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("extended")
+  void subscriber_withoutAFullMember_reportsTheScanAndGetsTheMatches() {
+    List<String> hosting = List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--host-for", SECRET);
+    try (NodeProcess host =
+            NodeProcess.start(folder.resolve("host"), folder.resolve("host.log"), hosting);
+        NodeProcess phone =
+            NodeProcess.join(
+                folder.resolve("phone"),
+                folder.resolve("phone.log"),
+                uploadJobs(host, 1_000),
+                List.of("--collection", "none"))) {
+      run(phone, "subscription", "add", "jobs", "mine", "{\"crew\": 0}");
+
+      JsonNode scan =
+          await()
+              .pollInterval(Duration.ofMillis(10))
+              .until(
+                  () -> phone.client().call("subscription/list", Json.node("collection", "jobs")),
+                  answer -> answer.path("scan").path("checked").asLong() > 0)
+              .path("scan");
+
+      assertThat(scan.path("total").asLong()).isEqualTo(1_000);
+      assertThat(run(phone, "subscription", "list", "jobs", "--wait", "60").output())
+          .contains("\"complete\":true")
+          .doesNotContain("scan");
+      assertThat(run(phone, "doc", "find", "jobs", "--partial").values())
+          .containsExactlyInAnyOrder(job(0), job(400), job(800));
+    }
+  }
+
+  /** Stores jobs at a host from a node that then stops, and returns an invite. */
+  private String uploadJobs(NodeProcess host, int count) {
+    try (NodeProcess office =
+        NodeProcess.start(folder.resolve("office"), folder.resolve("office.log"), List.of())) {
+      office.client().call("database/create", Json.node("private", true, "name", "Office"));
+      run(office, "collection", "create", "jobs");
+      List<JsonNode> jobs = IntStream.range(0, count).mapToObj(HostingTest::job).toList();
+      office.client().call("doc/insert", Json.node("collection", "jobs", "document", jobs));
+      assertThat(run(office, "database", "host", host.address(), SECRET).exitCode()).isZero();
+      JsonNode invite = office.client().call("database/invite", Json.node("role", "write"));
+      assertThat(run(office, "sync").output()).contains("\"delivered\":true");
+      return invite.path("link").asText();
+    }
+  }
+
+  private static JsonNode job(int id) {
+    return Json.node("_id", id, "crew", id % 400);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.pleach.node.CommandRun;
@@ -9,6 +10,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +47,46 @@ class ClientStreamTest {
       return CommandRun.of(("client --http " + http + " " + command).split(" ", -1));
     } finally {
       node.stop(0);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void subscriptionAdd_duringAScan_printsProgressOnStandardError() throws IOException {
+    String result = "{\"complete\":true,\"waited\":true}\n";
+    List<String> polls = new CopyOnWriteArrayList<>();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    HttpServer node =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node.setExecutor(threads);
+    node.createContext(
+        "/",
+        exchange -> {
+          String response = "{\"scan\":{\"checked\":32,\"total\":500}}\n";
+          if (exchange.getRequestURI().getPath().endsWith("subscription/list")) {
+            polls.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+          } else {
+            await().until(() -> polls.size() > 1); // The second poll follows the first line.
+            response = result;
+          }
+          exchange.sendResponseHeaders(200, response.length());
+          exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    node.start();
+    try {
+      String command = "client --http 127.0.0.1:%s --database firm subscription add jobs mine {}";
+      CommandRun run =
+          CommandRun.of(
+              (command.formatted(node.getAddress().getPort()) + " --wait 60").split(" ", -1));
+
+      assertThat(run.exitCode()).isZero();
+      assertThat(run.output()).isEqualTo(result);
+      assertThat(run.messages()).startsWith("checked 32 of 500 documents of a host");
+      assertThat(polls).containsOnly("{\"collection\":\"jobs\",\"database\":\"firm\"}");
+    } finally {
+      node.stop(0);
+      threads.shutdownNow();
     }
   }
 
