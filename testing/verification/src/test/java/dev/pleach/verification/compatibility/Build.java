@@ -18,7 +18,7 @@ enum Build {
   /** The build whose stores, files, tests and examples must work with the code under test. */
   RECENT("63308449"),
 
-  /** The last build in which an admin cannot repeat the removal of a device. */
+  /** A build in which an admin cannot repeat the removal of a device, and no host is scanned. */
   SINGLE_REMOVAL("ff9e5464");
 
   /** The name of the folder that {@code .ci/earlier-build} creates. */

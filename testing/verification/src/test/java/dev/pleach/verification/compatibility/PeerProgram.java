@@ -13,10 +13,12 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Subscriptions;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.PeerStatus;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -176,8 +178,33 @@ final class PeerProgram {
       }
       case "activeDevices" -> activeDevices();
       case "createRecoverable" -> createRecoverable();
+      default -> executeSubscriberCommand(command, arguments);
+    };
+  }
+
+  private Object executeSubscriberCommand(String command, List<String> arguments) {
+    return switch (command) {
+      case "joinAndSubscribe" -> {
+        pleach.join(Invite.parse(arguments.get(0)), "phone", List.of());
+        subscriptions().subscribe("mine", Document.of("mine", true));
+        yield "";
+      }
+      case "coverage" -> subscriptions().coverage();
+      case "awaitComplete" -> subscriptions().awaitComplete(JOIN_TIMEOUT);
+      case "fetch" -> subscriptions().fetch(arguments.get(0), JOIN_TIMEOUT).coverage();
+      case "syncResult" -> pleach.sync(JOIN_TIMEOUT);
+      case "peerCount" -> peers().size();
+      case "blocksIn" -> peers().stream().mapToLong(PeerStatus::blocksIn).sum();
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
+  }
+
+  private List<PeerStatus> peers() {
+    return pleach.replica().status().toCompletableFuture().join().peers();
+  }
+
+  private Subscriptions subscriptions() {
+    return database().subscriptions(COLLECTION);
   }
 
   private String activeDevices() {
