@@ -23,11 +23,11 @@ final class FieldChecks {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int POLLS_MAX = 100;
 
-  private final Year<FieldApp> year;
+  private final FieldYear year;
   private final Ledger ledger;
   private final Findings findings;
 
-  FieldChecks(Year<FieldApp> year) {
+  FieldChecks(FieldYear year) {
     this.year = year;
     ledger = year.ledger;
     findings = year.findings;
@@ -118,7 +118,9 @@ final class FieldChecks {
       return;
     }
     if (!result.isCurrent()) {
-      findings.add(Symptom.NOT_COMPLETE, phone, "not current " + situation + ": " + result);
+      if (!awaitsAbsentAuthor(phone, source)) {
+        findings.add(Symptom.NOT_COMPLETE, phone, "not current " + situation + ": " + result);
+      }
       return;
     }
     compareJobs(phone, source, "sync is current " + situation);
@@ -138,11 +140,33 @@ final class FieldChecks {
   void checkServed(Device<FieldApp> phone, Copy source, String situation) {
     checkStatus(phone, source);
     Coverage coverage = phone.app.coverage();
-    if (!coverage.isComplete() || !phone.syncState().isCurrent() || phone.app.isScanning()) {
+    boolean isCurrent = coverage.isComplete() && phone.syncState().isCurrent();
+    if (phone.app.isScanning() || !(isCurrent || awaitsAbsentAuthor(phone, source))) {
       String detail = "the coverage is " + coverage + " " + situation + ": " + phone.syncState();
       findings.add(Symptom.NOT_COMPLETE, phone, detail);
     }
     checkStore(phone, situation);
+  }
+
+  /**
+   * Returns true if a phone and the connected office both wait for the rest of a transaction, and a
+   * lost connection explains the wait. Such a phone cannot be current.
+   */
+  private boolean awaitsAbsentAuthor(Device<FieldApp> phone, Copy source) {
+    Device<FieldApp> office = year.staff.office();
+    return office.isConnected
+        && awaitsTransaction(phone)
+        && awaitsTransaction(office)
+        && ledger.counters().values().stream()
+            .flatMap(List::stream)
+            .anyMatch(one -> one.couldHaveLeft && !isFrom(phone, one) && !source.mustShow(one));
+  }
+
+  private boolean awaitsTransaction(Device<FieldApp> device) {
+    return !year.world
+        .network
+        .await(device.app.pleach.replica().documentsAwaitingTransactions())
+        .isEmpty();
   }
 
   /**

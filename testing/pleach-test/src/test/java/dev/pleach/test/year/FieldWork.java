@@ -65,7 +65,7 @@ final class FieldWork {
     }
   }
 
-  private void plan(Device<FieldApp> device, String technician) {
+  void plan(Device<FieldApp> device, String technician) {
     String id = "job" + world.nextSerial();
     String customer = world.word();
     Operation operation =

@@ -26,8 +26,8 @@ class FieldYear extends Year<FieldApp> {
   private static final int TEAM_MEETING_INTERVAL_DAYS = 35;
 
   private final Host host;
-  private final FieldStaff staff;
-  private final FieldWork work = new FieldWork(this);
+  final FieldStaff staff;
+  final FieldWork work = new FieldWork(this);
   private final FieldChecks checks = new FieldChecks(this);
 
   /** The last day on which each phone is in a metered network. */
@@ -170,7 +170,7 @@ class FieldYear extends Year<FieldApp> {
     return shared;
   }
 
-  private void syncInOffice(List<Device<FieldApp>> phones) {
+  void syncInOffice(List<Device<FieldApp>> phones) {
     List<Device<FieldApp>> group = withOffice(phones);
     devices.connect(group, host.ifUp());
     checks.pollUntilComplete(working(phones), sharedByOfficeAndHost());
