@@ -131,6 +131,22 @@ test('an upsert revives no deleted document that its peer never saw', { timeout:
   for (const counters of [own, copy]) assert.deepEqual(await counters.findOne({ _id: 1 }), { _id: 1, n: 16 })
 })
 
+test('a peer that is far behind lists its documents in several parts, and catches up', { timeout: 120_000 }, async context => {
+  const network = createNetwork(context)
+  const [alice, bob] = await Promise.all([network.open(), network.open()])
+  const items = (from, length) => Array.from({ length }, (_, index) => ({ _id: from + index }))
+  const database = await alice.createDatabase()
+  await database.collection('items').insertMany(items(0, 140))
+  const copy = await (await bob.join(await database.invite())).awaitCollection('items')
+  await network.awaitInSync()
+  await bob.setOnline(false)
+  await database.collection('items').insertMany(items(140, 300))
+
+  await bob.setOnline(true)
+  await network.awaitInSync()
+  assert.equal(await copy.countDocuments(), 440)
+})
+
 test('the sync state reports unsent documents and attachments, and a removal', { timeout: 120_000 }, async context => {
   const network = createNetwork(context)
   const [alice, bob] = await Promise.all([network.open(), network.open()])

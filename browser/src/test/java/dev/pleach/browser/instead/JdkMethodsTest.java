@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.BaseEncoding;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +38,15 @@ class JdkMethodsTest {
   void getBytes_eachCharset_matchesJdk(String text) {
     for (Charset charset : List.of(UTF_8, US_ASCII, UTF_16BE)) {
       assertThat(JdkMethods.getBytes(text, charset)).isEqualTo(text.getBytes(charset));
+    }
+  }
+
+  @Property(tries = 100)
+  void getLong_eachByteOrder_returnsTheValueAndKeepsThePosition(@ForAll long value) {
+    for (ByteOrder order : List.of(ByteOrder.BIG_ENDIAN, ByteOrder.LITTLE_ENDIAN)) {
+      ByteBuffer buffer = ByteBuffer.allocate(1 + Long.BYTES).order(order).putLong(1, value);
+      assertThat(JdkMethods.getLong(buffer, 1)).isEqualTo(value);
+      assertThat(buffer.position()).isZero();
     }
   }
 
