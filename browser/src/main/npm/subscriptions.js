@@ -25,6 +25,7 @@ export class Subscriptions {
   list () { return this.#call('subscriptions') }
   async syncAll () { await this.#call('syncAll') }
   coverage () { return this.#call('coverage') }
+  scanProgress () { return this.#call('scanProgress') }
   async awaitComplete (options) { return this.#call('awaitComplete', timeoutOf('awaitComplete', options)) }
   async fetch (id, options) { return this.#call('fetch', { ...timeoutOf('fetch', options), id }) }
   async query (filter, options) { return this.#call('queryPeers', { ...timeoutOf('query', options), filter: filterOf(filter) }) }

@@ -215,3 +215,14 @@ test('the storage peers are validated, stored and reset', async context => {
   await pleach.setStoragePeers([])
   assert.deepEqual(await pleach.storagePeers(), [])
 })
+
+test('the setting for scans of hosts is validated and stored', async context => {
+  const pleach = await createNetwork(context).open()
+  assert.equal(await pleach.scansHosts(), true)
+  for (const value of [undefined, 0, 'false']) await assert.rejects(pleach.setScansHosts(value), { kind: 'InvalidArgument' })
+  assert.equal(await pleach.scansHosts(), true)
+  await pleach.setScansHosts(false)
+  assert.equal(await pleach.scansHosts(), false)
+  await pleach.setScansHosts(true)
+  assert.equal(await pleach.scansHosts(), true)
+})

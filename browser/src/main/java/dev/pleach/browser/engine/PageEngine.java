@@ -75,7 +75,7 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(new TopicCalls(databases::database, observations).handlers());
     SyncCalls sync = new SyncCalls(pleach, databases, observations);
     SubscriptionCalls subscriptions =
-        new SubscriptionCalls(databases, observations::runLater, texts::renewLeases);
+        new SubscriptionCalls(pleach, databases, observations::runLater, texts::renewLeases);
     calls.putAll(sync.handlers());
     calls.putAll(subscriptions.handlers());
     calls.putAll(new TransactionCalls(databases, observations).handlers());

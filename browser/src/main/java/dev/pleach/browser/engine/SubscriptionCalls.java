@@ -3,8 +3,10 @@ package dev.pleach.browser.engine;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RemoteResult;
 import dev.pleach.docdb.Subscriptions;
+import dev.pleach.replica.ScanProgress;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
@@ -13,11 +15,14 @@ import java.util.concurrent.Executor;
  * collection, because an argument named {@code collection} would open the complete collection.
  */
 final class SubscriptionCalls {
+  private final Pleach pleach;
   private final DatabaseCalls databases;
   private final Executor executor;
   private final Runnable onSubscribed;
 
-  SubscriptionCalls(DatabaseCalls databases, Executor executor, Runnable onSubscribed) {
+  SubscriptionCalls(
+      Pleach pleach, DatabaseCalls databases, Executor executor, Runnable onSubscribed) {
+    this.pleach = pleach;
     this.databases = databases;
     this.executor = executor;
     this.onSubscribed = onSubscribed;
@@ -34,7 +39,13 @@ final class SubscriptionCalls {
         "subscriptions",
         in -> Document.of(subscriptions(in).list()).toValue(),
         "coverage",
-        in -> CallResults.nameOf(subscriptions(in).coverage()));
+        in -> CallResults.nameOf(subscriptions(in).coverage()),
+        "scanProgress",
+        in -> subscriptions(in).scanProgress().map(SubscriptionCalls::toValue).orElse(Value.NULL),
+        "scansHosts",
+        in -> Value.of(pleach.scansHosts()),
+        "setScansHosts",
+        this::setScansHosts);
   }
 
   Map<String, CallHandler.Async> asyncHandlers() {
@@ -66,6 +77,15 @@ final class SubscriptionCalls {
   private Value syncAll(Arguments in) {
     subscriptions(in).syncAll();
     return CallHandler.noResult();
+  }
+
+  private Value setScansHosts(Arguments in) {
+    pleach.setScansHosts(in.isSet("isEnabled"));
+    return CallHandler.noResult();
+  }
+
+  private static Value toValue(ScanProgress progress) {
+    return Document.of("checked", progress.checked(), "total", progress.total()).toValue();
   }
 
   private static Value toResult(RemoteResult result) {

@@ -10,6 +10,7 @@ import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
@@ -138,6 +139,10 @@ final class TestSite implements AutoCloseable {
         window.todos = await database.awaitCollection('todos', { timeout: 120000 })
         """
         .formatted(database.address(), port);
+  }
+
+  Pleach node() {
+    return node.pleach();
   }
 
   /** Makes the node join a database by an invite link. */
