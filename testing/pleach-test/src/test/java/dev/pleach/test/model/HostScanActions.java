@@ -24,8 +24,8 @@ final class HostScanActions {
   /** The time in which a subscriber must finish a scan of a few documents. */
   private static final Duration SCAN_TIME_MAX = Duration.ofMinutes(2);
 
-  /** The specified time after which a subscriber compares a member with the host again. */
-  private static final Duration COMPARISON_INTERVAL = Duration.ofMinutes(5);
+  /** The time in which a subscriber beside a member must notice a change of the host. */
+  private static final Duration COMPARISON_DELAY_MAX = Duration.ofMinutes(1);
 
   private HostScanActions() {}
 
@@ -192,7 +192,7 @@ final class HostScanActions {
       if (staysOnline) {
         checkQuietConnection(run, peer, member.isPresent());
         changeWhileConnected(run, peer, member, random);
-        member.ifPresent(any -> run.network.pass(COMPARISON_INTERVAL));
+        member.ifPresent(any -> run.network.pass(COMPARISON_DELAY_MAX));
         checkQuietConnection(run, peer, member.isPresent());
       }
     } finally {
