@@ -9,6 +9,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.replica.Coverage;
+import dev.pleach.replica.Replica;
 import dev.pleach.test.DeviceSnapshot;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -157,6 +158,12 @@ final class HostScanChecks {
     return documents;
   }
 
+  /** Returns true if a subscriber waits for a part of a transaction that the host lacks too. */
+  private boolean waitsLikeFullMember(Peer peer, String name) {
+    return run.ask(peer, Replica::documentsAwaitingTransactions).stream()
+        .anyMatch(fullMemberWith(peer, name).orElseThrow().waiting()::contains);
+  }
+
   /** Checks the coverage of a subscriber that has been connected to the host for minutes. */
   void checkFinished(Peer peer, String name, Coverage coverage, boolean hasMember) {
     if (!peer.device.pleach().scansHosts()
@@ -172,6 +179,8 @@ final class HostScanChecks {
     }
     run.check(
         coverage.isComplete()
+            || Exemption.WAITING.covers(
+                coverage == Coverage.SYNCING && waitsLikeFullMember(peer, name))
             || Exemption.NO_KEY.covers(
                 coverage == Coverage.MISSING_KEY && run.rights.mayLackKey(peer)),
         Invariant.SCAN_FINISHES,
