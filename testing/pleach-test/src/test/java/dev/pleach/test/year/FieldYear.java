@@ -3,6 +3,7 @@ package dev.pleach.test.year;
 import static dev.pleach.test.year.Operation.EXISTS;
 import static dev.pleach.test.year.Operation.ONCE;
 
+import dev.pleach.replica.Coverage;
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  */
 class FieldYear extends Year<FieldApp> {
   private static final int SECONDS_TO_SYNC = 10;
+  private static final int SECONDS_AFTER_LATE_DIAL = 2;
   private static final int METERED_FACTOR_MAX = 5;
   private static final int TEAM_MEETING_INTERVAL_DAYS = 35;
 
@@ -175,6 +177,10 @@ class FieldYear extends Year<FieldApp> {
     devices.connect(group, host.ifUp());
     checks.pollUntilComplete(working(phones), sharedByOfficeAndHost());
     devices.withoutCrash(() -> devices.passSeconds(SECONDS_TO_SYNC));
+    if (working(phones).stream().anyMatch(phone -> phone.app.coverage() == Coverage.SYNCING)) {
+      // A phone that has scanned the host syncs again when a repeated dial reaches the office.
+      devices.withoutCrash(() -> devices.passSeconds(SECONDS_AFTER_LATE_DIAL));
+    }
     if (host.isUp() && working(group).contains(staff.office())) {
       String situation = "in the office";
       working(phones).forEach(phone -> checks.checkServed(phone, host.copy, situation));
