@@ -23,11 +23,11 @@ final class FieldChecks {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int POLLS_MAX = 100;
 
-  private final FieldYear year;
+  private final Year<FieldApp> year;
   private final Ledger ledger;
   private final Findings findings;
 
-  FieldChecks(FieldYear year) {
+  FieldChecks(Year<FieldApp> year) {
     this.year = year;
     ledger = year.ledger;
     findings = year.findings;
@@ -149,24 +149,20 @@ final class FieldChecks {
   }
 
   /**
-   * Returns true if a phone and the connected office both wait for the rest of a transaction, and a
-   * lost connection explains the wait. Such a phone cannot be current.
+   * Returns true if a phone waits for the rest of a transaction, and the lost connection of an
+   * absent author explains the wait. Such a phone cannot be current.
    */
   private boolean awaitsAbsentAuthor(Device<FieldApp> phone, Copy source) {
-    Device<FieldApp> office = year.staff.office();
-    return office.isConnected
-        && awaitsTransaction(phone)
-        && awaitsTransaction(office)
+    List<Device<FieldApp>> connected =
+        year.working(year.devices.all()).stream().filter(one -> one.isConnected).toList();
+    return !year.world
+            .network
+            .await(phone.app.pleach.replica().documentsAwaitingTransactions())
+            .isEmpty()
         && ledger.counters().values().stream()
             .flatMap(List::stream)
-            .anyMatch(one -> one.couldHaveLeft && !isFrom(phone, one) && !source.mustShow(one));
-  }
-
-  private boolean awaitsTransaction(Device<FieldApp> device) {
-    return !year.world
-        .network
-        .await(device.app.pleach.replica().documentsAwaitingTransactions())
-        .isEmpty();
+            .filter(one -> !one.facts.isEmpty() && one.couldHaveLeft && !source.mustShow(one))
+            .anyMatch(one -> connected.stream().noneMatch(device -> isFrom(device, one)));
   }
 
   /**
