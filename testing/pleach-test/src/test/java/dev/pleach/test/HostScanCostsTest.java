@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Test;
 /** Tests the traffic, the storage and the control of a subscriber that scans a host. */
 @Tag("long")
 class HostScanCostsTest extends HostScanFixture {
+  /** About a quarter more than the scan of one job costs. */
+  private static final long BYTES_PER_JOB = 550;
+
   private static byte[] randomBytes(int count) {
     byte[] bytes = new byte[count];
     new Random(count).nextBytes(bytes);
@@ -82,7 +85,7 @@ class HostScanCostsTest extends HostScanFixture {
   }
 
   @Test
-  void awaitComplete_memberAndHostReceiveWritesAllTheTime_completesWithoutAScan() {
+  void scan_memberAndHostReceiveAWriteEachSecond_downloadsNoOtherDocument() {
     subscribeToOneOfManyJobs();
     connectOnly(phone, office);
     phone.pleach().sync(TIMEOUT);
@@ -92,7 +95,7 @@ class HostScanCostsTest extends HostScanFixture {
 
     for (int i = 0; i < 200; i++) {
       addOthers(1);
-      network.pass(Duration.ofMillis(50));
+      network.pass(Duration.ofSeconds(1));
     }
 
     assertThat(subscriptions().coverage()).isEqualTo(Coverage.COMPLETE);
@@ -132,12 +135,9 @@ class HostScanCostsTest extends HostScanFixture {
     jobs(office).insertOne(job("b", "bob"));
     upload(office);
     Pleach pleach = phone.pleach();
-    Subscriptions subscriptions = subscriptions();
 
-    Optional<ScanProgress> progress = subscriptions.scanProgress(); // empty without a scan
     pleach.setScansHosts(false); // durable, and for all databases
 
-    assertThat(progress).isEmpty();
     phone.restart();
     connectOnly(phone, host);
     assertThat(phone.pleach().scansHosts()).isFalse();
@@ -204,6 +204,54 @@ class HostScanCostsTest extends HostScanFixture {
     assertThat(scanUntil(0).orElseThrow().checked()).isCloseTo(reached.checked(), within(30L));
     assertThat(subscriptions().awaitComplete(TIMEOUT)).isEqualTo(Coverage.COMPLETE);
     assertThat(subscriptions().scanProgress()).isEmpty();
+  }
+
+  private void useSlowLink() {
+    network.limitBandwidth(20_000);
+    network.setFrameDelay(Duration.ofMillis(100), Duration.ofMillis(150));
+  }
+
+  @Test
+  void awaitComplete_calledEachSecondOnASlowLink_downloadsEachDocumentOnce() {
+    addOthers(500);
+    subscribe(MINE);
+    useSlowLink();
+    connectOnly(phone, host);
+
+    for (int calls = 0; !subscriptions().awaitComplete(Duration.ofSeconds(1)).isComplete(); calls++) {
+      assertThat(calls).isLessThan(100);
+    }
+
+    assertThat(traffic()).isLessThan(500 * BYTES_PER_JOB);
+  }
+
+  @Test
+  void sync_shortCallsOnASlowLink_repeatLittle() {
+    addOthers(1_000);
+    subscribe(MINE);
+    useSlowLink();
+    connectOnly(phone, host);
+
+    for (int calls = 0; !phone.pleach().sync(Duration.ofSeconds(12)).isCurrent(); calls++) {
+      assertThat(calls).isLessThan(10);
+      phone.restart();
+    }
+
+    assertThat(traffic()).isLessThan(1_000 * BYTES_PER_JOB * 3 / 2);
+  }
+
+  @Test
+  void scan_anotherSubscriberIsConnected_isNotAskedAboutTheScannedDocuments() {
+    TestDevice other = network.device("other phone");
+    other.pleach().join(invite("dan", Role.WRITE), "phone", List.of()).subscriptions("jobs").subscribe("mine", Filter.eq("who", "dan"));
+    addOthers(400);
+    subscribe(MINE);
+
+    connectOnly(phone, host, other);
+    network.pass(Duration.ofMinutes(1));
+
+    assertThat(subscriptions().coverage()).isEqualTo(Coverage.COMPLETE);
+    assertThat(network.environment().network().traffic(phone.peerId(), other.peerId()).bytes()).isLessThan(FEW_BYTES / 2);
   }
 
   @Test

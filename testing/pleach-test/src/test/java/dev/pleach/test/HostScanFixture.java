@@ -38,6 +38,7 @@ abstract class HostScanFixture {
   /** The options of each member at its next start. */
   Consumer<PleachOptions.Builder> options = builder -> {};
 
+  private long quota = 1L << 32;
   final TestDevice office = device("office");
   final TestDevice phone = device("phone");
   final TestDevice host = newHost("host");
@@ -62,10 +63,12 @@ abstract class HostScanFixture {
   }
 
   final TestDevice newHost(String name) {
-    HostTerms terms =
-        new HostTerms(
-            (peer, token) -> CompletableFuture.completedFuture(Optional.of("user")), 1L << 32, 10);
-    return network.device(name).onStart(pleach -> pleach.hostFor(terms));
+    return network.device(name).onStart(pleach -> pleach.hostFor(new HostTerms((peer, token) -> CompletableFuture.completedFuture(Optional.of("user")), quota, 10)));
+  }
+
+  void setQuota(long bytes) {
+    quota = bytes;
+    host.restart();
   }
 
   Invite invite(String name, Role role) {

@@ -304,6 +304,26 @@ class HostScanTest extends HostScanFixture {
     assertScanFinds("a", "b");
   }
 
+  /** Reproduces KF-164, and follows its precaution. */
+  @Test
+  void scan_hostRefusesAWriteOfThePhone_waitsUntilTheHostStoresTheWrite() {
+    addOthers(100);
+    jobs(office).insertOne(job("a", "bob"));
+    subscribe(Filter.in("_id", "a", "b"));
+    assertScanFinds("a");
+    setQuota(1_000);
+    jobs(phone).insertOne(job("b", "bob"));
+    subscriptions().subscribe("mine", MINE);
+    connectOnly(phone, host);
+
+    assertThat(subscriptions().awaitComplete(TIMEOUT)).isEqualTo(Coverage.SYNCING);
+    assertThat(subscriptions().scanProgress().orElseThrow().checked()).isZero();
+    assertThat(database(phone).syncState().reason()).contains(SyncReason.QUOTA);
+
+    setQuota(1L << 30);
+    assertScanFinds("a", "b");
+  }
+
   @Test
   void scan_localDocumentIsCorrupt_downloadsTheDocumentAgain() {
     String text =
@@ -372,6 +392,26 @@ class HostScanTest extends HostScanFixture {
     network.pass(Duration.ofMinutes(1));
 
     assertThat(shownJobs()).containsExactly("a");
+  }
+
+  @Test
+  void coverage_phoneWritesAllTheTimeBesideACutOffMember_isCompleteOnlyWithTheDocument() {
+    jobs(office).insertOne(job("a", "bob"));
+    TestDevice desk = member("desk", Role.WRITE);
+    subscribe(MINE);
+    assertScanFinds("a");
+    jobs(desk).insertOne(job("b", "bob"));
+    upload(desk);
+    connectOnly(phone, office, host);
+    disconnect(office, host);
+
+    for (int second = 0; second < 20; second++) {
+      jobs(phone).updateOne(Filter.eq("_id", "a"), Update.inc("count", 1));
+      network.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(subscriptions().coverage()).isEqualTo(Coverage.COMPLETE);
+    assertThat(shownJobs()).containsExactly("a", "b");
   }
 
   @Test

@@ -10,6 +10,11 @@ final class HostScan {
   /** A small first page limits the download if the documents are large, or a member connects. */
   private static final int FIRST_PAGE_SIZE = 32;
 
+  private static final int PAGE_GROWTH = 8;
+
+  /** An interruption repeats the current page, and a request by id waits for that page. */
+  private static final long PAGE_NANOS = 4_000_000_000L;
+
   final ScopeNegotiation link;
   int pageSize = FIRST_PAGE_SIZE;
 
@@ -41,11 +46,11 @@ final class HostScan {
 
   int documentMismatches;
 
-  /** The digests of the host and of its sources at the last mismatch. */
-  List<Value.ByteString> digests = List.of();
-
   /** The deletion of the previous page, which precedes the request for the next page. */
   Optional<CompletableFuture<Void>> eviction = Optional.empty();
+
+  /** The time of the request for the page that is not handled yet. */
+  private long requestedAt;
 
   HostScan(ScopeNegotiation link) {
     this.link = link;
@@ -55,6 +60,23 @@ final class HostScan {
   Optional<ScanMessages.Answer> unhandledAnswer() {
     return link.syncedAnswer()
         .filter(one -> handledVersion != link.version() || !handledAnswer.equals(Optional.of(one)));
+  }
+
+  /** Must be called before each request is compared with the previous request. */
+  void onPageRequested(long nanos) {
+    if (handledVersion == link.version() || !link.wantsPage()) {
+      requestedAt = nanos;
+    }
+  }
+
+  /** Chooses the size of the next page from the time that a full page has taken. */
+  void resizePage(ScanMessages.Answer answer, long limit, long nanos) {
+    long size = (long) pageSize * (answer.isLast() ? 1 : PAGE_GROWTH);
+    if (!answer.isLast() && handledVersion != link.version()) {
+      long elapsed = Math.max(1, nanos - requestedAt);
+      size = Math.min(size, Math.max(FIRST_PAGE_SIZE, pageSize * PAGE_NANOS / elapsed));
+    }
+    pageSize = (int) Math.min(size, limit);
   }
 
   void markHandled(ScanMessages.Answer answer) {

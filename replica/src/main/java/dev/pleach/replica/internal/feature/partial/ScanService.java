@@ -6,6 +6,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Ticker;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Coverage;
@@ -38,6 +39,7 @@ public final class ScanService {
   private static final String DISABLED = StoreSchema.Records.SCANS_DISABLED;
 
   private final Scheduler scheduler;
+  private final Ticker ticker;
   private final JobRunner jobs;
   private final LocalStore local;
   private final Scopes scopes;
@@ -56,6 +58,7 @@ public final class ScanService {
 
   ScanService(
       Scheduler scheduler,
+      Ticker ticker,
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
@@ -67,6 +70,7 @@ public final class ScanService {
       BiPredicate<PeerId, ScopeId> mayAccept,
       Consumer<ScopeId> onProgress) {
     this.scheduler = scheduler;
+    this.ticker = ticker;
     this.jobs = jobs;
     this.local = local;
     this.scopes = scopes;
@@ -119,7 +123,7 @@ public final class ScanService {
       return DocumentEvictor.Scan.NONE;
     }
     var scanner =
-        new HostScanner(scope, new ScopeEnvironment(scope), local, context, scheduler, jobs);
+        new HostScanner(scope, new ScopeEnvironment(scope), local, context, scheduler, ticker, jobs);
     scanners.put(scope, scanner);
     return scanner;
   }
@@ -140,6 +144,10 @@ public final class ScanService {
 
   Optional<ScanMessages.Request> requestFor(ScopeId scope, ScopeNegotiation negotiation) {
     return find(scope).flatMap(scanner -> scanner.requestFor(negotiation));
+  }
+
+  boolean isReceivingPage(ScopeId scope, ScopeNegotiation negotiation) {
+    return find(scope).filter(scanner -> scanner.isReceivingPage(negotiation)).isPresent();
   }
 
   List<Coverage> coverages(ScopeId scope, long since) {

@@ -25,6 +25,12 @@ final class ScannedDocuments {
   /** The documents that the host would send again if they were deleted now. */
   private final Set<DocumentId> inPage = new LinkedHashSet<>();
 
+  /**
+   * The documents that the cursor has passed. A deletion during the transfer of the next page would
+   * outdate the comparison, which the session repeats only after seconds.
+   */
+  private final Set<DocumentId> passed = new LinkedHashSet<>();
+
   /** The large documents that have changed recently. An edit of these documents is sent alone. */
   private final Set<DocumentId> large = new LinkedHashSet<>();
 
@@ -38,6 +44,7 @@ final class ScannedDocuments {
   void remove(DocumentId document) {
     sizes.remove(document);
     inPage.remove(document);
+    passed.remove(document);
     large.remove(document);
   }
 
@@ -49,9 +56,9 @@ final class ScannedDocuments {
     return sizes.isEmpty();
   }
 
-  /** Returns true if the deletion of a document would only cause another download. */
+  /** Returns true if a document must not be deleted yet. */
   boolean isRetained(DocumentId document) {
-    return inPage.contains(document) || large.contains(document);
+    return inPage.contains(document) || passed.contains(document) || large.contains(document);
   }
 
   private long bytesOf(Set<DocumentId> documents) {
@@ -65,24 +72,29 @@ final class ScannedDocuments {
   }
 
   /**
-   * Ends the current page, and returns the documents that may be deleted now.
+   * Records that the cursor has passed the current page.
    *
    * @param hasRecentChanges true if the page is at the end of the host's change log
    */
-  List<DocumentId> endPage(boolean hasRecentChanges) {
-    List<DocumentId> released = new ArrayList<>();
+  void endPage(boolean hasRecentChanges) {
     for (DocumentId document : inPage) {
       large.remove(document);
       boolean isRetained = hasRecentChanges && sizes.getOrDefault(document, 0L) >= LARGE_BYTES_MIN;
-      (isRetained ? large : released).add(document);
+      (isRetained ? large : passed).add(document);
     }
     inPage.clear();
     long excess = bytesOf(large) - BYTES_MAX;
     for (Iterator<DocumentId> oldest = large.iterator(); excess > 0; oldest.remove()) {
       DocumentId document = oldest.next();
       excess -= sizes.getOrDefault(document, 0L);
-      released.add(document);
+      passed.add(document);
     }
+  }
+
+  /** Returns the passed documents, which may be deleted from now on. */
+  List<DocumentId> releasePassed() {
+    List<DocumentId> released = List.copyOf(passed);
+    passed.clear();
     return released;
   }
 }

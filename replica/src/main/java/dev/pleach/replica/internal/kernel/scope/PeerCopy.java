@@ -59,10 +59,12 @@ public record PeerCopy(
     void startDeadline(PeerId peer, CompletableFuture<RequestOutcome> download);
 
     /**
-     * Asks all peers to keep the documents. The result is empty if no peer accepts anything in the
+     * Asks the peers to keep the documents. The result is empty if no peer accepts anything in the
      * scope.
+     *
+     * @param asksPartialPeers false to ask only the {@link #sources}
      */
     CompletionStage<Map<DocumentId, List<PeerCopy>>> requestAcceptance(
-        ScopeId scope, List<DocumentId> documents);
+        ScopeId scope, List<DocumentId> documents, boolean asksPartialPeers);
   }
 }
