@@ -218,7 +218,9 @@ class HostScanCostsTest extends HostScanFixture {
     useSlowLink();
     connectOnly(phone, host);
 
-    for (int calls = 0; !subscriptions().awaitComplete(Duration.ofSeconds(1)).isComplete(); calls++) {
+    for (int calls = 0;
+        !subscriptions().awaitComplete(Duration.ofSeconds(1)).isComplete();
+        calls++) {
       assertThat(calls).isLessThan(100);
     }
 
@@ -243,7 +245,11 @@ class HostScanCostsTest extends HostScanFixture {
   @Test
   void scan_anotherSubscriberIsConnected_isNotAskedAboutTheScannedDocuments() {
     TestDevice other = network.device("other phone");
-    other.pleach().join(invite("dan", Role.WRITE), "phone", List.of()).subscriptions("jobs").subscribe("mine", Filter.eq("who", "dan"));
+    other
+        .pleach()
+        .join(invite("dan", Role.WRITE), "phone", List.of())
+        .subscriptions("jobs")
+        .subscribe("mine", Filter.eq("who", "dan"));
     addOthers(400);
     subscribe(MINE);
 
@@ -251,7 +257,8 @@ class HostScanCostsTest extends HostScanFixture {
     network.pass(Duration.ofMinutes(1));
 
     assertThat(subscriptions().coverage()).isEqualTo(Coverage.COMPLETE);
-    assertThat(network.environment().network().traffic(phone.peerId(), other.peerId()).bytes()).isLessThan(FEW_BYTES / 2);
+    assertThat(network.environment().network().traffic(phone.peerId(), other.peerId()).bytes())
+        .isLessThan(FEW_BYTES / 2);
   }
 
   @Test

@@ -63,7 +63,15 @@ abstract class HostScanFixture {
   }
 
   final TestDevice newHost(String name) {
-    return network.device(name).onStart(pleach -> pleach.hostFor(new HostTerms((peer, token) -> CompletableFuture.completedFuture(Optional.of("user")), quota, 10)));
+    return network
+        .device(name)
+        .onStart(
+            pleach ->
+                pleach.hostFor(
+                    new HostTerms(
+                        (peer, token) -> CompletableFuture.completedFuture(Optional.of("user")),
+                        quota,
+                        10)));
   }
 
   void setQuota(long bytes) {

@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.feature.partial;
 
 import dev.pleach.dag.Value;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

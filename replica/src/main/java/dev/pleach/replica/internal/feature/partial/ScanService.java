@@ -6,9 +6,9 @@ import dev.pleach.dag.Value;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
-import dev.pleach.port.Ticker;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
@@ -123,7 +123,8 @@ public final class ScanService {
       return DocumentEvictor.Scan.NONE;
     }
     var scanner =
-        new HostScanner(scope, new ScopeEnvironment(scope), local, context, scheduler, ticker, jobs);
+        new HostScanner(
+            scope, new ScopeEnvironment(scope), local, context, scheduler, ticker, jobs);
     scanners.put(scope, scanner);
     return scanner;
   }

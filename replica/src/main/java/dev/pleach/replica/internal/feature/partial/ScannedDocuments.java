@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.feature.partial;
 
 import dev.pleach.dag.DocumentId;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
