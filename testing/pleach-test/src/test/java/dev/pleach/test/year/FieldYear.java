@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 class FieldYear extends Year<FieldApp> {
   private static final int SECONDS_TO_SYNC = 10;
   private static final int SECONDS_AFTER_LATE_DIAL = 2;
+  private static final int FIRST_CLOSURE_DAY_MAX = 21;
   private static final int METERED_FACTOR_MAX = 5;
   private static final int TEAM_MEETING_INTERVAL_DAYS = 35;
 
@@ -76,7 +77,7 @@ class FieldYear extends Year<FieldApp> {
       spendMorningWithoutOffice();
     }
     spendWorkingHours(isOpen);
-    if (isOpen && hasClosures() && world.chance(Rates.Field.CLOSURE_PROBABILITY)) {
+    if (isOpen && hasClosures() && closesToday()) {
       closeOffice();
     }
     devices.idleUntil(19);
@@ -86,6 +87,12 @@ class FieldYear extends Year<FieldApp> {
   /** Returns true if the office closes for days in this run. */
   boolean hasClosures() {
     return world.plan.seed() % 2 != 0;
+  }
+
+  /** Draws a closure. Even a short run must have one closure. */
+  private boolean closesToday() {
+    return world.chance(Rates.Field.CLOSURE_PROBABILITY)
+        || (lastClosedDay < 0 && world.day() >= FIRST_CLOSURE_DAY_MAX);
   }
 
   /** Lets a technician turn the scans off in a metered network, and on again afterwards. */
