@@ -156,7 +156,7 @@ public final class Committer {
 
   /** Removes documents from the views, and keeps their blocks. */
   public void hide(List<DocumentName> names) {
-    pipeline.commit(new HidingCommit(local.hidden(), derived, publisher, names));
+    pipeline.commit(new HidingCommit(local.hidden(), documents, derived, publisher, names));
   }
 
   /** Checks that a document can be edited, and that the edit will not fork the local chain. */

@@ -16,6 +16,7 @@ import java.util.Map;
  */
 final class HidingCommit implements PendingCommit {
   private final HiddenDocuments hidden;
+  private final DocumentCache documents;
   private final DerivedRows derived;
   private final ChangePublisher publisher;
   private final List<DocumentName> names;
@@ -23,10 +24,12 @@ final class HidingCommit implements PendingCommit {
 
   HidingCommit(
       HiddenDocuments hidden,
+      DocumentCache documents,
       DerivedRows derived,
       ChangePublisher publisher,
       List<DocumentName> names) {
     this.hidden = hidden;
+    this.documents = documents;
     this.derived = derived;
     this.publisher = publisher;
     this.names = names;
@@ -46,6 +49,8 @@ final class HidingCommit implements PendingCommit {
   @Override
   public void publish() {
     names.forEach(hidden::add);
+    // A cached document reads its checkpoint on demand, and this commit has deleted the checkpoint.
+    names.forEach(name -> documents.evict(name.documentId()));
     statesBefore.forEach(
         (name, before) -> publisher.afterRemoval(ChangeCause.DISCARDED, name, before, true));
     names.forEach(
