@@ -147,9 +147,23 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
   }
 
   @Test
-  void revoke_onASubscriberWithAPrivateHost_isNotSynced() {
+  void revoke_onASubscriberThatScansAPrivateHost_isSyncedButNotFinal() {
     member("bob", Role.WRITE);
     TestDevice ann = subscriber(Role.ADMIN);
+    restart(ann, host);
+
+    var result = members(ann).revoke("bob", SYNC_TIMEOUT);
+
+    assertThat(result.wasSynced()).isTrue();
+    assertThat(result.isFinal()).isFalse();
+    assertThat(members(ann).unprotectedCollections()).contains("notes");
+  }
+
+  @Test
+  void revoke_onASubscriberThatDoesNotScanItsPrivateHost_isNotSynced() {
+    member("bob", Role.WRITE);
+    TestDevice ann = subscriber(Role.ADMIN);
+    ann.pleach().setScansHosts(false);
     restart(ann, host);
 
     assertThat(members(ann).revoke("bob", SYNC_TIMEOUT).wasSynced()).isFalse();
