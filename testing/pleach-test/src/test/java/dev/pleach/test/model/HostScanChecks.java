@@ -75,6 +75,9 @@ final class HostScanChecks {
     if (hasMember && !peer.device.pleach().scansHosts()) {
       return; // The coverage then describes only the member's documents.
     }
+    if (hasMember && run.rights.mayBeOut(peer)) {
+      return; // The host serves no removed device, and the member may not know of the removal.
+    }
     Collection collection = peer.database().collection(name);
     List<Document> shown = collection.find().toList();
     Filter filter = SubscriptionActions.filterOf(peer, name);
