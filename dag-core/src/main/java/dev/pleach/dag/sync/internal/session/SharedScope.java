@@ -253,6 +253,7 @@ public final class SharedScope {
    * of a one-way scope has everything that the sender has.
    */
   public boolean isEqual() {
+    undoChangesCountedTwice();
     if (!oneWayState.isLeader()) {
       return oneWayState.flow() == Flow.NONE || theirs.digest().equals(digest());
     }
@@ -477,9 +478,6 @@ public final class SharedScope {
   public boolean takeBecameIdle() {
     boolean becameIdle = isChanged && !isBusy();
     isChanged &= !becameIdle;
-    if (becameIdle) {
-      undoChangesCountedTwice();
-    }
     return becameIdle;
   }
 
@@ -488,7 +486,7 @@ public final class SharedScope {
    * {@link #applyPeerChange} then adds those changes again. The peer does not repeat its claim, so
    * the scopes would seem to differ until the next round of anti-entropy. An exchange shows only
    * changes that this side also has, so a received claim that equals the digest here includes all
-   * of them.
+   * of them. This side may reach that digest only later, through a third peer.
    */
   private void undoChangesCountedTwice() {
     if (!theirs.equals(received) && received.digest().equals(digest())) {

@@ -59,6 +59,16 @@ class SharedScopeTest {
   }
 
   @Test
+  void isEqual_claimIncludesTheChangeAndADocumentThatAThirdPeerSendsLater_becomesTrue() {
+    SharedScope scope = afterExchange(new ManyDocumentsReplica(4).digest(), someHeads());
+    assertThat(scope.isEqual()).isFalse();
+
+    replica.addPrefixCollision(document);
+
+    assertThat(scope.isEqual()).isTrue();
+  }
+
+  @Test
   void isEqual_claimDiffersInAnotherDocument_isFalse() {
     assertThat(afterExchange(new Sum128(1, 2), someHeads()).isEqual()).isFalse();
   }
