@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Subscriptions;
 import dev.pleach.docdb.UndoManager;
@@ -261,19 +262,57 @@ class HostScanCostsTest extends HostScanFixture {
         .isLessThan(FEW_BYTES / 2);
   }
 
-  @Test
-  void sync_timeoutDuringTheScan_deliversTheWork() {
+  /** Starts a scan of about a minute, and adds a job with a photo on the phone. */
+  private void takePhotoDuringALongScan(int photoBytes) throws IOException {
     subscribeToOneOfManyJobs();
     assertScanFinds("a");
-    addOthers(600);
+    addOthers(1_000);
     upload(office);
-    jobs(phone).insertOne(job("b", "bob"));
     network.limitBandwidth(10_000);
     connectOnly(phone, host);
+    assertThat(subscriptions().awaitComplete(Duration.ofSeconds(20))).isEqualTo(Coverage.SYNCING);
+    Attachment photo =
+        phone
+            .pleach()
+            .attachments()
+            .put(new ByteArrayInputStream(randomBytes(photoBytes)), "image/png");
+    jobs(phone).insertOne(job("b", "bob").with("photo", photo));
+  }
+
+  @Test
+  void sync_timeoutDuringTheScanAndAnUpload_isNotDelivered() throws IOException {
+    takePhotoDuringALongScan(500_000);
+
+    assertThat(phone.pleach().sync(Duration.ofSeconds(15)).isDelivered()).isFalse();
+  }
+
+  @Test
+  void scan_phoneHasAnUnsentPhoto_uploadsThePhotoMeanwhile() throws IOException {
+    takePhotoDuringALongScan(5_000);
+
+    network.pass(Duration.ofSeconds(8));
+
+    assertThat(subscriptions().scanProgress()).isPresent();
+    assertThat(database(phone).syncState().isSaved()).isTrue();
+  }
+
+  @Test
+  void signOutAfterSync_duringALongScan_isSynced() throws IOException {
+    takePhotoDuringALongScan(5_000);
+
+    assertThat(database(phone).members().signOutAfterSync(Members.SYNC_TIMEOUT).wasSynced())
+        .isTrue();
+  }
+
+  @Test
+  void sync_timeoutDuringTheScan_deliversTheWork() throws IOException {
+    takePhotoDuringALongScan(5_000);
 
     SyncResult result = phone.pleach().sync(Duration.ofSeconds(15));
 
+    assertThat(result.outcome()).isEqualTo(SyncResult.Outcome.TIMED_OUT);
     assertThat(result.isCurrent()).isFalse();
+    assertThat(result.isDelivered()).isTrue();
     assertThat(database(phone).syncState().isSaved()).isTrue();
   }
 

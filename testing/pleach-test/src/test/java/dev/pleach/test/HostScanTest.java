@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -376,6 +377,27 @@ class HostScanTest extends HostScanFixture {
     assertThat(result.synced()).contains(office.peerId(), host.peerId());
     assertThat(result.isCurrent()).isTrue();
     assertThat(shownJobs()).containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {130, 140, 150, 160, 175, 190})
+  void sync_memberSendsAnOldMatchAfterTheHostHasConfirmed_showsNoOldState(int delayMillis) {
+    jobs(office).insertOne(job("a", "bob"));
+    TestDevice desk = member("desk", Role.WRITE);
+    subscribe(MINE);
+    assign(office, "a", "cat");
+    upload(office);
+    assertScanFinds();
+    connectOnly(phone, host);
+    network.settle();
+    network.setFrameLoss(0.15);
+
+    CompletionStage<SyncResult> sync = phone.pleach().replica().syncOnce(TIMEOUT);
+    network.pass(Duration.ofMillis(delayMillis));
+    NetworkInspector.connect(network, phone, desk);
+
+    assertThat(network.await(sync).isCurrent()).isTrue();
+    assertThat(shownJobs()).isEmpty();
   }
 
   @Test

@@ -276,11 +276,11 @@ final class OneTimeSync implements SyncRun.Goal {
       }
     }
     Map<String, String> unreachable = findUnreachable();
+    boolean hasNoObstacle =
+        unreachable.isEmpty() && !anyPeer(peer -> !peer.refusedScopes().isEmpty());
     boolean hasSyncedWithAll =
-        isFinished
-            && unreachable.isEmpty()
-            && !anyPeer(peer -> !peer.refusedScopes().isEmpty())
-            && (!synced.isEmpty() || hasReachedStorage());
+        isFinished && hasNoObstacle && (!synced.isEmpty() || hasReachedStorage());
+    boolean hasSentToAll = hasSyncedWithAll || (hasNoObstacle && run.awaitsOnlyScans());
     unreachable.putAll(refusals);
     Map<ScopeId, String> reasons = new HashMap<>(gaps.reasons());
     run.peers()
@@ -304,7 +304,7 @@ final class OneTimeSync implements SyncRun.Goal {
         unfinished,
         unreachable,
         missing.apply(SyncResult.WAITING_MAX),
-        hasSyncedWithAll && refusals.isEmpty() && gaps.isDelivered(),
+        hasSentToAll && refusals.isEmpty() && gaps.isDelivered(),
         hasSyncedWithAll
             && diagnosis.areSharedScopesCurrent(
                 target, scope -> hasReachedStorage() || anyPeer(peer -> peer.hasSentAll(scope))));

@@ -19,6 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Describes the inputs of a merge besides the blocks: the member log, the keys and the write rule.
@@ -27,10 +29,13 @@ import java.util.stream.Stream;
 final class MergeContext {
   static final int HASH_BYTES = 16;
 
+  private static final Logger LOG = LoggerFactory.getLogger(MergeContext.class);
+
   private final LocalStore local;
   private final Scopes scopes;
   private final Entropy entropy;
   private byte[] runId = new byte[0];
+  private boolean hasWarned;
 
   MergeContext(LocalStore local, Scopes scopes, Entropy entropy) {
     this.local = local;
@@ -112,6 +117,16 @@ final class MergeContext {
                 .putInt(StoreFormat.SEMANTICS_VERSION)
                 .putLong(rule)
                 .array()));
+  }
+
+  /** Logs one warning in each run of the engine. */
+  void warnIfRuleHasNoVersion(ScopeId scope) {
+    if (!hasWarned && scopes.access(scope).writeRuleVersion() == RulesHandle.UNVERSIONED) {
+      hasWarned = true;
+      LOG.warn(
+          "a write rule has no version, so this subscriber downloads the whole collection from the"
+              + " host after each start; call WriteRule.withVersion");
+    }
   }
 
   /**

@@ -122,11 +122,12 @@ public final class ScanService {
     if (scopes.logOf(scope).isEmpty()) {
       return DocumentEvictor.Scan.NONE;
     }
+    var environment = new ScopeEnvironment(scope);
+    var cursors = new ScanCursors(local.store(), scope);
     var scanner =
-        new HostScanner(
-            scope, new ScopeEnvironment(scope), local, context, scheduler, ticker, jobs);
+        new HostScanner(scope, environment, local, context, cursors, scheduler, ticker, jobs);
     scanners.put(scope, scanner);
-    return scanner;
+    return new CursorGuard(scope, environment, context, cursors, scanner);
   }
 
   void close(ScopeId scope) {
@@ -202,6 +203,11 @@ public final class ScanService {
   /** Returns true while the latest one-time sync must wait for the scan of a peer. */
   public boolean awaits(PeerId peer, ScopeId scope) {
     return find(scope).filter(scanner -> scanner.awaits(peer, syncVersion)).isPresent();
+  }
+
+  /** Returns true if a host has had all local documents of a scope on the current connection. */
+  public boolean hasBeenInSync(PeerId peer, ScopeId scope) {
+    return find(scope).filter(scanner -> scanner.hasBeenInSync(peer)).isPresent();
   }
 
   private final class ScopeEnvironment implements HostScanner.Environment {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.feature.question;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
@@ -14,6 +15,7 @@ import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.PeerNotices;
 import dev.pleach.replica.internal.kernel.peers.PeerRequests;
 import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
+import dev.pleach.replica.internal.kernel.store.BlockKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -164,6 +166,21 @@ public final class Questions implements NoticeListener, PeerListener, ScopeListe
     }
     return enqueue(
         peer, new Question(scope, flags, Optional.empty(), entries, new CompletableFuture<>()));
+  }
+
+  /** Completes with true if a peer proves that it stores all local blocks of a document. */
+  public CompletableFuture<Boolean> askWhetherStored(
+      PeerId peer, ScopeId scope, DocumentId document) {
+    List<BlockKey> heads = reporter.headsOf(document);
+    if (heads.size() > DocumentEntries.COUNT_MAX || !links.answersAboutDocuments(peer)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return askAboutDocuments(peer, scope, Set.of(), DocumentEntries.encodeQuestion(heads))
+        .thenApply(answer -> DocumentEntries.decodeAnswer(answer.documents()))
+        .thenApply(
+            all ->
+                all.size() == heads.size()
+                    && all.stream().allMatch(DocumentEntries.Status::hasBlock));
   }
 
   /**

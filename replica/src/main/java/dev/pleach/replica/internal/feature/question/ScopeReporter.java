@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.feature.question;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Sum128;
@@ -17,11 +18,13 @@ import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.peers.PeerNotices;
 import dev.pleach.replica.internal.kernel.peers.SharedScopeState;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
+import dev.pleach.replica.internal.kernel.store.BlockKey;
 import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -66,6 +69,10 @@ public final class ScopeReporter
 
   long commitSequence() {
     return CommitSequence.read(local.store().indexes()).current();
+  }
+
+  List<BlockKey> headsOf(DocumentId document) {
+    return DocumentEntries.heads(local, List.of(document));
   }
 
   /** Reveals no state of a scope that the peer does not share. */

@@ -293,6 +293,17 @@ final class UploadRound {
     if (bytes >= smallestRefusedBytes || !inventory.canUpload(reference)) {
       return done();
     }
+    // A subscriber is not in sync while it scans the host, so it asks about the document first.
+    if (links.stateOf(host, reference.scope()).filter(one -> !one.requestsAll()).isPresent()) {
+      return questions
+          .askWhetherStored(host, reference.scope(), reference.document())
+          .thenCompose(
+              isStored -> isStored ? sendChunks(reference, bytes) : sendIfInSync(reference, bytes));
+    }
+    return sendIfInSync(reference, bytes);
+  }
+
+  private CompletableFuture<Void> sendIfInSync(Reference reference, long bytes) {
     return ask(reference.scope())
         .thenCompose(
             answer -> {
