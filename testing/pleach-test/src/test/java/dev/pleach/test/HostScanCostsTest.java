@@ -178,7 +178,7 @@ class HostScanCostsTest extends HostScanFixture {
 
   private Optional<ScanProgress> scanUntil(long checked) {
     Subscriptions subscriptions = subscriptions();
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < 2_000; i++) {
       Optional<ScanProgress> progress = subscriptions.scanProgress();
       if (progress.filter(one -> one.checked() >= checked).isPresent()) {
         return progress;
@@ -302,6 +302,40 @@ class HostScanCostsTest extends HostScanFixture {
 
     assertThat(database(phone).members().signOutAfterSync(Members.SYNC_TIMEOUT).wasSynced())
         .isTrue();
+  }
+
+  @Test
+  void sync_timeoutDuringTheScanBesideACutOffMember_deliversTheWork() {
+    TestDevice desk = member("desk", Role.WRITE);
+    addOthers(1_000);
+    subscribe(MINE);
+    network.limitBandwidth(10_000);
+    connectOnly(phone, host, desk);
+    disconnect(desk, host);
+    assertThat(scanUntil(100)).isPresent();
+    jobs(phone).insertOne(job("b", "bob"));
+
+    SyncResult result = phone.pleach().sync(Duration.ofSeconds(15));
+
+    assertThat(result.outcome()).isEqualTo(SyncResult.Outcome.TIMED_OUT);
+    assertThat(result.isDelivered()).isTrue();
+  }
+
+  @Test
+  void sync_officeEditsAJobAllTheTime_needsFewRoundTrips() {
+    subscribeToOneOfManyJobs();
+    connectOnly(phone, office, host);
+    network.pass(Duration.ofMinutes(1));
+    network.setFrameDelay(Duration.ofMillis(100), Duration.ofMillis(150));
+
+    var sync = phone.pleach().replica().syncOnce(TIMEOUT).toCompletableFuture();
+    for (int edits = 0; !sync.isDone(); edits++) {
+      assertThat(edits).isLessThan(8);
+      jobs(office).updateOne(Filter.eq("_id", "a"), Update.inc("count", 1));
+      network.pass(Duration.ofMillis(500));
+    }
+
+    assertThat(sync.join().isCurrent()).isTrue();
   }
 
   @Test

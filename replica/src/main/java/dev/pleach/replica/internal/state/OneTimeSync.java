@@ -216,12 +216,14 @@ final class OneTimeSync implements SyncRun.Goal {
                     if (isFinished) {
                       run.notifyFinished();
                     }
+                    // An interrupted sync may have confirmed a scope before its last write.
+                    boolean checksAllScopes = !isFinished && run.hasDeliveredDuringScan();
                     return diagnosis.findGaps(
                         target,
                         reachedPeers(),
                         hasReachedStorage(),
                         this::hasSynced,
-                        scope -> anyPeer(peer -> peer.hasAllLocalData(scope)));
+                        scope -> !checksAllScopes && anyPeer(peer -> peer.hasAllLocalData(scope)));
                   })
               .thenCompose(gaps -> gaps)
               .thenApply(gaps -> result.complete(toResult(isFinished, gaps)))
@@ -280,7 +282,7 @@ final class OneTimeSync implements SyncRun.Goal {
         unreachable.isEmpty() && !anyPeer(peer -> !peer.refusedScopes().isEmpty());
     boolean hasSyncedWithAll =
         isFinished && hasNoObstacle && (!synced.isEmpty() || hasReachedStorage());
-    boolean hasSentToAll = hasSyncedWithAll || (hasNoObstacle && run.awaitsOnlyScans());
+    boolean hasSentToAll = hasSyncedWithAll || (hasNoObstacle && run.hasDeliveredDuringScan());
     unreachable.putAll(refusals);
     Map<ScopeId, String> reasons = new HashMap<>(gaps.reasons());
     run.peers()
