@@ -322,6 +322,20 @@ class HostScanCostsTest extends HostScanFixture {
   }
 
   @Test
+  void coverage_memberAddsAHiddenDocumentOfThePhoneToItsSubset_needsNoRetry() {
+    subscribeToOneOfManyJobs();
+    assertScanFinds("a");
+    assign(phone, "a", "cat");
+    upload(phone);
+    upload(office);
+
+    NetworkInspector.connect(network, phone, office);
+    network.pass(Duration.ofMillis(500));
+
+    assertThat(subscriptions().coverage()).isEqualTo(Coverage.COMPLETE);
+  }
+
+  @Test
   void sync_officeEditsAJobAllTheTime_needsFewRoundTrips() {
     subscribeToOneOfManyJobs();
     connectOnly(phone, office, host);

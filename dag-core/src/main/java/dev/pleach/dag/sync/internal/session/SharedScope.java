@@ -436,9 +436,13 @@ public final class SharedScope {
     hasUnconfirmedBlocks = true;
   }
 
-  /** Returns true if the peer may wrongly believe that the scopes differ. */
+  /**
+   * Returns true if the peer may wrongly believe that the scopes differ. A comparison can add
+   * documents to a subset or remove them, and no message tells the peer.
+   */
   public boolean needsClaim() {
-    return hasUnconfirmedBlocks && !isClaimSent();
+    return (hasUnconfirmedBlocks || view().filter(ScopeView::isSubset).isPresent())
+        && !isClaimSent();
   }
 
   /**
