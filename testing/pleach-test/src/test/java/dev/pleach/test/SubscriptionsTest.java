@@ -294,6 +294,24 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  void purge_anotherSubscriberWasConnectedMeanwhile_reachesTheAbsentSubscriber() {
+    TestDevice phone = subscriber("phone", Filter.in("_id", 4));
+    subscriber("tablet", Filter.in("_id", 4));
+    set(ann, 4, "note", "new");
+    connectAll();
+    network.partition(phone);
+    orders(ann).purgeHistory(Filter.all());
+    network.settle();
+    network.disconnectAll();
+    network.pass(Duration.ofMinutes(1));
+
+    network.meet(ann, phone);
+
+    assertThat(orders(phone).history(4)).anyMatch(Revision::isPurged);
+  }
+
+  @Test
+  @Tag("long")
   @Tag("extended")
   void revoke_onAPartialDevice_keepsTheMembersOtherWrites() {
     TestDevice bob = team.join("bob");

@@ -70,10 +70,6 @@ final class FormerSubsets {
     remove(key);
   }
 
-  boolean hasStates(ScopeId scope) {
-    return states.containsKey(scope);
-  }
-
   void invalidate(ScopeId scope, DocumentId document) {
     states.computeIfPresent(
         scope, (id, known) -> known.remove(document) != null && known.isEmpty() ? null : known);

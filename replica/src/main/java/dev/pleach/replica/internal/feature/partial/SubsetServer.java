@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.feature.partial;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.PeerId;
@@ -116,6 +117,10 @@ final class SubsetServer {
   }
 
   void changed(CommitEvent change) {
+    if (change.addsBlockOfType(Block.TYPE_PURGE)) {
+      // A purge record enters a subset with its target, whose state the purge does not change.
+      former.removeAll(change.scope());
+    }
     change
         .documents()
         .forEach(document -> onChanged(change.scope(), document, change.added(), change.from()));
@@ -128,7 +133,7 @@ final class SubsetServer {
   /** The change is already durable, so a failure here must not look like a failed commit. */
   private void onChanged(
       ScopeId id, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    invalidateFormerStates(id, document);
+    former.invalidate(id, document);
     ServedScope scope = scopes.get(id);
     if (scope != null) {
       try {
@@ -139,20 +144,6 @@ final class SubsetServer {
             document,
             e);
         scope.failAll();
-      }
-    }
-  }
-
-  /** A purge record enters a subset with its target, so the target must be read again too. */
-  private void invalidateFormerStates(ScopeId scope, DocumentId document) {
-    if (former.hasStates(scope)) {
-      try {
-        former.invalidate(scope, document);
-        matcher.purgeTarget(document).ifPresent(target -> former.invalidate(scope, target));
-      } catch (RuntimeException e) {
-        LOG.debug(
-            "the cached subsets are discarded, because document {} is unreadable", document, e);
-        former.removeAll(scope);
       }
     }
   }
