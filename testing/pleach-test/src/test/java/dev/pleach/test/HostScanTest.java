@@ -505,6 +505,22 @@ class HostScanTest extends HostScanFixture {
     assertThat(shownJobs()).containsExactly("b");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void createCollection_onASubscriber_becomesCompleteOnTheHostAndInTheOffice(boolean scansHosts) {
+    subscribe(MINE);
+    assertScanFinds();
+    phone.pleach().setScansHosts(scansHosts);
+    database(phone).createCollection("notes").insertOne(job("a", "bob"));
+    database(phone).subscriptions("notes").subscribe("mine", MINE);
+
+    upload(phone);
+    upload(office);
+
+    assertThat(database(office).collection("notes").countDocuments()).isOne();
+    assertThat(database(office).syncState().isComplete()).isTrue();
+  }
+
   @Test
   void query_filterOutsideTheSubscriptions_claimsNothing() {
     addOthers(3);

@@ -74,6 +74,9 @@ final class ScanServer {
       if (context.canRead(whole.id())) {
         return new ScanMessages.Answer(EMPTY, false, 0, 0, stateOf(whole));
       }
+      if (!completeness.isComplete(whole.id())) {
+        return refusal();
+      }
       Value.ByteString end = issue(ChangeLog.positionAfter(currentCommit()));
       subset.ifPresent(open -> open.startFollowing(0));
       return new ScanMessages.Answer(end, true, 0, 0, stateOf(whole));
