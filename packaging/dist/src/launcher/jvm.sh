@@ -6,6 +6,7 @@
 #   lib      the folder of its libraries
 #   archive  the class data sharing archive of a node; need not exist
 #   native   a folder with RocksDB's library; need not exist
+# The launcher may also set client_archive, which replaces the archive for "pleach client".
 # The container image has only a plain sh, and no other tools.
 
 # Java decodes arguments and encodes file names in the encoding of the locale. Cron, systemd,
@@ -69,6 +70,7 @@ exec_pleach() {
       set -- -XX:TieredStopAtLevel=1 ${collector:+"$collector"} ${heap:+"$heap"} "$@"
       ;;
   esac
+  if [ "$subcommand" = client ] && [ -f "${client_archive:-}" ]; then archive=$client_archive; fi
   # The JVM rejects the archive if a jar has changed since, and then does not use its default
   # archive either.
   if [ -f "$archive" ] && [ -z "$(find "$jar" "$lib" -newer "$archive" -print 2>/dev/null)" ]; then

@@ -1,15 +1,18 @@
 package dev.pleach.node.internal.cli;
 
+import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Registers subcommands lazily. A subcommand that appears in the arguments is registered
- * completely, and the other subcommands only by name. Introspecting the options of all subcommands
- * takes longer than most commands run.
+ * Registers only the subcommands that appear in the arguments, because introspecting the options of
+ * all subcommands takes longer than most commands run. If none appears, the subcommands are
+ * registered by name. The methods of a class with {@code addMethodSubcommands = false} are
+ * registered in the same way.
  */
 public final class Subcommands {
   /** The help output and the completion script need all subcommands. */
@@ -40,11 +43,30 @@ public final class Subcommands {
    * command.
    */
   public CommandLine addTo(CommandLine command, Class<?>... subcommands) {
-    for (Class<?> subcommand : subcommands) {
-      String name = subcommand.getAnnotation(Command.class).name();
-      boolean isNeeded = isAllNeeded || arguments.contains(name);
-      command.addSubcommand(name, isNeeded ? subcommand : CommandSpec.create());
-    }
+    add(command, List.of(subcommands));
     return command;
+  }
+
+  private void add(CommandLine parent, List<? extends AnnotatedElement> subcommands) {
+    boolean isAnyNeeded = subcommands.stream().anyMatch(this::isNeeded);
+    for (AnnotatedElement subcommand : subcommands) {
+      Command annotation = subcommand.getAnnotation(Command.class);
+      if (isNeeded(subcommand)) {
+        CommandLine added = new CommandLine(subcommand);
+        if (subcommand instanceof Class<?> type && !annotation.addMethodSubcommands()) {
+          add(added, CommandLine.getCommandMethods(type, null));
+        }
+        parent.addSubcommand(annotation.name(), added);
+      } else if (!isAnyNeeded) {
+        parent.addSubcommand(annotation.name(), CommandSpec.create());
+      }
+    }
+  }
+
+  private boolean isNeeded(AnnotatedElement subcommand) {
+    Command annotation = subcommand.getAnnotation(Command.class);
+    return isAllNeeded
+        || arguments.contains(annotation.name())
+        || Stream.of(annotation.aliases()).anyMatch(arguments::contains);
   }
 }

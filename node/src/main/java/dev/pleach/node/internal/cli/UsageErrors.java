@@ -4,6 +4,7 @@ import dev.pleach.node.internal.cli.options.StandardNamesHelp;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.port.SignalAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,14 +47,27 @@ public final class UsageErrors implements CommandLine.IParameterExceptionHandler
     if (command.subcommands().isEmpty()) {
       return "'%s' does not take '%s'; see '%s --help'".formatted(name, given, name);
     }
-    List<String> elsewhere = findCommands(List.of(allCommands.get()), given);
+    // The parsed command line lacks the subcommands that the arguments do not name.
+    CommandLine all = allCommands.get();
+    CommandLine complete = counterpart(all, command);
+    List<String> elsewhere = findCommands(List.of(all), given);
+    var unmatched = new UnmatchedArgumentException(complete, e.getUnmatched());
     return "'%s' has no command '%s'%s; the commands are: %s"
         .formatted(
             name,
             given,
             suggest(
-                elsewhere.isEmpty() ? e.getSuggestions().stream().limit(1).toList() : elsewhere),
-            String.join(", ", command.subcommands().keySet()));
+                elsewhere.isEmpty()
+                    ? unmatched.getSuggestions().stream().limit(1).toList()
+                    : elsewhere),
+            String.join(", ", complete.getSubcommands().keySet()));
+  }
+
+  private static CommandLine counterpart(CommandLine all, CommandSpec command) {
+    return command.parent() == null
+        ? all
+        : Objects.requireNonNull(
+            counterpart(all, command.parent()).getSubcommands().get(command.name()));
   }
 
   /** Returns the qualified names of the least nested subcommands that have a name. */

@@ -45,8 +45,14 @@ class HelpTest {
 
   @Test
   void commandLine_oneCommand_doesNotIntrospectOtherCommands() {
-    assertThat(CommandRun.commandLine("start").getSubcommands().get("client").getSubcommands())
-        .isEmpty();
+    assertThat(CommandRun.commandLine("start").getSubcommands()).containsOnlyKeys("start");
+  }
+
+  @Test
+  void usageError_argumentIsTheNameOfAnotherCommand_listsAllCommands() {
+    CommandRun run = CommandRun.of("client", "doc", "insrt", "update");
+
+    assertThat(run.messages()).contains("did you mean 'insert'?", " find,", " delete,");
   }
 
   @Test

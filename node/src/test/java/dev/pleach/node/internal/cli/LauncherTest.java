@@ -59,6 +59,32 @@ class LauncherTest {
   }
 
   @Test
+  void launcher_anotherBuildHasReplacedAJar_writesBothArchivesAgainOnce() throws IOException {
+    file("node/target/pleach.jsa.classes", 4);
+    file("node/target/pleach-client.jsa", 4);
+    file("node/target/pleach-client.jsa.classes", 4);
+    file("node/target/pleach-node.jar", 5);
+    Files.writeString(
+        tree.resolve("bin/java"),
+        """
+        #!/bin/sh
+        for option; do
+          case $option in -XX:SharedArchiveFile=*.new) echo dumped >"${option#*=}" ;; esac
+          echo "$option"
+        done
+        """);
+    Path archive = tree.resolve("node/target/pleach.jsa");
+
+    assertThat(options("")).anyMatch(option -> option.endsWith("pleach.jsa"));
+    FileTime written = Files.getLastModifiedTime(archive);
+    assertThat(output("", "client", "status"))
+        .anyMatch(option -> option.endsWith("pleach-client.jsa"));
+
+    assertThat(archive).hasContent("dumped");
+    assertThat(Files.getLastModifiedTime(archive)).isEqualTo(written);
+  }
+
+  @Test
   void launcher_pageDemo_buildsMissingWebAssembly() throws IOException {
     Path maven = Files.writeString(file("mvnw", 1), "#!/bin/sh\necho \"mvnw $*\"\nexit 1\n");
     assertThat(maven.toFile().setExecutable(true)).isTrue();

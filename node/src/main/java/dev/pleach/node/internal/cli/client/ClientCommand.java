@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "client",
+    addMethodSubcommands = false,
     description = "Sends requests to a running node and prints one JSON value per line.")
 public final class ClientCommand extends CommandGroup {
   /** The time after which {@code status} explains why the response is slow. */

@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
  * Groups the {@code client database} commands, which manage databases and the members of private
  * databases.
  */
-@Command(name = "database", description = "Manages databases and their members.")
+@Command(
+    name = "database",
+    addMethodSubcommands = false,
+    description = "Manages databases and their members.")
 final class DatabaseCommands extends CommandGroup {
   private static final String ROLES = "relay, read, write, admin or owner.";
   private static final String COLLECTIONS_HELP =

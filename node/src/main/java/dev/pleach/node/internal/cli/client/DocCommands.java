@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Groups the {@code client doc} commands, which read and write documents. */
 @Command(
     name = "doc",
+    addMethodSubcommands = false,
     description = "Reads and writes documents.",
     subcommands = {
       ErasingCommand.Erase.class,
