@@ -33,8 +33,8 @@ import dev.pleach.replica.Replica;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,9 +48,6 @@ import java.util.stream.Stream;
  * identified by a hash of their id, and topics are omitted.
  */
 final class PageApi {
-  /** The maximum number of documents in one page of results. */
-  private static final int DOCUMENTS_MAX = 100;
-
   /**
    * The maximum number of commit groups that are returned for a document. The newest groups are
    * returned.
@@ -63,6 +60,7 @@ final class PageApi {
   /** The maximum number of hosted databases in the status. A busy host has thousands in memory. */
   private static final int HOSTED_DATABASES_MAX = 64;
 
+  private static final int FOUND_DATABASES_MAX = 20;
   private static final int KEY_CHARS = 16;
 
   /** The status omits WebRTC addresses, because a room name gives access to the room. */
@@ -91,7 +89,9 @@ final class PageApi {
         AdminServer.PAGE + "image",
         this::image,
         AdminServer.PAGE + "documents",
-        this::documents,
+        (in, out) -> out.send(new DocumentPage(collection(in), in).read()),
+        AdminServer.PAGE + "databases",
+        this::databases,
         AdminServer.PAGE + "history",
         this::history,
         AdminServer.PAGE_INVITE,
@@ -126,19 +126,44 @@ final class PageApi {
       if (hosting.userOf(database.id()).isPresent() && ++hosted > HOSTED_DATABASES_MAX) {
         continue;
       }
-      ObjectNode one = databases.addObject().put("key", key(database.id()));
-      database.name().ifPresent(name -> one.put("databaseName", name));
-      if (database.isPrivate()) {
-        one.setAll(MembersApi.membership(replica, database));
-        one.set("memberNames", memberNamesByPeer(database));
-      }
-      one.set("syncState", SyncStateApi.toJson(database.syncState()));
-      ArrayNode collections = one.putArray("collections");
-      for (String name : database.localCollections()) {
-        collections.add(Json.node("name", name, "documents", counter.count(database, name)));
-      }
+      databases.add(describe(database, counter));
     }
     return all;
+  }
+
+  private ObjectNode describe(Database database, DocumentCounter counter) {
+    ObjectNode one = Json.node("key", key(database.id()));
+    database.name().ifPresent(name -> one.put("databaseName", name));
+    if (database.isPrivate()) {
+      one.setAll(MembersApi.membership(replica, database));
+      one.set("memberNames", memberNamesByPeer(database));
+    }
+    one.set("syncState", SyncStateApi.toJson(database.syncState()));
+    ArrayNode collections = one.putArray("collections");
+    for (String name : database.localCollections()) {
+      collections.add(Json.node("name", name, "documents", counter.count(database, name)));
+    }
+    return one;
+  }
+
+  /** Searches the names and keys of all databases, and loads only the databases that are sent. */
+  private void databases(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    String text = AdminApi.requiredString(in, "sought").toLowerCase(Locale.ROOT);
+    List<Map.Entry<String, Database>> found = new ArrayList<>();
+    for (Database database : node.pleach().databases()) {
+      String name = RequestDatabases.track(database).name().orElse("").toLowerCase(Locale.ROOT);
+      if (name.contains(text) || key(database.id()).startsWith(text)) {
+        found.add(Map.entry(name, database));
+      }
+    }
+    DocumentCounter counter = new DocumentCounter(COUNT_TIME_LIMIT);
+    List<ObjectNode> first =
+        found.stream()
+            .sorted(Map.Entry.comparingByKey())
+            .limit(FOUND_DATABASES_MAX)
+            .map(entry -> describe(entry.getValue(), counter))
+            .toList();
+    out.send(Json.node("total", found.size(), "databases", first));
   }
 
   /**
@@ -231,35 +256,7 @@ final class PageApi {
     return database(in).collection(AdminApi.requiredString(in, "collection"));
   }
 
-  /**
-   * Sends one page of the documents whose JSON contains the search string, and the total number of
-   * documents. An empty search string matches all documents.
-   */
-  private void documents(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    String searchString = in.path("sought").asText().toLowerCase(Locale.ROOT);
-    Collection collection = collection(in);
-    DocumentTable table = new DocumentTable();
-    boolean hasMore;
-    try (Stream<Document> all = collection.find().stream()) {
-      Iterator<Document> found =
-          all.filter(document -> matches(document, searchString))
-              .skip(Math.max(0, in.path("skip").asLong()))
-              .iterator();
-      for (int i = 0; i < DOCUMENTS_MAX && found.hasNext(); i++) {
-        Document document = found.next();
-        table.add(document, conflicts(collection, document.id().orElseThrow()).size());
-      }
-      hasMore = found.hasNext();
-    }
-    out.send(table.toJson().put("total", collection.countDocuments()).put("more", hasMore));
-  }
-
-  private static boolean matches(Document document, String searchString) {
-    return searchString.isEmpty()
-        || document.toJson().toLowerCase(Locale.ROOT).contains(searchString);
-  }
-
-  private static List<Conflict> conflicts(Collection collection, Value id) {
+  static List<Conflict> conflicts(Collection collection, Value id) {
     try (Stream<Conflict> found = collection.conflicts(Filter.eq(Document.ID, id))) {
       return found.toList();
     } catch (CorruptDataException e) {

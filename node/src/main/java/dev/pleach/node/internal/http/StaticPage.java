@@ -23,6 +23,7 @@ final class StaticPage {
           "attachments",
           "collection",
           "database",
+          "databases",
           "diagnosis",
           "document",
           "dom",

@@ -12,6 +12,9 @@ class Refused extends Error {
   }
 }
 
+// The node has rejected the content of a request, such as a filter.
+export class InvalidRequest extends Error {}
+
 export function setToken(value) {
   token = value;
   sessionStorage.setItem('token', token);
@@ -28,6 +31,7 @@ export async function post(path, body) {
   if (answer.status === 401) throw new Refused(shown);
   if (!answer.ok) {
     const { error } = await answer.json().catch(() => ({}));
+    if (answer.status === 400 && error) throw new InvalidRequest(error);
     throw new Error(error ?? `The request failed with HTTP status ${answer.status}. Is the node running?`);
   }
   return answer;

@@ -1,5 +1,5 @@
 // Shows the documents of a collection as a table.
-import { ask } from './api.js';
+import { ask, InvalidRequest } from './api.js';
 import { makeGallery } from './attachments.js';
 import { $, badge, draw, make, makeTable } from './dom.js';
 import { many } from './format.js';
@@ -8,9 +8,21 @@ import { link, place } from './route.js';
 const PAGE_DOCUMENTS = 100;
 
 let skip = 0;
+// The submitted filter and sort order. The input fields may contain unfinished text.
+let query = { filter: '', sort: '' };
 
 export function selectFirstPage() {
   skip = 0;
+}
+
+export function submitQuery() {
+  query = { filter: $('filter').value.trim(), sort: $('sort').value.trim() };
+  selectFirstPage();
+}
+
+export function clearQuery() {
+  $('sought').value = $('filter').value = $('sort').value = '';
+  submitQuery();
 }
 
 export function movePage(pages) {
@@ -31,20 +43,60 @@ function documentCells(database, collection, { id, label, conflicts, cells }) {
   ];
 }
 
+const sortBy = (column, direction) => JSON.stringify({ [column]: direction });
+
+// A click on a column name sorts by that field, and a second click reverses the order.
+function makeSortable(table) {
+  for (const header of table.querySelectorAll('th')) {
+    const column = header.textContent;
+    const isAscending = query.sort === sortBy(column, 1);
+    if (isAscending || query.sort === sortBy(column, -1)) header.ariaSort = isAscending ? 'ascending' : 'descending';
+    const onclick = () => {
+      $('sort').value = sortBy(column, isAscending ? -1 : 1);
+      $('query').requestSubmit();
+    };
+    header.replaceChildren(make('button', { className: 'link', textContent: column, onclick }));
+  }
+  return table;
+}
+
+function describePlan({ plan, keysExamined, documentsExamined }) {
+  return plan ? `The query ${plan}. It has examined ${many(keysExamined, 'index key')} and ${many(documentsExamined, 'document')}.` : '';
+}
+
+// An invalid query leaves the view visible, so that the user can correct the query.
+async function findDocuments(request) {
+  try {
+    return await ask('page/documents', request);
+  } catch (e) {
+    if (e instanceof InvalidRequest && (request.filter || request.sort)) return { problem: e.message };
+    throw e;
+  }
+}
+
 export async function showCollection() {
   const [database, collection] = place.parts;
   const asked = place;
-  const request = { database, collection, sought: $('sought').value.trim(), skip };
-  const found = await ask('page/documents', request);
-  if (asked !== place || request.skip !== skip || request.sought !== $('sought').value.trim()) return;
+  const submitted = query;
+  const request = { database, collection, ...query, sought: $('sought').value.trim(), skip };
+  const found = await findDocuments(request);
+  if (asked !== place || submitted !== query || request.skip !== skip || request.sought !== $('sought').value.trim()) return;
+  $('query-problem').textContent = found.problem ?? '';
+  $('plan').textContent = describePlan(found);
+  $('documents').hidden = Boolean(found.problem);
+  if (found.problem) {
+    $('count').textContent = '';
+    $('before').disabled = $('after').disabled = $('more-columns').hidden = true;
+    return;
+  }
   const last = skip + found.documents.length;
   const range = found.documents.length ? `${(skip + 1).toLocaleString('en')} to ${last.toLocaleString('en')}` : 'none';
-  $('count').textContent = (request.sought ? `matches ${range}, among ` : `${range} of `) + many(found.total, 'document');
+  $('count').textContent = (request.sought || request.filter ? `matches ${range}, among ` : `${range} of `) + many(found.total, 'document');
   $('before').disabled = skip === 0;
   $('after').disabled = !found.more;
   $('more-columns').hidden = !found.moreColumns;
-  draw('documents', [database, collection, found.columns, found.documents], () => found.documents.length
-    ? [makeTable(['_id', ...found.columns], found.documents.map((one) => documentCells(database, collection, one)))]
+  draw('documents', [database, collection, query.sort, found.columns, found.documents], () => found.documents.length
+    ? [makeSortable(makeTable(['_id', ...found.columns], found.documents.map((one) => documentCells(database, collection, one))))]
     : [make('p', { className: 'quiet', textContent: 'No documents were found.' })]);
 }
 

@@ -1,8 +1,9 @@
 // Runs the web page of a node: navigation and polling.
 import { ask, guard, setToken } from './api.js';
 import { updateImages } from './attachments.js';
-import { movePage, selectFirstPage, showCollection } from './collection.js';
+import { clearQuery, movePage, selectFirstPage, showCollection, submitQuery } from './collection.js';
 import { showDatabase } from './database.js';
+import { findDatabases, showDatabases } from './databases.js';
 import { openDiagnosis } from './diagnosis.js';
 import { resetDocument, showDocument } from './document.js';
 import { $, draw, make } from './dom.js';
@@ -36,10 +37,7 @@ function showPath() {
 function go() {
   const [database, collection] = place.parts;
   readLocation();
-  if (database !== place.parts[0] || collection !== place.parts[1]) {
-    selectFirstPage();
-    $('sought').value = '';
-  }
+  if (database !== place.parts[0] || collection !== place.parts[1]) clearQuery();
   resetDocument();
   // A view stays hidden until its data arrives, because the view may still contain another document.
   VIEWS.forEach((view) => { $(view).hidden = true; });
@@ -49,8 +47,10 @@ function go() {
 
 async function showStatus() {
   const node = await ask('page/status');
-  databases = node.databases;
+  const found = await findDatabases();
+  databases = [...node.databases, ...(found?.databases ?? [])];
   showNode(node);
+  showDatabases(node, found);
 }
 
 async function refresh() {
@@ -91,6 +91,8 @@ $('enter').onsubmit = (event) => {
 };
 $('diagnose').onclick = openDiagnosis;
 $('sought').oninput = () => { selectFirstPage(); follow(); };
+$('query').onsubmit = (event) => { event.preventDefault(); submitQuery(); follow(); };
+$('database-search').oninput = follow;
 $('user-search').oninput = follow;
 $('user').onclose = follow;
 $('before').onclick = () => { movePage(-1); follow(); };

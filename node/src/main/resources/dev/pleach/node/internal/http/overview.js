@@ -1,8 +1,9 @@
-// Shows the state of the node and its databases.
+// Shows the state of the node and its peers.
+import { describeAttention, isInSync, mayBeOutOfDate } from './databases.js';
 import { $, copyText, draw, line, make, peerRow } from './dom.js';
 import { databaseName, many, shortKey, size, time } from './format.js';
-import { openInviteDialog } from './invite.js';
-import { link } from './route.js';
+
+const PENDING_DATABASES_MAX = 5;
 
 function addressRow(address) {
   const text = make('span', { className: 'id', textContent: address });
@@ -24,7 +25,9 @@ function peerWords(peer) {
 }
 
 function pendingOf(node) {
-  const found = [];
+  const unsynced = node.databases.filter((database) => !isInSync(database.syncState));
+  const found = unsynced.slice(0, PENDING_DATABASES_MAX).map((database) => [databaseName(database), describeAttention(database.syncState)]);
+  if (unsynced.length > found.length) found.push([many(unsynced.length - found.length, 'more database'), 'not in sync']);
   if (node.pending) found.push([many(node.pending, 'block'), 'waiting for earlier blocks that have not arrived yet']);
   if (node.queue) found.push([many(node.queue, 'edit'), 'waiting to be written to the disk']);
   if (node.writesRefused) found.push(['Read-only', 'when a full disk has free space again, the node resumes automatically: ' + node.writesRefused]);
@@ -53,25 +56,6 @@ function roomOf(room) {
   return found;
 }
 
-// A database whose devices are all absent needs no attention, unless data is unsent or missing.
-const isInSync = ({ saved, complete, reason }) => saved && complete && (!reason || reason === 'no_route');
-// A subscriber that reaches only a private host, and does not scan the host, gets no new matches, although nothing has failed.
-const mayBeOutOfDate = ({ complete, current, reason }) => complete && !current && !reason;
-
-function describeSyncState(sync) {
-  if (isInSync(sync) && !sync.lastSync) return 'nothing to sync yet';
-  return [
-    sync.saved ? 'all saved' : 'unsent changes',
-    sync.unsentDocuments && many(sync.unsentDocuments, 'unsent document') + ' (including deletions)',
-    sync.unsentAttachments && many(sync.unsentAttachments, 'unsent attachment'),
-    !sync.complete && 'incomplete' + (sync.incompleteCollections.length ? ': ' + sync.incompleteCollections.join(', ') : ''),
-    sync.missingAttachments && many(sync.missingAttachments, 'missing attachment'),
-    mayBeOutOfDate(sync) && 'may be out of date',
-    sync.lastSync ? 'last sync ' + time(sync.lastSync) : 'never synced',
-    sync.remedy,
-  ].filter(Boolean).join(' · ');
-}
-
 export function showNode(node) {
   const sharing = node.peers.filter((peer) => peer.sharedScopes);
   const behind = sharing.filter((peer) => !peer.inSync).length;
@@ -88,7 +72,6 @@ export function showNode(node) {
   $('author').textContent = `In public databases, other nodes show this node as “Author ${shortKey(node.author)}”.`;
   $('hosting').hidden = node.users === undefined;
   $('users-link').textContent = 'Manage ' + many(node.users ?? 0, 'user');
-  $('more-databases').textContent = node.databaseCount > node.databases.length ? `This list shows ${node.databases.length} of ${many(node.databaseCount, 'database')}.` : '';
   draw('addresses', node.listen, () => node.listen.length
     ? node.listen.map(addressRow)
     : [make('li', { className: 'quiet', textContent: 'This node has no TCP, WebSocket or relay address. Start the node with --listen, so that peers can dial the node.' })]);
@@ -98,34 +81,10 @@ export function showNode(node) {
       ? peers.map(peerRow)
       : [make('li', { className: 'quiet', textContent: 'None. “pleach client p2p replicator add ADDRESS” stays connected to a peer.' })]);
   const pending = pendingOf(node);
-  draw('pending', pending, () =>
-    pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: 'No edit is waiting for the disk, and no replicator is behind.' })]);
+  // The sync state of a database that is not listed is unknown.
+  const none = `No change ${node.databaseCount > node.databases.length ? 'of the databases in memory ' : ''}is waiting to be stored or sent, and no replicator is behind.`;
+  draw('pending', [pending, none], () =>
+    pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: none })]);
   const room = roomOf(node.room);
   draw('room', room, () => room.map((one) => line(...one)));
-  // The exact time of the last sync changes more often than its description.
-  const databases = node.databases.map(({ syncState, ...database }) => ({ ...database, syncText: describeSyncState(syncState) }));
-  draw('collections', databases, () => databases.length
-    ? databases.map(listOf)
-    : [make('p', { className: 'quiet', textContent: 'None. “pleach client database create” creates a database, “join” joins one.' })]);
-}
-
-function listOf(database) {
-  const list = make('ul', {}, ...database.collections.map(({ name, documents }) => {
-    const anchor = make('a', { href: link(database.key, name), textContent: name });
-    return make('li', { className: 'split' }, anchor, make('span', { className: 'quiet', textContent: documents === null ? 'open to count' : many(documents, 'document') }));
-  }));
-  if (!database.collections.length) list.append(make('li', { className: 'quiet', textContent: 'No collection yet.' }));
-  const title = database.closed ? [] : ['public'];
-  if (database.closed) title.push(database.role ? `private, role of this device: ${database.role}` : 'private: ' + database.waiting);
-  for (const [collection, documents] of Object.entries(database.uncounted ?? {})) {
-    title.push(`nobody else accepts the changes of this device in ${many(documents, 'document')} of '${collection}'`);
-  }
-  const heading = make('div', { className: 'split' }, make('div', {},
-    make('h3', { textContent: databaseName(database) }), make('div', { className: 'quiet', textContent: title.join(' · ') })));
-  if (!database.closed || ['admin', 'owner'].includes(database.role)) {
-    heading.append(make('button', { textContent: 'Invite…', onclick: () => openInviteDialog(database) }));
-  }
-  const sync = make('p', { className: 'quiet sync' },
-    make('a', { href: link(database.key), textContent: database.closed ? 'Members and devices' : 'Devices' }), ' · ', database.syncText);
-  return make('div', { className: 'database' }, heading, list, sync);
 }

@@ -264,6 +264,88 @@ class NodePageTest {
     }
   }
 
+  @Test
+  void collection_filterSortAndPages_showTheResultsAndThePlan() throws Exception {
+    try (NodeProcess node = start("alice");
+        Chromium browser = Chromium.start(folder);
+        BrowserTab tab = browser.open("http://" + node.http() + "/")) {
+      node.client().call("database/create", Json.node("databaseName", "shop"));
+      node.client().call("collection/create", Json.node("collection", "orders"));
+      for (int i = 0; i < 250; i++) {
+        insertOrder(node, Json.node("_id", i, "total", i * 7 % 250, "paid", i % 2 == 0));
+      }
+      awaitRefreshed(tab, ".database .badge.bad", "250 unsent documents");
+      assertThat(tab.evaluateToString(text("pending"))).contains("shop", "250 unsent documents");
+      checkLayout(tab, "unsent-overview");
+      click(tab, "#collections a");
+      tab.awaitValue(text("count"), "1 to 100 of 250 documents");
+      String firstId = "document.querySelector('#documents tbody a').textContent";
+
+      submitFilter(tab, "{\"paid\": true}");
+      tab.awaitValue(text("count"), "matches 1 to 100, among 250 documents");
+      assertThat(tab.evaluateToString(text("plan"))).contains("reads all of the documents");
+      click(tab, "#after");
+      tab.awaitValue(text("count"), "matches 101 to 125, among 250 documents");
+      tab.awaitValue(firstId, "200");
+
+      click(tab, "#documents th:nth-child(3) button");
+      tab.awaitValue("document.querySelector('[aria-sort=ascending]').textContent", "total");
+      click(tab, "[aria-sort] button");
+      tab.awaitValue(firstId, "214"); // 214 * 7 % 250 is 248, the highest even total.
+      insertOrder(node, Json.node("_id", 999, "total", 999, "paid", true));
+      awaitRefreshed(tab, "#documents tbody a", "999");
+      node.client()
+          .call("index/create", Json.node("collection", "orders", "paths", List.of("total")));
+      submitFilter(tab, "{\"total\": {\"$gte\": 245}}");
+      awaitRefreshed(tab, "#plan", "reads part of the index on total");
+      tab.awaitValue(text("count"), "matches 1 to 6, among 251 documents");
+      checkLayout(tab, "query");
+
+      submitFilter(tab, "{\"total\": {\"$<i>\": 1}}");
+      awaitRefreshed(tab, "#query-problem", "the filter is invalid");
+      assertThat(tab.evaluateToString(text("query-problem"))).contains("$<i>");
+      checkLayout(tab, "invalid-query");
+      submitFilter(tab, "");
+      tab.awaitValue(text("count"), "1 to 100 of 251 documents");
+    }
+  }
+
+  private static void insertOrder(NodeProcess node, JsonNode order) {
+    node.client().call("doc/insert", Json.node("collection", "orders", "document", order));
+  }
+
+  private static void submitFilter(BrowserTab tab, String filter) throws Exception {
+    tab.evaluateToString("document.getElementById('filter').value = '" + filter + "'");
+    click(tab, "#query button");
+  }
+
+  @Test
+  void overview_manyDatabases_findsOneThatIsNotInMemory() throws Exception {
+    try (NodeProcess node = start("alice")) {
+      for (int i = 0; i < 150; i++) {
+        node.client().call("database/create", Json.node("databaseName", "Customer <i>" + i));
+      }
+      node.client()
+          .call("collection/create", Json.node("database", "Customer <i>149", "collection", "a"));
+    }
+    try (NodeProcess node = start("alice");
+        Chromium browser = Chromium.start(folder);
+        BrowserTab tab = browser.open("http://" + node.http() + "/")) {
+      awaitRefreshed(tab, "#more-databases", "of 150 databases");
+      String search =
+          "Object.assign(document.getElementById('database-search'), {value: '%s'}).oninput()";
+
+      tab.evaluateToString(search.formatted("customer <i>1"));
+      awaitRefreshed(tab, "#more-databases", "20 of 61 matching databases");
+      checkLayout(tab, "search");
+      tab.evaluateToString(search.formatted("149"));
+      tab.awaitValue(texts("#collections h3"), "Customer <i>149");
+
+      click(tab, "#collections a");
+      tab.awaitValue(texts("#path span"), "Overview|Customer <i>149|a");
+    }
+  }
+
   private static String texts(String selector) {
     return "[...document.querySelectorAll('" + selector + "')].map(e => e.textContent).join('|')";
   }
@@ -324,7 +406,7 @@ class NodePageTest {
   }
 
   private static void checkDevices(BrowserTab tab, String bob) throws Exception {
-    awaitRefreshed(tab, ".sync", "all saved");
+    awaitRefreshed(tab, ".database .badge", "all saved");
     click(tab, ".sync a");
     awaitRefreshed(tab, "#devices", "connected · lacks no documents");
     assertThat(tab.evaluateToString(text("database"))).contains("garden", "<i>Bob</i>", bob);

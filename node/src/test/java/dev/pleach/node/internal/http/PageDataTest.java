@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.docdb.Attachment;
@@ -10,6 +11,8 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,6 +70,31 @@ class PageDataTest {
     database.evictCollection("orders");
     assertThat(counter.count(database, "orders")).isEmpty();
     assertThat(database.localCollections()).isEmpty();
+  }
+
+  private JsonNode page(Object... request) {
+    return new DocumentPage(orders, Json.node(request)).read();
+  }
+
+  @Test
+  void page_filterSortTextAndSkip_applyInThatOrder() {
+    orders.insertOne(Document.of("_id", 23));
+
+    JsonNode page = page("filter", "{\"_id\": {\"$gt\": 1}}", "sort", "{\"_id\": -1}", "skip", 1);
+
+    assertThat(page.path("documents").findValuesAsText("id")).containsExactly("3", "2");
+    assertThat(page.path("plan").asText()).startsWith("reads part of");
+    assertThat(page("sort", "{\"_id\": -1}", "sought", "2", "skip", 1).findValuesAsText("id"))
+        .containsExactly("2");
+    assertThat(page("filter", " ").has("plan")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"filter, {", "filter, '{\"a\": {\"$no\": 1}}'", "filter, []", "sort, '{\"a\": 2}'"})
+  void page_invalidQuery_namesTheField(String field, String json) {
+    assertThatThrownBy(() -> page(field, json))
+        .isInstanceOf(Failures.BadInputException.class)
+        .hasMessageStartingWith("the " + field + " is invalid: ");
   }
 
   @Test
