@@ -105,6 +105,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-inspector</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-replica</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -115,6 +115,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-inspector</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-replica</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,5 +1,6 @@
 package dev.pleach.node;
 
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.cli.CodecCommand;
 import dev.pleach.node.internal.cli.CompletionCommand;
 import dev.pleach.node.internal.cli.DemoCommand;
@@ -24,7 +25,7 @@ import dev.pleach.node.internal.cli.client.JsonArguments;
 import dev.pleach.node.internal.cli.options.SettingsFile;
 import dev.pleach.node.internal.cli.options.StandardNamesHelp;
 import dev.pleach.node.internal.runtime.Version;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.FailureReporter;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.WebOrigin;
@@ -92,9 +93,9 @@ public final class Main implements Runnable {
       }
       return exitCode;
     } catch (Failures.FailedException e) {
-      return Failures.failed(e);
+      return FailureReporter.failed(e);
     } catch (Failures.BadInputException e) {
-      return Failures.badInput(e);
+      return FailureReporter.badInput(e);
     }
   }
 
@@ -130,7 +131,8 @@ public final class Main implements Runnable {
         .registerConverter(Long.class, Main::parseInteger)
         .registerConverter(WebOrigin.class, Main::webOrigin)
         .setParameterExceptionHandler(new UsageErrors(() -> commandLine("--help")))
-        .setExecutionExceptionHandler((failure, command, parsed) -> Failures.failed(failure));
+        .setExecutionExceptionHandler(
+            (failure, command, parsed) -> FailureReporter.failed(failure));
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.pleach.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package dev.pleach.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

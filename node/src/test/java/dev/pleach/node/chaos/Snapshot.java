@@ -1,7 +1,7 @@
 package dev.pleach.node.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

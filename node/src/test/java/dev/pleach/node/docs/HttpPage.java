@@ -2,9 +2,9 @@ package dev.pleach.node.docs;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.pleach.node.internal.http.ApiEntry;
-import dev.pleach.node.internal.http.ApiEntry.Field;
-import dev.pleach.node.internal.http.ApiEntry.ResponseKind;
+import dev.pleach.inspector.internal.http.ApiEntry;
+import dev.pleach.inspector.internal.http.ApiEntry.Field;
+import dev.pleach.inspector.internal.http.ApiEntry.ResponseKind;
 import java.util.List;
 
 /** Generates the tables of the HTTP reference. */

@@ -1,15 +1,15 @@
 package dev.pleach.node.docs;
 
-import static dev.pleach.node.internal.text.Json.node;
+import static dev.pleach.inspector.internal.text.Json.node;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.http.ApiDescription;
-import dev.pleach.node.internal.http.ApiEntry;
-import dev.pleach.node.internal.http.ApiEntry.Field;
-import dev.pleach.node.internal.http.ApiEntry.ResponseKind;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.http.ApiDescription;
+import dev.pleach.inspector.internal.http.ApiEntry;
+import dev.pleach.inspector.internal.http.ApiEntry.Field;
+import dev.pleach.inspector.internal.http.ApiEntry.ResponseKind;
+import dev.pleach.inspector.internal.text.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.runtime.HostTokens;
-import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

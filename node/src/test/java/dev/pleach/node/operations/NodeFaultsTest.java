@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;

@@ -3,14 +3,14 @@ package dev.pleach.node.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.inspector.internal.http.AccessPolicy;
+import dev.pleach.inspector.internal.http.AdminServer;
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
-import dev.pleach.node.internal.http.AccessPolicy;
-import dev.pleach.node.internal.http.AdminServer;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
-import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.Json;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.net.URI;

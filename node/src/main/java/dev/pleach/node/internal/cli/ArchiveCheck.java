@@ -7,11 +7,12 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.RestoreResult;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.console.ProgressLine;
 import dev.pleach.node.internal.cli.options.EncryptOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
 import dev.pleach.port.support.RetryingFiles;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class ArchiveCheck {
         .stream()
         .filter(warning -> warning.startsWith("the archive lacks attachments"))
         .forEach(findings::add);
-    Json.print(
+    StandardOutput.printLine(
         Json.object(
             "ok",
             findings.isEmpty(),

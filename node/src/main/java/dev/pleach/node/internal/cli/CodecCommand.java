@@ -3,7 +3,7 @@ package dev.pleach.node.internal.cli;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.BufferedReader;

@@ -1,14 +1,14 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.docdb.Invite;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.demo.AccessDemo;
 import dev.pleach.node.internal.demo.OfflineDemo;
 import dev.pleach.node.internal.demo.PageDemo;
 import dev.pleach.node.internal.demo.TodoDemo;
 import dev.pleach.node.internal.demo.WebDemo;
 import dev.pleach.node.internal.runtime.NodeAdapters;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.web.TodoPage;
 import dev.pleach.replica.ReplicaClosedException;

@@ -7,7 +7,7 @@ import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.cli.options.ReportFormat;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.StoreOpener;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -52,7 +52,8 @@ public final class DiagnoseCommand implements Runnable {
     try (Store store = opened.store();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
       Diagnosis diagnosis = pleach.diagnose();
-      Json.print(format.printsText() ? diagnosis.toText().stripTrailing() : diagnosis.toJson());
+      StandardOutput.printLine(
+          format.printsText() ? diagnosis.toText().stripTrailing() : diagnosis.toJson());
       System.err.println(LIMITS);
     }
   }

@@ -5,12 +5,13 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.RestoreResult;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.console.ProgressLine;
 import dev.pleach.node.internal.cli.options.EncryptOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public final class ImportCommand implements Callable<Integer> {
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
       RestoreResult result = pleach.restore(in, new ProgressLine("imported"));
       result.warnings().forEach(warning -> System.err.println("pleach: " + warning));
-      Json.print(
+      StandardOutput.printLine(
           Json.object(
               "blocks", result.blocks(),
               "added", result.added(),

@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.node.internal.log.Log;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.FailureReporter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -118,6 +118,6 @@ public final class OutOfMemoryWatchdog {
     } catch (IOException e) {
       // Standard error is closed, so the message cannot be delivered.
     }
-    Runtime.getRuntime().halt(Failures.OUT_OF_MEMORY);
+    Runtime.getRuntime().halt(FailureReporter.OUT_OF_MEMORY);
   }
 }

@@ -1,9 +1,9 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.adapter.file.FileKeyStore;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Secrets;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.pleach.node.internal.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.replay.LiveReplay;
 import dev.pleach.node.internal.replay.ReplayRun;
 import dev.pleach.node.internal.replay.Trace;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +77,7 @@ public final class ReplayCommand implements Callable<Integer> {
         live
             ? LiveReplay.run(name, trace, opsPerBlock)
             : new ReplayRun(name, trace, modeFor(trace), opsPerBlock).run(runs);
-    Json.print(result);
+    StandardOutput.printLine(result);
     return result.path("ok").asBoolean() ? 0 : 1;
   }
 

@@ -2,9 +2,10 @@ package dev.pleach.node.internal.cli;
 
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.dag.Multibase;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.node.internal.text.AddressConverters;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.signal.SignalOptions;
 import dev.pleach.node.signal.SignalServer;
@@ -40,7 +41,7 @@ public final class SignalCommand implements Callable<Integer> {
       names = "--listen",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:0",
-      converter = HostPort.Converter.class,
+      converter = AddressConverters.ToHostPort.class,
       description =
           "The address to listen on. Default: ${DEFAULT-VALUE}. An address other than"
               + " loopback requires --key.")
@@ -79,7 +80,7 @@ public final class SignalCommand implements Callable<Integer> {
   @Option(
       names = "--metrics",
       paramLabel = "HOST:PORT",
-      converter = HostPort.Converter.class,
+      converter = AddressConverters.ToHostPort.class,
       description =
           "The address that serves Prometheus metrics at http://HOST:PORT/metrics,"
               + " without authentication. Default: disabled. Metrics are never served on the"
@@ -236,7 +237,8 @@ public final class SignalCommand implements Callable<Integer> {
       SystemPorts.entropy().fill(id);
       long expiry = Instant.now().getEpochSecond() + hours * 3_600;
       String token = readKey(key).issue(roomName, expiry, uses, Multibase.base16(id));
-      Json.print(Json.object("room", roomName, "expires", expiry, "uses", uses, "token", token));
+      StandardOutput.printLine(
+          Json.object("room", roomName, "expires", expiry, "uses", uses, "token", token));
       return 0;
     }
 

@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.cli;
 
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.simulator.CaseConditions;
 import dev.pleach.simulator.CaseReport;

@@ -1,8 +1,9 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.docdb.Pleach;
-import dev.pleach.node.internal.http.SyncApi;
-import dev.pleach.node.internal.runtime.NamedDatabases;
+import dev.pleach.inspector.internal.http.NamedDatabases;
+import dev.pleach.inspector.internal.http.SyncApi;
+import dev.pleach.node.internal.text.SyncStateFormatter;
 import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,8 @@ public final class SyncCommand extends AbstractStartCommand {
   @Override
   public Integer call() {
     Duration timeout = SyncApi.timeout(seconds);
-    runOnce(node -> SyncApi.print(SyncApi.toJson(node, sync(node.pleach(), timeout))));
+    runOnce(
+        node -> SyncStateFormatter.printResult(SyncApi.toJson(node, sync(node.pleach(), timeout))));
     return 0;
   }
 

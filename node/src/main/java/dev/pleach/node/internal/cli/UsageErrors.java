@@ -1,7 +1,8 @@
 package dev.pleach.node.internal.cli;
 
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.cli.options.StandardNamesHelp;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.FailureReporter;
 import dev.pleach.port.SignalAddress;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +27,7 @@ public final class UsageErrors implements CommandLine.IParameterExceptionHandler
 
   @Override
   public int handleParseException(ParameterException e, String[] arguments) {
-    return Failures.badInput(
+    return FailureReporter.badInput(
         e instanceof UnmatchedArgumentException unmatched && !unmatched.getUnmatched().isEmpty()
             ? new Failures.BadInputException(SignalAddress.withoutToken(describe(unmatched)))
             : e);

@@ -1,9 +1,10 @@
 package dev.pleach.node.internal.cli;
 
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
 import dev.pleach.replica.StoreCheck;
 import java.io.IOException;
@@ -54,7 +55,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     try (Store store = storeSelection.opener(passwordOptions.open(data)).openExisting()) {
       StoreCheck.Report report = StoreCheck.run(store, this::printProgress);
-      Json.print(
+      StandardOutput.printLine(
           Json.object(
               "ok", report.isSound(),
               "blocks", report.blocks(),

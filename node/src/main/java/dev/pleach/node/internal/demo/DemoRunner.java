@@ -2,10 +2,10 @@ package dev.pleach.node.internal.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.process.Pause;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StandardOutput;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.demo;
 
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package dev.pleach.node.internal.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

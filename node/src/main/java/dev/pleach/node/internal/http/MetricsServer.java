@@ -2,8 +2,10 @@ package dev.pleach.node.internal.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.pleach.inspector.internal.http.AdminServer;
+import dev.pleach.inspector.internal.http.RequestExecutor;
+import dev.pleach.inspector.internal.text.HostPort;
 import dev.pleach.node.internal.monitor.Monitor;
-import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.PrometheusText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +38,8 @@ public final class MetricsServer implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @throws dev.pleach.node.internal.text.Failures.FailedException if the address cannot be bound
+   * @throws dev.pleach.inspector.internal.text.Failures.FailedException if the address cannot be
+   *     bound
    */
   public static MetricsServer start(HostPort address, Monitor monitor) {
     MetricsServer metrics = new MetricsServer(address, monitor);

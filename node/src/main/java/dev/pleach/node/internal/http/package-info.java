@@ -1,4 +1,4 @@
-/** Contains the HTTP API of a node: the server, the endpoints and a client. */
+/** Contains the client of a node's HTTP API, and the server for metrics. */
 @NullMarked
 package dev.pleach.node.internal.http;
 

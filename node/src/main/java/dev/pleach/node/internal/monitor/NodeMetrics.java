@@ -4,6 +4,7 @@ import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
 import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.ProcessResources;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.PrometheusText;
 import dev.pleach.replica.OngoingProblem;

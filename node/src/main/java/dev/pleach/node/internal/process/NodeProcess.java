@@ -1,10 +1,10 @@
 package dev.pleach.node.internal.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.http.AdminClient;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

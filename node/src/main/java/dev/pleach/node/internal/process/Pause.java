@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.process;
 
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;

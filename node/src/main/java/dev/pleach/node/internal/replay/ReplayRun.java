@@ -10,7 +10,7 @@ import dev.pleach.crdt.Payload;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.block.Block;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.runtime;
 
+import dev.pleach.inspector.internal.http.RequestMetrics;
 import dev.pleach.port.StoreProvider;
 import dev.pleach.replica.Problem;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>Thread-safe.
  */
-public final class Counters implements StoreProvider.StandbyListener {
+public final class Counters implements StoreProvider.StandbyListener, RequestMetrics {
   /** The available counters. */
   public enum Count {
     /** The batches that the store has written. */
@@ -53,6 +54,26 @@ public final class Counters implements StoreProvider.StandbyListener {
 
   void add(Problem problem) {
     problems.addAndGet(problem.kind().ordinal(), problem.count());
+  }
+
+  @Override
+  public void countRequest() {
+    add(Count.CALLS, 1);
+  }
+
+  @Override
+  public void countRefusal() {
+    add(Count.CALLS_REFUSED, 1);
+  }
+
+  @Override
+  public void countError() {
+    add(Count.CALL_ERRORS, 1);
+  }
+
+  @Override
+  public void recordDuration(long nanos) {
+    calls.add(nanos);
   }
 
   public long get(Count counter) {

@@ -4,8 +4,9 @@ import dev.pleach.adapter.file.FileKeyStore;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.StrictDecoder;
 import dev.pleach.node.internal.log.Log;
-import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
@@ -49,7 +50,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     Path full = path.toAbsolutePath().normalize();
     String folder = path.isAbsolute() ? "" : System.getProperty("user.dir", "");
     boolean isUndecodable =
-        TextDecoder.hasReplacementCharacter(folder) || !TextDecoder.isEncodableFileName(folder);
+        StrictDecoder.hasReplacementCharacter(folder) || !TextDecoder.isEncodableFileName(folder);
     File misplaced = new File(questionMarks(full.toString()));
     boolean mayBeMisplaced = !TextDecoder.isAscii(full.toString()) && !Files.exists(full);
     if ((isUndecodable || mayBeMisplaced) && misplaced.exists()) {

@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.runtime;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.PeerId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -2,7 +2,7 @@ package dev.pleach.node.internal.runtime;
 
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.dag.SigningKey;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Provider;

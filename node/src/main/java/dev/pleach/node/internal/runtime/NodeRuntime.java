@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.runtime;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.SigningKey;
@@ -7,7 +8,8 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.http.ServedNode;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -38,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Runs a complete node in this process. This class is the only place where the node's ports and
  * adapters are wired together.
  */
-public final class NodeRuntime implements AutoCloseable {
+public final class NodeRuntime implements ServedNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
   /** The maximum length of a failure reason in the log. */
@@ -175,24 +177,7 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   private static void stayConnected(Replica replica, PeerAddress peer) {
-    replica.stayConnected(dialable(replica, peer)).toCompletableFuture().join();
-  }
-
-  /**
-   * Validates and returns a peer address that a user entered.
-   *
-   * @throws Failures.BadInputException if no transport of this node can dial the address
-   */
-  public static PeerAddress dialable(Replica replica, PeerAddress peer) {
-    if (!replica.canDial(peer)) {
-      throw new Failures.BadInputException(
-          "'"
-              + peer
-              + "' is not an address that this node can dial: use an address such as"
-              + " /ip4/192.168.1.2/tcp/4001 or wss://node.example.org, or"
-              + " RELAY/p2p-circuit/p2p/PEER through a relay");
-    }
-    return peer;
+    replica.stayConnected(ServedNode.dialable(replica, peer)).toCompletableFuture().join();
   }
 
   private static List<ReplicationPool> replicate(Replica replica, List<Topic> topics) {
@@ -247,7 +232,7 @@ public final class NodeRuntime implements AutoCloseable {
     return withSignals(database.invite());
   }
 
-  /** Returns an invite with the signalling servers of this node. */
+  @Override
   public Invite withSignals(Invite invite) {
     Optional<Topic> topic = pools.stream().map(ReplicationPool::topic).findFirst();
     return signals.isEmpty()
@@ -270,7 +255,7 @@ public final class NodeRuntime implements AutoCloseable {
     return join(invite, Optional.empty());
   }
 
-  /** Joins the database of an invite, and sets the patterns of the collections to sync. */
+  @Override
   public Database join(Invite invite, Optional<List<String>> syncedCollections) {
     boolean hasNoDialablePeer = invite.peers().stream().noneMatch(replica()::canDial);
     if (hasNoDialablePeer && !invite.signals().isEmpty() && !usesWebRtc()) {
@@ -280,9 +265,7 @@ public final class NodeRuntime implements AutoCloseable {
               + " start the node with --signal "
               + SignalAddress.withoutToken(invite.signals().get(0)));
     }
-    return syncedCollections.isPresent()
-        ? pleach.join(invite, "", syncedCollections.get())
-        : pleach.join(invite);
+    return ServedNode.super.join(invite, syncedCollections);
   }
 
   /**
@@ -298,38 +281,32 @@ public final class NodeRuntime implements AutoCloseable {
     }
   }
 
-  /** Returns the status of each remote storage. */
+  @Override
   public List<StorageStatus> storages() {
     return storages.stream().map(StorageSync::status).toList();
   }
 
-  /** Returns the replication pools of the topics that the node was opened with. */
+  @Override
   public List<ReplicationPool> pools() {
     return pools;
   }
 
-  /** Returns the reason why the store rejects all writes, or empty if the store accepts writes. */
+  @Override
   public Optional<String> writesRefused() {
     return store.writeFailure();
   }
 
-  /**
-   * Returns the reason why the store currently can neither read nor write, for example because a
-   * database server is unreachable. Returns empty if the store is available.
-   */
+  @Override
   public Optional<String> storeFailure() {
     return store.trouble();
   }
 
-  /** Returns the size of the store in bytes, or empty if the store does not know its size. */
+  @Override
   public Optional<Long> storeBytes() {
     return store.bytes().stream().boxed().findAny();
   }
 
-  /**
-   * Returns true if the node is configured to download the attachments of peers but lacks the disk
-   * space.
-   */
+  @Override
   public boolean isWaitingForDiskSpace() {
     return options.keepsAttachments() && !options.roomForAttachments().getAsBoolean();
   }
@@ -351,24 +328,29 @@ public final class NodeRuntime implements AutoCloseable {
     return options.keys().peerKey();
   }
 
+  @Override
   public Counters counters() {
     return counters;
   }
 
-  /**
-   * Returns a stage that completes if the store must be opened again. See {@link
-   * dev.pleach.port.Store#givenUp}.
-   */
+  @Override
   public CompletionStage<String> storeReleased() {
     return store.givenUp();
   }
 
+  @Override
   public Pleach pleach() {
     return pleach;
   }
 
-  public Replica replica() {
-    return pleach.replica();
+  @Override
+  public boolean isEmbedded() {
+    return false;
+  }
+
+  @Override
+  public ObjectNode processStatus() {
+    return ProcessStatus.of(counters, folder);
   }
 
   /** Creates a database with one collection. */

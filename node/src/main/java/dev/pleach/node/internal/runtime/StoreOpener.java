@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.runtime;
 
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Provider;

@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.inspector.internal.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;

@@ -1,5 +1,7 @@
 package dev.pleach.node.internal.text;
 
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.StrictDecoder;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +51,7 @@ public final class Secrets {
     String description = "the password file '" + file + "'";
     try {
       return password(
-          description, TextDecoder.decode(description, bytes).replaceFirst("[\r\n]+$", ""));
+          description, StrictDecoder.decode(description, bytes).replaceFirst("[\r\n]+$", ""));
     } catch (Failures.BadInputException e) {
       if (bytes.length < KEY_FILE_BYTES_MIN) {
         throw e;
@@ -99,7 +101,7 @@ public final class Secrets {
     if (text.isEmpty()) {
       throw new Failures.BadInputException(description + " is empty");
     }
-    if (TextDecoder.hasReplacementCharacter(text)) {
+    if (StrictDecoder.hasReplacementCharacter(text)) {
       throw new Failures.BadInputException(
           description
               + " contains characters that Java cannot read in this locale; "

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.text;
 
+import dev.pleach.inspector.internal.text.Failures;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,11 @@ public final class StandardOutput {
    */
   public static PrintStream stream() {
     return new PrintStream(new CheckedStream(), false, StandardCharsets.UTF_8);
+  }
+
+  /** Prints one line. */
+  public static void printLine(Object line) {
+    stream().println(line);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.pleach.inspector.internal.text.Sizes;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;

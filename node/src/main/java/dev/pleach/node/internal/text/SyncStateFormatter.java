@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.replica.Replicator;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -10,6 +11,19 @@ import java.util.List;
 /** Formats the sync state and the devices of a database as lines for a terminal. */
 public final class SyncStateFormatter {
   private SyncStateFormatter() {}
+
+  /** Prints the result of a sync, and fails the command unless the sync is complete. */
+  public static void printResult(JsonNode result) {
+    StandardOutput.printLine(result);
+    String outcome = result.path("outcome").asText();
+    if (!outcome.equals("complete")) {
+      throw new Failures.FailedException(
+          "the sync is incomplete ("
+              + outcome
+              + "): read the reasons in 'unreachable', check that the peers are running, or raise"
+              + " --timeout");
+    }
+  }
 
   /** Formats a response of {@code database/sync-state}. */
   public static List<String> formatState(JsonNode state, Instant now, ZoneId zone) {

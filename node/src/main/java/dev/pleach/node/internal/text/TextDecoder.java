@@ -1,6 +1,8 @@
 package dev.pleach.node.internal.text;
 
 import dev.pleach.files.ByteOrderMark;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.StrictDecoder;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -8,10 +10,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +21,7 @@ import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Decodes the input of the command into strings: standard input, files, requests, arguments and
- * file names.
+ * Decodes the input of the command into strings: standard input, files, arguments and file names.
  *
  * <p>All input is UTF-8, regardless of the locale. Cron, systemd, containers and plain ssh set no
  * locale, and Java then replaces characters with question marks. A byte-order mark selects the
@@ -33,12 +31,6 @@ import picocli.CommandLine.TypeConversionException;
 public final class TextDecoder {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
   private static final String LOCALE_ENCODING = "sun.jnu.encoding";
-  private static final char REPLACEMENT_CHARACTER = '\ufffd';
-  private static final String REMEDY =
-      "save it as UTF-8, or convert it: iconv -f CP1252 -t UTF-8 (CP1250 for Central European"
-          + " Windows)";
-  private static final String UTF_16_REMEDY =
-      "UTF-16 needs a byte-order mark, or convert it: iconv -f UTF-16LE -t UTF-8";
   public static final String LOCALE_REMEDY = "set LC_ALL=C.UTF-8, or use the pleach script";
 
   private TextDecoder() {}
@@ -54,52 +46,10 @@ public final class TextDecoder {
       if (bytes.length > bytesMax) {
         throw new Failures.BadInputException("standard input has more than " + bytesMax + " bytes");
       }
-      return decode("standard input", bytes);
+      return StrictDecoder.decode("standard input", bytes);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read standard input: " + e.getMessage(), e);
     }
-  }
-
-  /**
-   * Decodes UTF-8, or the encoding that a byte-order mark indicates.
-   *
-   * @param description the name of the input in error messages
-   * @throws Failures.BadInputException if the input is not valid text; the message contains the
-   *     first invalid byte and its position
-   */
-  public static String decode(String description, byte[] bytes) {
-    return decode(description, bytes, StandardCharsets.UTF_8);
-  }
-
-  /**
-   * Decodes like {@link #decode(String, byte[])}, but uses the declared charset if there is no
-   * byte-order mark.
-   */
-  public static String decode(String description, byte[] bytes, Charset declared) {
-    Optional<ByteOrderMark> mark = ByteOrderMark.of(bytes);
-    Charset charset = mark.map(ByteOrderMark::charset).orElse(declared);
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    in.position(mark.map(ByteOrderMark::length).orElse(0));
-    CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-    CoderResult result = charset.newDecoder().decode(in, out, true);
-    String text = out.flip().toString();
-    int nul = text.indexOf('\0'); // only UTF-16 without a byte-order mark has NULs
-    if (nul >= 0 || result.isError()) {
-      String problem =
-          nul >= 0
-              ? "byte 0x00 at " + positionAfter(text.substring(0, nul)) + "; " + UTF_16_REMEDY
-              : String.format("byte 0x%02x at %s; ", bytes[in.position()], positionAfter(text))
-                  + REMEDY;
-      throw new Failures.BadInputException(description + " is not " + charset + ": " + problem);
-    }
-    return text;
-  }
-
-  /** Returns the line and the column after the end of a string, both counted from 1. */
-  private static String positionAfter(String text) {
-    long line = 1 + text.chars().filter(c -> c == '\n').count();
-    int column = text.codePointCount(text.lastIndexOf('\n') + 1, text.length()) + 1;
-    return "line " + line + ", column " + column;
   }
 
   /**
@@ -155,7 +105,7 @@ public final class TextDecoder {
     }
     try {
       byte[] bytes = Files.readAllBytes(file.toPath());
-      String text = decode("'" + name + "'", bytes);
+      String text = StrictDecoder.decode("'" + name + "'", bytes);
       boolean isUtf8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8);
       if (ByteOrderMark.of(bytes).isPresent() || !(isUtf8 || isAscii(text))) {
         throw new Failures.BadInputException(
@@ -175,8 +125,8 @@ public final class TextDecoder {
       String description = "argument " + (i + 1);
       byte[] bytes = before < 0 ? new byte[0] : raw.get(before + i);
       if (new String(bytes, locale).equals(decoded[i])) { // differs if Java read an argument file
-        arguments[i] = decode(description, bytes);
-      } else if (!hasReplacementCharacter(decoded[i])) {
+        arguments[i] = StrictDecoder.decode(description, bytes);
+      } else if (!StrictDecoder.hasReplacementCharacter(decoded[i])) {
         arguments[i] = decoded[i];
       } else {
         throw new Failures.BadInputException(
@@ -239,14 +189,6 @@ public final class TextDecoder {
     return File.separatorChar != '/'
         || isAscii(name)
         || "UTF-8".equalsIgnoreCase(System.getProperty(LOCALE_ENCODING));
-  }
-
-  /**
-   * Returns true if a string contains U+FFFD, which Java inserts for characters that the locale
-   * does not support.
-   */
-  public static boolean hasReplacementCharacter(String text) {
-    return text.indexOf(REPLACEMENT_CHARACTER) >= 0;
   }
 
   public static boolean isAscii(String text) {

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.text;
 
+import dev.pleach.inspector.internal.text.Failures;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

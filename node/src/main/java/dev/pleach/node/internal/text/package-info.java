@@ -1,6 +1,5 @@
 /**
- * Parses user input and formats output: JSON, HOST:PORT, text in any locale, and one-line error
- * messages.
+ * Parses user input and formats output: options, text in any locale, and one-line error messages.
  */
 @NullMarked
 package dev.pleach.node.internal.text;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.Main;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.Store;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package dev.pleach.node.internal.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.FailureReporter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -99,7 +99,7 @@ class OutOfMemoryWatchdogTest {
     try {
       String messages = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(messages.lines()).singleElement().asString().matches(MESSAGE_PATTERN);
-      assertThat(process.waitFor()).isEqualTo(Failures.OUT_OF_MEMORY);
+      assertThat(process.waitFor()).isEqualTo(FailureReporter.OUT_OF_MEMORY);
     } finally {
       process.destroyForcibly();
     }

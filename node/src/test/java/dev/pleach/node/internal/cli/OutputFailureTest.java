@@ -2,11 +2,11 @@ package dev.pleach.node.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.Main;
 import dev.pleach.node.internal.http.AdminClient;
-import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.SignalProcess;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.process.Pause;
-import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

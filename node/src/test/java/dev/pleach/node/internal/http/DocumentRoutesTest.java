@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Json;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

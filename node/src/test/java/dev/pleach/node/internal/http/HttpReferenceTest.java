@@ -3,16 +3,18 @@ package dev.pleach.node.internal.http;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.inspector.internal.http.AdminApi;
+import dev.pleach.inspector.internal.http.ApiDescription;
+import dev.pleach.inspector.internal.http.ApiEntry;
+import dev.pleach.inspector.internal.http.ApiEntry.Field;
 import dev.pleach.node.docs.HttpPage;
 import dev.pleach.node.docs.OpenApi;
 import dev.pleach.node.docs.ReferenceFile;
-import dev.pleach.node.internal.http.ApiEntry.Field;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HttpReferenceTest {
   private static final Path SOURCES =
-      ReferenceFile.ROOT.resolve("node/src/main/java/dev/pleach/node/internal");
+      ReferenceFile.ROOT.resolve(
+          "extensions/inspector/src/main/java/dev/pleach/inspector/internal");
+  private static final Path PROCESS_STATUS =
+      ReferenceFile.ROOT.resolve(
+          "node/src/main/java/dev/pleach/node/internal/runtime/ProcessStatus.java");
   private static final Path PARSER =
       ReferenceFile.ROOT.resolve("docdb/src/main/java/dev/pleach/docdb/CollectionRequest.java");
 
@@ -61,13 +67,9 @@ class HttpReferenceTest {
     NodeAdapters adapters =
         new NodeAdapters(NodeAdapters.AdapterSpec.parse("", "memory"), List.of(), List.of());
     try (NodeRuntime node = NodeRuntime.open(folder, adapters, List.of())) {
-      AdminApi api = new AdminApi(node);
-      List<String> routes = new ArrayList<>(api.handlers().keySet());
-      routes.addAll(api.uploadHandlers().keySet());
-
       assertThat(entries.stream().filter(ApiEntry::isRoute).map(ApiEntry::name))
           .as("the routes in " + ApiDescription.SOURCE)
-          .containsExactlyInAnyOrderElementsOf(routes);
+          .containsExactlyInAnyOrderElementsOf(new AdminApi(node).routes());
     }
   }
 
@@ -117,7 +119,9 @@ class HttpReferenceTest {
     Set<String> names = new HashSet<>();
     try (Stream<Path> files = Files.walk(SOURCES)) {
       for (Path file :
-          Stream.concat(files.filter(HttpReferenceTest::isHandlerSource), Stream.of(PARSER))
+          Stream.concat(
+                  files.filter(HttpReferenceTest::isHandlerSource),
+                  Stream.of(PARSER, PROCESS_STATUS))
               .toList()) {
         pattern
             .matcher(Files.readString(file))
@@ -129,6 +133,6 @@ class HttpReferenceTest {
   }
 
   private static boolean isHandlerSource(Path file) {
-    return file.toString().matches(".*(Api|Endpoint|DocumentTable|ProcessStatus)\\.java");
+    return file.toString().matches(".*(Api|Endpoint|DocumentTable)\\.java");
   }
 }

@@ -8,11 +8,11 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
-import dev.pleach.files.DocumentFiles;
+import dev.pleach.inspector.internal.http.AccessPolicy;
+import dev.pleach.inspector.internal.http.AdminServer;
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
-import dev.pleach.node.internal.runtime.Counters;
-import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
@@ -26,7 +26,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -47,11 +46,8 @@ class ImportEndpointTest {
   private final AdminServer server =
       AdminServer.start(
           HostPort.parse("127.0.0.1:0"),
-          new DocumentApi(DocumentFiles.of(pleach), request -> plants).handlers(),
-          Map.of(),
-          new AccessPolicy(Optional.empty(), List.of()),
-          new Counters(),
-          () -> false);
+          () -> pleach,
+          new AccessPolicy(Optional.empty(), List.of()));
 
   /** Fails like a full disk once a number of commits have succeeded. */
   private record FillingStore(Store inner, AtomicInteger commitsLeft) implements ForwardingStore {

@@ -3,8 +3,8 @@ package dev.pleach.node.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

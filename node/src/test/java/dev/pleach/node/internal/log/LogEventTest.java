@@ -3,7 +3,7 @@ package dev.pleach.node.internal.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.dag.member.Role;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.inspector.internal.text.MemberText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,12 +25,12 @@ class MemberFormatterTest {
   @ParameterizedTest
   @ValueSource(strings = {"write", "WRITE", " Write\n"})
   void role_anyCase_isParsed(String text) {
-    assertThat(MemberFormatter.role(text)).isEqualTo(Role.WRITE);
+    assertThat(MemberText.role(text)).isEqualTo(Role.WRITE);
   }
 
   @Test
   void role_unknownName_listsValidRoles() {
-    assertThatThrownBy(() -> MemberFormatter.role("writer"))
+    assertThatThrownBy(() -> MemberText.role("writer"))
         .isInstanceOf(Failures.BadInputException.class)
         .hasMessageContainingAll("'writer'", "relay, read, write, admin, owner");
   }
@@ -35,18 +38,18 @@ class MemberFormatterTest {
   @ParameterizedTest
   @CsvSource({"30m, PT30M", "12h, PT12H", " 7 D , P7D", "4w, P28D", "999999w, P6999993D"})
   void expires_validDuration_isParsed(String text, Duration time) {
-    assertThat(MemberFormatter.expires(text)).contains(time);
+    assertThat(MemberText.expires(text)).contains(time);
   }
 
   @Test
   void expires_never_returnsEmpty() {
-    assertThat(MemberFormatter.expires(" Never ")).isEmpty();
+    assertThat(MemberText.expires(" Never ")).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0d", "-1d", "7", "d", "", "1.5h", "7 days", "1000000w", "٧d"})
   void expires_invalidDuration_throwsWithRemedy(String text) {
-    assertThatThrownBy(() -> MemberFormatter.expires(text))
+    assertThatThrownBy(() -> MemberText.expires(text))
         .isInstanceOf(Failures.BadInputException.class)
         .hasMessageContainingAll("'" + text + "'", "7d", "never");
   }

@@ -3,6 +3,7 @@ package dev.pleach.node.internal.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.inspector.internal.text.Json;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;

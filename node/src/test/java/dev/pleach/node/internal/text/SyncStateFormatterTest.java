@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.replica.SyncReason;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -3,6 +3,8 @@ package dev.pleach.node.internal.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.StrictDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,13 +24,13 @@ class TextDecoderTest {
 
   @Test
   void decode_utf8OrByteOrderMark_returnsSameString() {
-    assertThat(TextDecoder.decode("it", TEXT.getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
+    assertThat(StrictDecoder.decode("it", TEXT.getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
     for (Charset charset :
         new Charset[] {
           StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE
         }) {
       byte[] marked = ("\ufeff" + TEXT).getBytes(charset);
-      assertThat(TextDecoder.decode("it", marked)).as("%s", charset).isEqualTo(TEXT);
+      assertThat(StrictDecoder.decode("it", marked)).as("%s", charset).isEqualTo(TEXT);
     }
   }
 
@@ -36,7 +38,7 @@ class TextDecoderTest {
   void decode_legacyCodePage_throwsWithPosition() {
     for (String codePage : new String[] {"windows-1250", "windows-1252", "IBM852"}) {
       byte[] bytes = "{\"_id\":\n \"Zo\u00eb\"}".getBytes(Charset.forName(codePage));
-      assertThatThrownBy(() -> TextDecoder.decode("notes.json", bytes))
+      assertThatThrownBy(() -> StrictDecoder.decode("notes.json", bytes))
           .as(codePage)
           .isInstanceOf(Failures.BadInputException.class)
           .hasMessageContaining("notes.json is not UTF-8")
@@ -48,19 +50,19 @@ class TextDecoderTest {
   @Test
   void decode_truncatedOrUtf16WithoutByteOrderMark_throws() {
     byte[] truncated = {'"', (byte) 0xc3};
-    assertThatThrownBy(() -> TextDecoder.decode("it", truncated))
+    assertThatThrownBy(() -> StrictDecoder.decode("it", truncated))
         .hasMessageContaining("0xc3 at line 1, column 2");
     byte[] unmarked = TEXT.getBytes(StandardCharsets.UTF_16LE);
-    assertThatThrownBy(() -> TextDecoder.decode("it", unmarked))
+    assertThatThrownBy(() -> StrictDecoder.decode("it", unmarked))
         .hasMessageContaining("UTF-16 needs a byte-order mark");
   }
 
   @Test
   void decode_declaredCharset_isUsedUnlessByteOrderMarkIsPresent() {
     Charset latin = StandardCharsets.ISO_8859_1;
-    assertThat(TextDecoder.decode("it", "\u00eb".getBytes(latin), latin)).isEqualTo("\u00eb");
+    assertThat(StrictDecoder.decode("it", "\u00eb".getBytes(latin), latin)).isEqualTo("\u00eb");
     byte[] marked = "\ufeff\u00eb".getBytes(StandardCharsets.UTF_8);
-    assertThat(TextDecoder.decode("it", marked, latin)).isEqualTo("\u00eb");
+    assertThat(StrictDecoder.decode("it", marked, latin)).isEqualTo("\u00eb");
   }
 
   /** Generates byte sequences that are often valid UTF-8, and often almost valid. */
@@ -82,7 +84,7 @@ class TextDecoderTest {
     input.forEach(bytes::write);
     String text;
     try {
-      text = TextDecoder.decode("it", bytes.toByteArray());
+      text = StrictDecoder.decode("it", bytes.toByteArray());
     } catch (Failures.BadInputException e) {
       assertThat(new String(bytes.toByteArray(), StandardCharsets.UTF_8)).contains("\ufffd");
       return;

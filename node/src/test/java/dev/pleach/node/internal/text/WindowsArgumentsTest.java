@@ -3,6 +3,7 @@ package dev.pleach.node.internal.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.inspector.internal.text.Failures;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -72,12 +72,15 @@ final class ArchitectureRules {
     mayUse.put("replica", new String[] {"dag", "crdt", "port"});
     mayUse.put("docdb", new String[] {"dag", "crdt", "port", "replica"});
     mayUse.put("files", new String[] {"dag", "crdt", "docdb"});
+    mayUse.put("inspector", new String[] {"dag", "crdt", "port", "replica", "docdb", "files"});
     mayUse.put("starter", new String[] {"dag", "port", "adapter", "docdb"});
     mayUse.put("simulator", new String[] {"dag", "crdt", "port", "replica"});
     mayUse.put("test", new String[] {"dag", "port", "replica", "docdb", "simulator"});
     mayUse.put(
         "node",
-        new String[] {"dag", "crdt", "port", "adapter", "replica", "docdb", "files", "simulator"});
+        new String[] {
+          "dag", "crdt", "port", "adapter", "replica", "docdb", "files", "inspector", "simulator"
+        });
     var rule = layeredArchitecture().consideringOnlyDependenciesInLayers();
     for (String layer : mayUse.keySet()) {
       rule = rule.optionalLayer(layer).definedBy(in(layer));
@@ -345,7 +348,7 @@ final class ArchitectureRules {
   ArchRule deletionsNeedAPermit() {
     return noClasses()
         .that()
-        .resideInAnyPackage(in("replica"), in("docdb"), in("node"), in("browser"))
+        .resideInAnyPackage(in("replica"), in("docdb"), in("inspector"), in("node"), in("browser"))
         .should()
         .accessTargetWhere(DeletionGates.isForbidden())
         .as("7. only the deletion gates delete documents and attachments");

@@ -5,16 +5,23 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.util.Map;
 
 /**
  * Checks that no class of another module depends on a class. A module is everything below one
- * direct subpackage of the root. As an exception, one package is exported to one other module,
- * because {@code dag} defines the byte layout of payloads and {@code crdt} defines the meaning of
- * their ops.
+ * direct subpackage of the root. Two modules export internal packages to one other module: {@code
+ * dag} defines the byte layout of the ops of {@code crdt}, and {@code inspector} contains the HTTP
+ * API of {@code node}.
  */
 final class SameModuleUseCondition extends ArchCondition<JavaClass> {
-  private static final String SHARED = "dag.history.internal.bytes";
-  private static final String SHARED_WITH = "crdt";
+  private static final Map<String, String> EXPORTS =
+      Map.of(
+          "dag.history.internal.bytes",
+          "crdt",
+          "inspector.internal.http",
+          "node",
+          "inspector.internal.text",
+          "node");
 
   private final String root;
 
@@ -28,7 +35,7 @@ final class SameModuleUseCondition extends ArchCondition<JavaClass> {
     for (Dependency use : type.getDirectDependenciesToSelf()) {
       String user = module(use.getOriginClass());
       boolean isShared =
-          type.getPackageName().equals(root + "." + SHARED) && user.equals(SHARED_WITH);
+          user.equals(EXPORTS.get(type.getPackageName().substring(root.length() + 1)));
       if (!isShared && !user.equals(module(type))) {
         events.add(SimpleConditionEvent.violated(use, use.getDescription()));
       }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Document;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.ScriptRunner;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.demo.PageDemo;
-import dev.pleach.node.internal.text.Json;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.port.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.replica.PeerStatus;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,15 @@
 package dev.pleach.node.internal.cli.client;
 
+import dev.pleach.inspector.internal.http.AdminServer;
+import dev.pleach.inspector.internal.http.SyncApi;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.Subcommands;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.cli.options.ReportFormat;
-import dev.pleach.node.internal.http.AdminServer;
-import dev.pleach.node.internal.http.SyncApi;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.StatusFormatter;
+import dev.pleach.node.internal.text.SyncStateFormatter;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.time.Instant;
@@ -84,9 +86,9 @@ public final class ClientCommand extends CommandGroup {
             answered.complete(null);
             if (printsText) {
               StatusFormatter.of(status, Instant.now(), ZoneId.systemDefault())
-                  .forEach(Json::print);
+                  .forEach(StandardOutput::printLine);
             } else {
-              Json.print(status);
+              StandardOutput.printLine(status);
             }
           });
     } finally {
@@ -115,7 +117,9 @@ public final class ClientCommand extends CommandGroup {
     client.stream(
         "diagnose",
         Json.node("text", printsText),
-        report -> Json.print(printsText ? report.path("text").asText().stripTrailing() : report));
+        report ->
+            StandardOutput.printLine(
+                printsText ? report.path("text").asText().stripTrailing() : report));
   }
 
   @Command(
@@ -142,7 +146,7 @@ public final class ClientCommand extends CommandGroup {
               defaultValue = "" + SyncApi.DEFAULT_SECONDS,
               description = SyncApi.TIMEOUT_HELP)
           int seconds) {
-    client.stream("sync", Json.node("timeout", seconds), SyncApi::print);
+    client.stream("sync", Json.node("timeout", seconds), SyncStateFormatter::printResult);
   }
 
   @Command(name = "watch", description = "Prints each change of a collection, until interrupted.")
@@ -225,7 +229,7 @@ public final class ClientCommand extends CommandGroup {
           "collection/drop",
           Json.node("collection", name, "discardUnsent", discardsUnsent),
           dropped -> {
-            Json.print(dropped);
+            StandardOutput.printLine(dropped);
             if (dropped.has("documents")) { // nodes of earlier releases delete nothing
               System.err.println("pleach: " + DropWarning.describeResult(dropped));
             }

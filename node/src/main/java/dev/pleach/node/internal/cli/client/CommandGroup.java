@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import java.util.Objects;
 import picocli.CommandLine;
 

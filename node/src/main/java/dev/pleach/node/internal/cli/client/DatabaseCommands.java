@@ -2,13 +2,14 @@ package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.http.SyncApi;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.JoinCommand;
 import dev.pleach.node.internal.cli.console.Confirmation;
-import dev.pleach.node.internal.http.SyncApi;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.node.internal.text.QrCode;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.StatusFormatter;
 import dev.pleach.node.internal.text.SyncStateFormatter;
 import dev.pleach.node.internal.text.Terminal;
@@ -97,7 +98,7 @@ final class DatabaseCommands extends CommandGroup {
   }
 
   private static void printCreated(JsonNode answer) {
-    Json.print(answer);
+    StandardOutput.printLine(answer);
     if (answer.has("recoveryLink")) {
       System.err.println("pleach: the recovery link is shown only once; keep the link on paper");
     }
@@ -255,7 +256,7 @@ final class DatabaseCommands extends CommandGroup {
 
   private static void printInvite(JsonNode answer) {
     String link = answer.path("link").asText();
-    Json.print(Json.object("link", link));
+    StandardOutput.printLine(Json.object("link", link));
     QrCode code = QrCode.of(link.toUpperCase(Locale.ROOT));
     if (Terminal.hasColumns(code.columns())) {
       System.err.print(code.terminal());
@@ -264,7 +265,7 @@ final class DatabaseCommands extends CommandGroup {
   }
 
   private static void printWithWarning(JsonNode answer) {
-    Json.print(answer);
+    StandardOutput.printLine(answer);
     printWarning(answer);
   }
 
@@ -289,7 +290,8 @@ final class DatabaseCommands extends CommandGroup {
     }
     List<JsonNode> members = new ArrayList<>();
     client().stream("database/members", Json.node(), members::add);
-    MemberFormatter.list(members, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
+    MemberFormatter.list(members, Instant.now(), ZoneId.systemDefault())
+        .forEach(StandardOutput::printLine);
   }
 
   private static boolean printsJson(boolean isText, boolean isJson) {
@@ -312,7 +314,7 @@ final class DatabaseCommands extends CommandGroup {
     List<JsonNode> devices = new ArrayList<>();
     client().stream("database/devices", Json.node(), devices::add);
     SyncStateFormatter.formatDevices(devices, Instant.now(), ZoneId.systemDefault())
-        .forEach(Json::print);
+        .forEach(StandardOutput::printLine);
   }
 
   @Command(
@@ -326,7 +328,8 @@ final class DatabaseCommands extends CommandGroup {
               defaultValue = "" + SyncApi.DEFAULT_SECONDS,
               description = SyncApi.TIMEOUT_HELP)
           int seconds) {
-    client().stream("database/sync", Json.node("timeout", seconds), SyncApi::print);
+    client().stream(
+        "database/sync", Json.node("timeout", seconds), SyncStateFormatter::printResult);
   }
 
   @Command(
@@ -349,7 +352,7 @@ final class DatabaseCommands extends CommandGroup {
     boolean isHeartbeat = state.isEmpty();
     if (!isHeartbeat) {
       SyncStateFormatter.formatState(state, Instant.now(), ZoneId.systemDefault())
-          .forEach(Json::print);
+          .forEach(StandardOutput::printLine);
     }
   }
 

@@ -2,8 +2,9 @@ package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.docdb.FeedEntry;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -63,7 +64,7 @@ final class DocChangesCommand extends NodeCommand implements Runnable {
   }
 
   private void print(JsonNode entry) {
-    Json.print(entry);
+    StandardOutput.printLine(entry);
     position = entry.path("position").asText();
     printed++;
   }

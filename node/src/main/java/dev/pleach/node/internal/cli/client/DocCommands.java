@@ -3,8 +3,9 @@ package dev.pleach.node.internal.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Sort;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -389,7 +390,7 @@ final class DocCommands extends CommandGroup {
         arguments,
         value -> {
           isFound[0] |= isMatch(value);
-          Json.print(value);
+          StandardOutput.printLine(value);
         });
     if (!isFound[0]) {
       Optional.ofNullable(arguments.get("id"))

@@ -5,8 +5,8 @@ import dev.pleach.files.DocumentForm;
 import dev.pleach.files.Existing;
 import dev.pleach.files.ImportOptions;
 import dev.pleach.files.ImportResult;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -154,7 +154,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
       target.reportFailure();
       throw e;
     }
-    Json.print(target.reportCompletion(result));
+    StandardOutput.printLine(target.reportCompletion(result));
     return result.refused().isEmpty() ? 0 : PARTIAL_IMPORT_EXIT_CODE;
   }
 

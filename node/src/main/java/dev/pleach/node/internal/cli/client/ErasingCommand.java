@@ -2,8 +2,9 @@ package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.console.Confirmation;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -65,7 +66,7 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     if (answer.has("of")) {
       System.err.println(answer.path("documents") + " of " + answer.path("of") + " documents");
     } else {
-      Json.print(answer);
+      StandardOutput.printLine(answer);
     }
   }
 

@@ -2,7 +2,8 @@ package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,7 +47,7 @@ final class IndexCommands extends CommandGroup {
 
   private static void print(JsonNode status) {
     if (status.path("ready").asBoolean()) {
-      Json.print(status);
+      StandardOutput.printLine(status);
     } else {
       System.err.println(
           status.path("documents").asLong() + " of " + status.path("of").asLong() + " documents");

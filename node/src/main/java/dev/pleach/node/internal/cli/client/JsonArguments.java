@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.pleach.docdb.Document;
-import dev.pleach.node.internal.http.AdminServer;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.http.AdminServer;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.inspector.internal.text.StrictDecoder;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,7 +71,7 @@ public final class JsonArguments {
             "'%s' is larger than %s bytes: use 'client doc import' for files of any size"
                 .formatted(name, AdminServer.BODY_BYTES_MAX));
       }
-      return TextDecoder.decode("'" + name + "'", Files.readAllBytes(file));
+      return StrictDecoder.decode("'" + name + "'", Files.readAllBytes(file));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read '" + name + "': " + e.getMessage(), e);
     }

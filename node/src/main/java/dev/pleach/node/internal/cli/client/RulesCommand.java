@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -2,9 +2,10 @@ package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.console.Confirmation;
 import dev.pleach.node.internal.cli.options.SizeOptionParser;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +41,7 @@ final class UserCommands extends CommandGroup {
         Json.node("prefix", prefix, "limit", limit),
         user -> {
           count.incrementAndGet();
-          Json.print(user);
+          StandardOutput.printLine(user);
         });
     if (count.get() == limit) {
       System.err.println("pleach: more users may match: use --prefix, or a higher --limit");
@@ -101,7 +102,7 @@ final class UserCommands extends CommandGroup {
         path,
         arguments,
         user -> {
-          Json.print(user);
+          StandardOutput.printLine(user);
           if (user.path("databases").asInt() == 0) {
             System.err.println("pleach: the setting is stored, but this user has no database here");
           }
@@ -124,7 +125,7 @@ final class UserCommands extends CommandGroup {
   }
 
   private static void printDeletion(JsonNode result) {
-    Json.print(result);
+    StandardOutput.printLine(result);
     warnAboutKeptDatabases(result);
     if (result.path("deleted").isEmpty() && result.path("kept").isEmpty()) {
       System.err.println("pleach: this user has no database here, so nothing was deleted");

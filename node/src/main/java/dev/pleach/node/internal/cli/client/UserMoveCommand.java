@@ -1,7 +1,8 @@
 package dev.pleach.node.internal.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -39,7 +40,7 @@ final class UserMoveCommand extends NodeCommand implements Runnable {
 
   private static void print(JsonNode value) {
     if (!value.has("step")) {
-      Json.print(value);
+      StandardOutput.printLine(value);
       UserCommands.warnAboutKeptDatabases(value);
       return;
     }

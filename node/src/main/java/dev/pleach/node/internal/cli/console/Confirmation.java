@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.cli.console;
 
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.text.Terminal;
 import picocli.CommandLine.Option;
 

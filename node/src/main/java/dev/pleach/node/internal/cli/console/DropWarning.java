@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pleach.node.internal.text.Failures;
+import dev.pleach.inspector.internal.text.Failures;
 import java.util.function.Predicate;
 
 /** Describes what dropping a collection deletes, and asks before unsent changes are discarded. */

@@ -5,6 +5,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Watch;
+import dev.pleach.inspector.internal.text.MemberText;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.MemberFormatter;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class JoinProgress {
                 () ->
                     isJoining
                         ? lastMessage
-                        : MemberFormatter.waitingReason(!all.isEmpty(), joinFailure));
+                        : MemberText.waitingReason(!all.isEmpty(), joinFailure));
     if (!message.equals(lastMessage)) {
       lastMessage = message;
       Log.report(Level.INFO, message);

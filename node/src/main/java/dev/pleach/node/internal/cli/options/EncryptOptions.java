@@ -1,8 +1,8 @@
 package dev.pleach.node.internal.cli.options;
 
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Secrets;
 import java.nio.file.Path;
 import org.slf4j.event.Level;

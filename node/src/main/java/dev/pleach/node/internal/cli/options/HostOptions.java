@@ -2,9 +2,9 @@ package dev.pleach.node.internal.cli.options;
 
 import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.HostTerms;
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.runtime.HostTokens;
 import dev.pleach.node.internal.runtime.ServerSecrets;
-import dev.pleach.node.internal.text.Failures;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,11 +1,12 @@
 package dev.pleach.node.internal.cli.options;
 
-import dev.pleach.node.internal.http.AccessPolicy;
-import dev.pleach.node.internal.http.AdminServer;
+import dev.pleach.inspector.internal.http.AccessPolicy;
+import dev.pleach.inspector.internal.http.AdminServer;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.NodeUrl;
 import dev.pleach.node.internal.runtime.NodeRuntime;
-import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.NodeUrl;
+import dev.pleach.node.internal.text.AddressConverters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class HttpOptions {
   @Option(
       names = "--http",
       paramLabel = "HOST:PORT",
-      converter = HostPort.Converter.class,
+      converter = AddressConverters.ToHostPort.class,
       description =
           "The address of the HTTP API and the admin page. 'pleach client' looks for a node at"
               + " 127.0.0.1:8001. Default: disabled.")
@@ -37,7 +38,7 @@ public final class HttpOptions {
   @Option(
       names = "--http-url",
       paramLabel = "URL",
-      converter = NodeUrl.Converter.class,
+      converter = AddressConverters.ToUrl.class,
       description =
           "The URL at which a proxy publishes --http, such as"
               + " https://node.example.org/admin. Requires --http-token. Can be repeated.")

@@ -1,10 +1,11 @@
 package dev.pleach.node.internal.cli.options;
 
+import dev.pleach.inspector.internal.text.HostPort;
 import dev.pleach.node.internal.http.MetricsServer;
 import dev.pleach.node.internal.monitor.Monitor;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
-import dev.pleach.node.internal.text.HostPort;
+import dev.pleach.node.internal.text.AddressConverters;
 import dev.pleach.port.Ticker;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class MetricsOptions {
   @Option(
       names = "--metrics",
       paramLabel = "HOST:PORT",
-      converter = HostPort.Converter.class,
+      converter = AddressConverters.ToHostPort.class,
       description =
           "The address that serves GET /health and GET /metrics (Prometheus), without"
               + " authentication. Default: disabled.")

@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli.options;
 
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Secrets;
 import java.nio.file.Files;
 import java.nio.file.Path;

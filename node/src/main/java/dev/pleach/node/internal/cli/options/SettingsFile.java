@@ -1,8 +1,9 @@
 package dev.pleach.node.internal.cli.options;
 
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.StrictDecoder;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -144,7 +145,7 @@ public final class SettingsFile {
                 + BYTES_MAX
                 + " bytes: check that this is the settings file");
       }
-      return TextDecoder.decode("'" + file + "'", bytes);
+      return StrictDecoder.decode("'" + file + "'", bytes);
     } catch (IOException e) {
       throw new Failures.BadInputException(
           "cannot read the settings file '" + file + "': check its name and permissions");

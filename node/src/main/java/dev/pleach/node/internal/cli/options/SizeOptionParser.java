@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.cli.options;
 
-import dev.pleach.node.internal.text.Sizes;
+import dev.pleach.inspector.internal.text.Sizes;
 import java.util.Stack;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Model.ArgSpec;

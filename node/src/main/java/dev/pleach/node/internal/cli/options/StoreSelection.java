@@ -1,9 +1,9 @@
 package dev.pleach.node.internal.cli.options;
 
+import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.StoreOpener;
-import dev.pleach.node.internal.text.Failures;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -3,8 +3,8 @@ package dev.pleach.node.internal.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

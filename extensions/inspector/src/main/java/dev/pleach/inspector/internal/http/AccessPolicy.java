@@ -1,0 +1,115 @@
+package dev.pleach.inspector.internal.http;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.inspector.internal.text.HostPort;
+import dev.pleach.inspector.internal.text.NodeUrl;
+import dev.pleach.inspector.internal.text.StrictDecoder;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The rules that decide which requests may use the HTTP API.
+ *
+ * @param token the token that callers must present
+ * @param urls the URLs at which a proxy publishes the API
+ */
+public record AccessPolicy(Optional<String> token, List<NodeUrl> urls) {
+  private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "[::1]");
+
+  /**
+   * Matches only a complete numeric address, because a name such as {@code 127.somebody.example}
+   * can belong to an attacker.
+   */
+  private static final Pattern LOOPBACK_IPV4 = Pattern.compile("127(\\.\\d{1,3}){3}");
+
+  /** Rejects a token that no client could send, and rejects proxy URLs without a token. */
+  public AccessPolicy {
+    urls = List.copyOf(urls);
+    if (token.filter(String::isEmpty).isPresent()) {
+      throw new Failures.BadInputException("--http-token must not be empty");
+    }
+    if (token.filter(StrictDecoder::hasReplacementCharacter).isPresent()) {
+      throw new Failures.BadInputException(
+          "--http-token contains characters that Java cannot read in this locale: use"
+              + " only ASCII characters");
+    }
+    if (!urls.isEmpty() && token.isEmpty()) {
+      throw new Failures.BadInputException(
+          "--http-url " + urls.get(0) + " would give everyone access: set --http-token");
+    }
+  }
+
+  /** Rejects a listen address other than loopback if there is no token. */
+  void requireTokenUnlessLoopback(HostPort address) {
+    if (!address.resolve().getAddress().isLoopbackAddress() && token.isEmpty()) {
+      throw new Failures.BadInputException(
+          "--http " + address + " is not a loopback address: set --http-token, or use 127.0.0.1");
+    }
+  }
+
+  /**
+   * Returns true if the {@code Host} header is a loopback name or the host of a proxy URL. An
+   * attacker may have pointed any other name at loopback (DNS rebinding).
+   */
+  boolean isAllowedHost(Headers request) {
+    String header = request.getFirst("Host");
+    if (header == null) {
+      return false;
+    }
+    String name = header.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT);
+    return LOOPBACK_NAMES.contains(name)
+        || LOOPBACK_IPV4.matcher(name).matches()
+        || urls.stream().anyMatch(url -> url.host().equals(name));
+  }
+
+  /**
+   * Returns true if the {@code Origin} header is the origin of this server or of a proxy URL. Pages
+   * of other local servers have a different port, and therefore a different origin.
+   */
+  boolean isAllowedOrigin(Headers request) {
+    String origin = request.getFirst("Origin");
+    String host = request.getFirst("Host");
+    return ("http://" + host).equals(origin)
+        || ("https://" + host).equals(origin)
+        || urls.stream().anyMatch(url -> url.origin().equals(origin));
+  }
+
+  /**
+   * Returns true if there is no token and the request appears to have come through a proxy. A
+   * minimal {@code proxy_pass} in nginx sends loopback as the host and adds no header, so HTTP/1.0
+   * is the only indication of such a proxy.
+   */
+  boolean isPublishedWithoutToken(HttpExchange exchange) {
+    Stream<String> proxyHeaders = Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
+    return token.isEmpty()
+        && (exchange.getProtocol().equals("HTTP/1.0")
+            || proxyHeaders.anyMatch(exchange.getRequestHeaders()::containsKey));
+  }
+
+  boolean hasToken(Headers request) {
+    String given = request.getFirst("Authorization");
+    return token
+        .map(
+            expected ->
+                given != null && MessageDigest.isEqual(bytes("Bearer " + expected), bytes(given)))
+        .orElse(true);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Omits the token, so that the token never appears in logs. */
+  @Override
+  public String toString() {
+    return "Gate" + urls;
+  }
+}

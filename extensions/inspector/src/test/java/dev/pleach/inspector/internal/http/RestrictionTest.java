@@ -1,0 +1,113 @@
+package dev.pleach.inspector.internal.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.inspector.internal.text.Failures;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that the HTTP handlers either apply or reject a field that limits access. */
+@Tag("long")
+class RestrictionTest {
+  private static Pleach pleach;
+  private static AdminApi api;
+
+  @BeforeAll
+  static void open() throws IOException {
+    pleach =
+        Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
+    api = new AdminApi(() -> pleach);
+    call("create", "'private':true,'databaseName':'club'");
+    pleach.privateDatabase("club").createCollection("notes");
+    pleach.privateDatabase("club").createCollection("plans");
+    pleach.database("park");
+  }
+
+  @AfterAll
+  static void close() {
+    pleach.close();
+  }
+
+  @Test
+  void inviteAndGrant_singularCollection_limitTheRole() throws IOException {
+    call("invite", "'database':'club','role':'write','name':'Bob','collection':'notes'");
+    assertThat(bob().collections()).containsExactly("notes");
+
+    call("grant", "'database':'club','role':'write','member':'Bob','collection':['plans']");
+    assertThat(bob().collections()).containsExactly("plans");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "create | pirvate | 'pirvate':true",
+        "create | is_private | 'is_private':true",
+        "create | private | 'private':'yes'",
+        "create | close | 'close':true",
+        "create | recovery | 'private':true,'recovery':true",
+        "invite-device | role | 'database':'club','member':'Bob','role':'read'",
+        "create | public | 'public':false",
+        "create | keysPerColection | 'private':true,'keysPerColection':true",
+        "invite | colection | 'database':'club','role':'write','colection':['notes']",
+        "invite | expiresIn | 'database':'club','role':'write','expiresIn':'1h'",
+        "invite | readOnly | 'database':'club','role':'write','readOnly':true",
+        "invite | role | 'database':'club','ownDevice':true,'role':'read'",
+        "invite | collections | 'database':'club','ownDevice':true,'collections':['notes']",
+        "grant | Collections | 'database':'club','member':'Bob','role':'write','Collections':['a']",
+        "share | role | 'database':'park','role':'read'",
+        "share | expires | 'database':'park','expires':'1h'"
+      })
+  void request_ineffectiveRestriction_isRejected(String route, String field, String fields) {
+    assertThatThrownBy(() -> call(route, fields))
+        .isInstanceOf(Failures.BadInputException.class)
+        .hasMessageContaining("'" + field + "'");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "create | 'comment':'private','collection':'notes','public':true,'private':null",
+        "create | 'closed':true,'isPrivate':true",
+        "invite | 'database':'club','role':'write','note':'a','connection':7,'readOnly':false",
+        "invite | 'database':'club','ownDevice':true,'role':'owner','collections':[]",
+        "share | 'database':'park','role':'write','expires':'never','requestId':1"
+      })
+  void request_harmlessExtraFields_succeeds(String route, String fields) throws IOException {
+    call(route, fields);
+  }
+
+  private static Member bob() {
+    return pleach.database("club").members().list().stream()
+        .filter(member -> member.name().equals("Bob"))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** Calls a handler and discards the response. */
+  private static void call(String route, String fields) throws IOException {
+    JsonNode request = new ObjectMapper().readTree("{" + fields.replace('\'', '"') + "}");
+    Class<AdminServer.ResponseWriter> type = AdminServer.ResponseWriter.class;
+    Object response =
+        Proxy.newProxyInstance(
+            type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> null);
+    api.handlers().get("database/" + route).handle(request, type.cast(response));
+  }
+}
