@@ -21,6 +21,11 @@
       <artifactId>pleach</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-inspector</artifactId>
+      <version>0.1.0-SNAPSHOT</version>
+    </dependency>
   </dependencies>
 
   <build>

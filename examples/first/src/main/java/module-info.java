@@ -4,4 +4,5 @@
  */
 module first {
   requires dev.pleach;
+  requires dev.pleach.inspector;
 }

@@ -82,7 +82,7 @@ class InspectorPageTest {
     for (int width : new int[] {375, 1100}) {
       tab.sendCommand(
           "Emulation.setDeviceMetricsOverride",
-          Json.node("width", width, "height", 690, "deviceScaleFactor", 1, "mobile", false));
+          Json.node("width", width, "height", 700, "deviceScaleFactor", 1, "mobile", false));
       tab.awaitValue("document.documentElement.scrollWidth <= " + width, "true");
       tab.saveScreenshot(Path.of("target", "inspector-" + width + ".png"));
     }
