@@ -156,6 +156,16 @@
                   </excludes>
                 </resource>
                 <resource>
+                  <!-- The inspector shows the node's web page. -->
+                  <directory>${maven.multiModuleProjectDirectory}/extensions/inspector/src/main/resources/dev/pleach/inspector/internal/http</directory>
+                  <targetPath>inspector</targetPath>
+                  <includes>
+                    <include>*.css</include>
+                    <include>*.html</include>
+                    <include>*.js</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>${maven.multiModuleProjectDirectory}</directory>
                   <includes>
                     <include>LICENSE</include>

@@ -8,7 +8,7 @@ const READ_ONLY = new Set([
   'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
   'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
-  'findDatabase', 'hasKeyPerCollection', 'diagnose', 'sync', 'scansHosts', 'scanProgress',
+  'findDatabase', 'hasKeyPerCollection', 'diagnose', 'sync', 'scansHosts', 'scanProgress', 'inspect',
   'recoveryLink', 'preparePrivateDatabase' // A receipt would store the secret in the results of these calls.
 ])
 

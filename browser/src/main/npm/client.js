@@ -53,6 +53,7 @@ export class Client {
   }
 
   get self () { return this.#self }
+  get isClosed () { return this.#closeReason !== undefined }
   get locks () { return this.#locks }
 
   /** Returns the id of the current engine. The id changes when another tab takes over. */

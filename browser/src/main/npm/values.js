@@ -96,7 +96,8 @@ function base64 (bytes) {
 const fromBase64 = text =>
   Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), character => character.charCodeAt(0))
 
-function typed (key, given) {
+/** Converts a value to Extended JSON, without converting the fields or elements of the value. */
+export function typed (key, given) {
   const value = original(given)
   if (typeof value === 'bigint') return { $numberLong: String(value) }
   // JSON would write large numbers as integers, and the engine supports only 64-bit integers.

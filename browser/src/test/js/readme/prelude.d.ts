@@ -6,6 +6,7 @@ declare const todos: import('pleach').Collection
 declare function showUntilSaved (link: string): Promise<void>
 declare function askForLink (): Promise<string>
 
+interface ImportMeta { env: { DEV: boolean } }
 declare const input: HTMLInputElement
 declare const img: HTMLImageElement
 declare const Quill: typeof import('quill').default

@@ -76,7 +76,7 @@ final class DatabaseCalls {
   /** Returns the named collection. Like MongoDB, creates the collection if it does not exist. */
   Collection collection(Arguments in) {
     Database database = database(in);
-    String name = in.string("collection");
+    String name = collectionName(database, in);
     try {
       return database.collection(name);
     } catch (UnknownCollectionException e) {
@@ -87,10 +87,22 @@ final class DatabaseCalls {
   /** Opens or creates the named collection without blocking. */
   CompletionStage<Collection> open(Arguments in) {
     Database database = database(in);
-    String name = in.string("collection");
+    String name = collectionName(database, in);
     return database.collectionNames().contains(name)
         ? database.collectionAsync(name)
         : database.createCollectionAsync(name);
+  }
+
+  /**
+   * Returns the name of the collection. With {@code isLocalOnly}, rejects a collection that the
+   * call would have to create or download.
+   */
+  private static String collectionName(Database database, Arguments in) {
+    String name = in.string("collection");
+    if (in.isSet("isLocalOnly") && !database.localCollections().contains(name)) {
+      throw new IllegalStateException("the collection '" + name + "' is not on this device");
+    }
+    return name;
   }
 
   /** Subscribes to the commits in a scope. */

@@ -81,6 +81,7 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(new TransactionCalls(databases, observations).handlers());
     calls.putAll(new UndoCalls(databases, observations, leases).handlers());
     calls.putAll(new BackupCalls(pleach, databases, observations).handlers());
+    calls.putAll(new InspectorCalls(pleach).handlers());
     deduplicator = new CallDeduplicator(options.store());
     calls.putAll(deduplicator.handlers());
     calls.put("stopObserving", observations::stop);

@@ -39,6 +39,17 @@ final class TestSite implements AutoCloseable {
   /** An expression that returns the sorted titles of the todos in a page. */
   static final String TITLES = "(await todos.find()).map(todo => todo.title).sort().join()";
 
+  private static final Map<String, String> MEDIA_TYPES =
+      Map.of(
+          "js",
+          "text/javascript",
+          "wasm",
+          "application/wasm",
+          "css",
+          "text/css",
+          "html",
+          "text/html");
+
   private final Map<String, String> replacements = new ConcurrentHashMap<>();
   private final HttpServer server;
   private final NodeRuntime node;
@@ -90,13 +101,13 @@ final class TestSite implements AutoCloseable {
     try (exchange) {
       headers.forEach(exchange.getResponseHeaders()::set);
       String name = exchange.getRequestURI().getPath().substring(1);
-      boolean isFile = name.matches("\\w+\\.(js|wasm)");
+      boolean isFile = name.matches("[\\w-]+\\.(js|wasm)|inspector/\\w+\\.(js|css|html)");
       byte[] body = isFile ? readFile(name) : "<!doctype html>".getBytes(UTF_8);
       if (name.equals("clear")) {
         exchange.getResponseHeaders().set("Clear-Site-Data", "\"storage\"");
       }
-      String type = name.endsWith(".js") ? "text/javascript" : "application/wasm";
-      exchange.getResponseHeaders().set("Content-Type", isFile ? type : "text/html");
+      String extension = isFile ? name.substring(name.lastIndexOf('.') + 1) : "html";
+      exchange.getResponseHeaders().set("Content-Type", MEDIA_TYPES.get(extension));
       exchange.sendResponseHeaders(body.length == 0 ? 404 : 200, body.length);
       exchange.getResponseBody().write(body);
     }

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,10 @@ class WebPageTutorialTest {
 
   private static final String TYPE_A_NOTE =
       "document.querySelector('textarea').focus(); document.execCommand('insertText', false, 'typed')";
+
+  private static final String INSPECTED_COLLECTION =
+      "document.querySelector('pleach-inspector').shadowRoot.querySelector('iframe')"
+          + ".contentDocument.querySelector('.database li').textContent";
 
   @TempDir private Path folder;
 
@@ -135,6 +140,34 @@ class WebPageTutorialTest {
           "document.querySelector('p')?.textContent", SyncReason.INVITE_USED.remedy());
       withUsedLink.awaitValue(STATUS, "Not synced yet");
       withUsedLink.awaitValue(NOTES_ARE_INERT, "true");
+    }
+  }
+
+  @Test
+  void tutorial_inspector_opensInDevelopmentAndIsOmittedFromTheBuild() throws Exception {
+    try (Pleach application =
+            Pleach.open(
+                folder.resolve("application"),
+                options -> options.listen("/ip4/127.0.0.1/tcp/0/ws"));
+        Shell shell = new Shell(folder);
+        Chromium browser = Chromium.start(Files.createDirectory(folder.resolve("first")))) {
+      Database database = application.createDatabase();
+      database.createCollection("todos").insertOne(Document.of("title", "from Java"));
+      createPage(shell, database.invite().link());
+      Files.writeString(
+          folder.resolve("list/src/main.js"),
+          "\n" + CodeBlocks.read(PAGE, "Inspect the data").get(0),
+          APPEND);
+      String url = shell.start("cd list && npm run dev").awaitMatch("(http://localhost:\\d+/)");
+
+      open(browser, url).awaitValue(INSPECTED_COLLECTION, "todos1 document");
+
+      shell.run("cd list && npm run build");
+      try (Stream<Path> files = Files.list(folder.resolve("list/dist/assets"))) {
+        assertThat(files.filter(file -> !file.toString().endsWith(".wasm")))
+            .isNotEmpty()
+            .allSatisfy(file -> assertThat(file).content().doesNotContainIgnoringCase("inspector"));
+      }
     }
   }
 

@@ -3,6 +3,11 @@ import { $ } from './dom.js';
 
 const SILENCE_MILLIS_MAX = 25_000;
 
+// The inspector of the npm package shows this page in a frame, and answers the requests instead of a node.
+const source = window.frameElement?.pleachSource;
+
+export const isPaused = () => document.hidden || Boolean(source?.isPaused);
+
 let token = sessionStorage.getItem('token') ?? '';
 
 class Refused extends Error {
@@ -38,6 +43,7 @@ export async function post(path, body) {
 }
 
 export async function ask(path, body = {}) {
+  if (source) return source.ask(path, body).catch((e) => { throw e.isInvalidRequest ? new InvalidRequest(e.message) : e; });
   const answer = await post(path, body);
   const value = JSON.parse((await answer.text()) || '{}');
   if (value.$failure) throw new Error(value.$failure);

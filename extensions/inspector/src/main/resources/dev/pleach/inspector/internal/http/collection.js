@@ -61,7 +61,9 @@ function makeSortable(table) {
 }
 
 function describePlan({ plan, keysExamined, documentsExamined }) {
-  return plan ? `The query ${plan}. It has examined ${many(keysExamined, 'index key')} and ${many(documentsExamined, 'document')}.` : '';
+  if (!plan) return '';
+  const cost = keysExamined === undefined ? '' : ` It has examined ${many(keysExamined, 'index key')} and ${many(documentsExamined, 'document')}.`;
+  return `The query ${plan}.${cost}`;
 }
 
 // An invalid query leaves the view visible, so that the user can correct the query.

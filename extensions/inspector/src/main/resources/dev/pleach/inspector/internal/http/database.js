@@ -7,6 +7,7 @@ import { place } from './route.js';
 const MISSING_DOCUMENTS_MAX = 10_000;
 
 function describeDevice({ connected, lastContact, missingDocuments }) {
+  if (missingDocuments === undefined) return connected ? 'connected' : 'not connected';
   const contact = lastContact ? 'last contact ' + time(lastContact) : 'never synced with this node';
   const missing = many(missingDocuments, 'document') + (missingDocuments >= MISSING_DOCUMENTS_MAX ? ' or more' : '');
   return `${connected ? 'connected' : contact} · ${missingDocuments ? 'may lack ' + missing : 'lacks no documents'}`;
@@ -42,6 +43,7 @@ export async function showDatabase(name) {
   if (asked !== place) return;
   showMembers(members);
   $('devices-title').textContent = 'Devices of ' + name;
-  const rows = devices.map((device) => [[device.member, device.name].filter(Boolean).join(' · '), device.peer, describeDevice(device)]);
-  draw('devices', rows, () => rows.length ? rows.map(peerRow) : [make('li', { className: 'quiet', textContent: 'No other device is known.' })]);
+  const none = devices ? 'No other device is known.' : 'A web page does not list the devices of a public database. The overview shows the connected peers.';
+  const rows = (devices ?? []).map((device) => [[device.member, device.name].filter(Boolean).join(' · '), device.peer, describeDevice(device)]);
+  draw('devices', [rows, none], () => rows.length ? rows.map(peerRow) : [make('li', { className: 'quiet', textContent: none })]);
 }

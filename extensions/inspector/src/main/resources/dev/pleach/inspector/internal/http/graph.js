@@ -54,9 +54,9 @@ function row(one, branches, colour, onSelect) {
   const who = make('b', { textContent: authorName(one), title: 'Author key ' + one.author, dir: 'auto' });
   const edits = one.firstSeq === one.seq ? `edit ${one.seq}` : `edits ${one.firstSeq}–${one.seq}`;
   who.style.color = colour;
-  const button = make('button', { title: [...(one.time ? [new Date(one.time).toLocaleString()] : []), ...one.changes].join('\n') },
+  const button = make('button', { title: [...(one.time ? [new Date(one.time).toLocaleString()] : []), ...one.changes ?? []].join('\n') },
     make('span', {}, who, make('small', { className: 'quiet', textContent: ' ' + edits + (one.time ? ` · ${time(one.time)}` : '') + (branches > 1 ? ` · joins ${branches} branches` : '') })),
-    make('span', { className: 'id', textContent: one.changes.join(', ') || 'joins only' }));
+    make('span', { className: 'id', textContent: one.changes ? one.changes.join(', ') || 'joins only' : '' }));
   button.dataset.commit = one.commit;
   button.onclick = () => onSelect(one);
   return make('li', {}, button);

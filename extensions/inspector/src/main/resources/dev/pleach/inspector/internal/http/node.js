@@ -1,5 +1,5 @@
 // Runs the web page of a node: navigation and polling.
-import { ask, guard, setToken } from './api.js';
+import { ask, guard, isPaused, setToken } from './api.js';
 import { updateImages } from './attachments.js';
 import { clearQuery, movePage, selectFirstPage, showCollection, submitQuery } from './collection.js';
 import { showDatabase } from './database.js';
@@ -87,7 +87,7 @@ async function follow() {
   clearTimeout(timer);
   const mine = ++run;
   const begun = performance.now();
-  if (!document.hidden) await guard(refresh);
+  if (!isPaused()) await guard(refresh);
   const took = performance.now() - begun;
   if (mine === run && $('enter').hidden) timer = setTimeout(follow, Math.max(PAUSE_MILLIS, PAUSE_FACTOR * took));
 }

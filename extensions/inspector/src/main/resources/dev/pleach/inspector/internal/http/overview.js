@@ -73,7 +73,8 @@ export function showNode(node) {
   $('author').textContent = `In public databases, other nodes show this node as “Author ${shortKey(node.author)}”.`;
   $('hosting').hidden = node.users === undefined || Boolean(node.readOnly);
   $('users-link').textContent = 'Manage ' + many(node.users ?? 0, 'user');
-  draw('addresses', node.listen, () => node.listen.length
+  $('listening').hidden = !node.listen; // a web page cannot listen
+  draw('addresses', node.listen, () => node.listen?.length
     ? node.listen.map(addressRow)
     : [make('li', { className: 'quiet', textContent: 'This node has no TCP, WebSocket or relay address.' + commandHint(node, 'Start the node with --listen, so that peers can dial the node.') })]);
   const peers = node.peers.map((peer) => [peerNames(node, peer), peer.peer, peerWords(peer)]);
@@ -87,5 +88,6 @@ export function showNode(node) {
   draw('pending', [pending, none], () =>
     pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: none })]);
   const room = roomOf(node.room);
+  $('disk').hidden = !room.length;
   draw('room', room, () => room.map((one) => line(...one)));
 }
