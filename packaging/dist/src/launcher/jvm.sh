@@ -30,13 +30,15 @@ exec_java() {
   exec "$java" "$@"
 }
 
-# Writes the class data sharing archive for the classes that the given file lists. The archive gets
-# its final name only when it is complete and on disk.
+# Writes the class data sharing archive for the classes that the first argument lists. A second
+# argument replaces the default path. The archive gets its final name only when it is complete and
+# on disk.
 write_class_archive() {
-  rm -f "$archive" "$archive.new" &&
+  output=${2:-$archive}
+  rm -f "$output" "$output.new" &&
     (exec_java -Xlog:disable -Xshare:dump -XX:SharedClassListFile="$1" \
-      -XX:SharedArchiveFile="$archive.new" -cp "$jar") >/dev/null 2>&1 &&
-    { sync "$archive.new" 2>/dev/null || true; } && mv -f "$archive.new" "$archive"
+      -XX:SharedArchiveFile="$output.new" -cp "$jar") >/dev/null 2>&1 &&
+    { sync "$output.new" 2>/dev/null || true; } && mv -f "$output.new" "$output"
 }
 
 # Replaces this process with the pleach command, which gets the given arguments.

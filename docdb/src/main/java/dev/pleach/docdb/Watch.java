@@ -17,7 +17,7 @@ public interface Watch extends AutoCloseable {
   /**
    * Sets the action that runs once when the node is closed, or when the watched collection or
    * database is removed. The action may run on any thread, and must not block. Only the watches
-   * that have a Kotlin flow run the action.
+   * that have a Kotlin flow, and those of {@link Pleach#attachWatch}, run the action.
    *
    * @hidden
    */

@@ -26,11 +26,27 @@ public final class UsageErrors implements CommandLine.IParameterExceptionHandler
   }
 
   @Override
-  public int handleParseException(ParameterException e, String[] arguments) {
+  public int handleParseException(ParameterException failure, String[] arguments) {
+    ParameterException e = firstMistake(failure);
     return FailureReporter.badInput(
         e instanceof UnmatchedArgumentException unmatched && !unmatched.getUnmatched().isEmpty()
             ? new Failures.BadInputException(SignalAddress.withoutToken(describe(unmatched)))
             : e);
+  }
+
+  /**
+   * Picocli skips a misspelled subcommand, and reports a mistake in the subcommand that a later
+   * argument happens to name.
+   */
+  private static ParameterException firstMistake(ParameterException failure) {
+    ParameterException first = failure;
+    CommandLine parent = failure.getCommandLine().getParent();
+    for (; parent != null; parent = parent.getParent()) {
+      if (!parent.getUnmatchedArguments().isEmpty()) {
+        first = new UnmatchedArgumentException(parent, parent.getUnmatchedArguments());
+      }
+    }
+    return first;
   }
 
   private String describe(UnmatchedArgumentException e) {
