@@ -136,16 +136,17 @@ export class InspectorSource {
     for (const one of databases) {
       const database = new Database(this.#client, one)
       const collections = []
-      for (const name of one.localCollections) {
+      for (const { name, state } of one.localCollections) {
         // The view of the collection reports a failure.
         const documents = remainingCounts-- > 0 ? await this.#callsOn(database, name)('count').catch(() => null) : null
-        collections.push({ name, documents })
+        collections.push({ name, state, documents })
       }
       const state = await database.syncState()
       described.push({
         key: one.key,
         databaseName: await database.name(),
         collections,
+        syncedCollections: one.syncedCollections,
         syncState: { ...state, saved: state.isSaved, complete: state.isComplete, current: state.isCurrent },
         ...database.isPrivate && await this.#describeMembership(database)
       })

@@ -5,8 +5,11 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** Handles the call that returns the facts that the inspector needs and the public API lacks. */
@@ -48,6 +51,20 @@ final class InspectorCalls {
         "address", database.address(),
         "key", Digest.sha256(database.id().bytes()).hex().substring(0, KEY_CHARS),
         "isClosed", database.isPrivate(),
-        "localCollections", database.localCollections());
+        "syncedCollections", database.syncedCollections(),
+        "localCollections", localCollections(database));
+  }
+
+  private static List<Document> localCollections(Database database) {
+    List<Document> collections = new ArrayList<>();
+    for (String name : database.localCollections()) {
+      try {
+        collections.add(
+            Document.of("name", name, "state", CallResults.nameOf(database.collectionState(name))));
+      } catch (UnknownCollectionException e) {
+        // The collection was erased or evicted after the names were listed.
+      }
+    }
+    return collections;
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.inspector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.build.browser.BrowserTab;
@@ -16,6 +17,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.inspector.internal.text.Json;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,8 +49,7 @@ class InspectorPageTest {
       joined.awaitInitialSync("todos", TIMEOUT);
 
       Inspector inspector = Inspector.start(ann);
-      tab.sendCommand("Page.navigate", Json.node("url", inspector.address().toString()));
-      tab.awaitValue(text("#title"), "Pleach inspector");
+      navigate(tab, inspector);
       assertThat(tab.evaluateToString("location.href")).doesNotContain(inspector.token());
       assertThat(tab.evaluateToString(text("body")))
           .contains("garden", "Bob")
@@ -72,6 +73,65 @@ class InspectorPageTest {
       inspector.close();
       tab.awaitValue(text("#error") + ".includes('does not answer')", "true");
     }
+  }
+
+  @Test
+  void page_deviceHasPartOfTheData_saysWhichPart(@TempDir Path folder) throws Exception {
+    InMemNetwork network = InMemNetwork.create();
+    try (Pleach ann = InspectorTest.open(network);
+        Pleach bob = InspectorTest.open(network);
+        Chromium browser = Chromium.start(folder);
+        BrowserTab tab = browser.open("about:blank")) {
+      Database garden = ann.privateDatabase("garden");
+      garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
+      garden.createCollection("todos").insertOne(Document.of("_id", "lawn"));
+      Database joined =
+          bob.join(garden.members().invite(InviteTerms.of(Role.WRITE)), "phone", List.of());
+      await().atMost(TIMEOUT).until(() -> joined.collectionNames().contains("todos"));
+      joined.subscriptions("todos").subscribe("mine", HEDGE);
+      bob.join(ann.privateDatabase("diary").members().invite(InviteTerms.of(Role.RELAY)));
+
+      navigate(tab, Inspector.start(bob));
+
+      awaitText(tab, "#collections", "1 document · subscribed documents only");
+      awaitText(tab, "#collections", "This device syncs no collection automatically.");
+      awaitText(tab, "#collections", "This device cannot read the database.");
+      tab.evaluateToString("document.querySelector('#collections li a').click()");
+      awaitText(tab, "#collection-state", "only the documents of its subscriptions");
+    }
+  }
+
+  @Test
+  void page_oneSlowResponse_keepsThePollingInterval(@TempDir Path folder) throws Exception {
+    try (Pleach ann = InspectorTest.open(InMemNetwork.create());
+        Chromium browser = Chromium.start(folder);
+        BrowserTab tab = browser.open("about:blank")) {
+      navigate(tab, Inspector.start(ann));
+
+      // The next request takes 20 seconds by the page's clock, as at a breakpoint.
+      tab.evaluate(
+          """
+          const [realFetch, realTimeout] = [fetch, setTimeout], realNow = performance.now.bind(performance);
+          window.fetch = (...args) => {
+            window.fetch = realFetch;
+            performance.now = () => realNow() + 20000;
+            window.setTimeout = (task, millis) => { window.pause ??= millis; return realTimeout(task, millis); };
+            return realFetch(...args);
+          };
+          """);
+
+      tab.awaitValue("'pause' in window", "true");
+      assertThat(Double.parseDouble(tab.evaluateToString("pause"))).isLessThan(30_000);
+    }
+  }
+
+  private static void navigate(BrowserTab tab, Inspector inspector) throws Exception {
+    tab.sendCommand("Page.navigate", Json.node("url", inspector.address().toString()));
+    tab.awaitValue(text("#title"), "Pleach inspector");
+  }
+
+  private static void awaitText(BrowserTab tab, String selector, String part) throws Exception {
+    tab.awaitValue(text(selector) + ".includes('" + part + "')", "true");
   }
 
   private static String text(String selector) {

@@ -167,6 +167,20 @@ class InspectorTest {
         .allMatch(Thread::isDaemon);
   }
 
+  @Test
+  void databaseSearch_manyNamesContainTheText_listsTheExactNameFirst() throws IOException {
+    for (int i = 0; i < 25; i++) {
+      pleach.privateDatabase("another garden " + i);
+    }
+
+    String response =
+        call(Inspector.start(pleach), "page/databases", Json.object("sought", "Garden"));
+
+    String body = response.substring(response.indexOf('{'));
+    assertThat(Json.parse("the response", body).at("/databases/0/databaseName").asText())
+        .isEqualTo("garden");
+  }
+
   private static String request(Inspector inspector, String database, String collection)
       throws IOException {
     String response = call(inspector, "page/databases", Json.object("sought", database));

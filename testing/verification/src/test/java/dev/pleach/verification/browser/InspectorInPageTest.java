@@ -181,7 +181,7 @@ class InspectorInPageTest {
     tab.await("texts('#error')", "the collection 'todos' is not on this device");
 
     click("#path a");
-    tab.await("texts('.database li')", "No collection yet.");
+    tab.await("texts('.database li')", "This device syncs no collection automatically.");
     assertThat(tab.run("return names()")).isEqualTo("todos");
   }
 

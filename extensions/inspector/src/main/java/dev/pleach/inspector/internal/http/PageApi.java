@@ -24,6 +24,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Revision;
+import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.inspector.internal.text.MemberText;
@@ -33,6 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -139,9 +141,16 @@ final class PageApi {
       one.set("memberNames", memberNamesByPeer(database));
     }
     one.set("syncState", SyncStateApi.toJson(database.syncState()));
+    database.syncedCollections().forEach(one.putArray("syncedCollections")::add);
     ArrayNode collections = one.putArray("collections");
     for (String name : database.localCollections()) {
-      collections.add(Json.node("name", name, "documents", counter.count(database, name)));
+      try {
+        String state = database.collectionState(name).name().toLowerCase(Locale.ROOT);
+        collections.add(
+            Json.node("name", name, "state", state, "documents", counter.count(database, name)));
+      } catch (UnknownCollectionException e) {
+        // The collection was erased or evicted after the names were listed.
+      }
     }
     return one;
   }
@@ -157,9 +166,10 @@ final class PageApi {
       }
     }
     DocumentCounter counter = new DocumentCounter(COUNT_TIME_LIMIT);
+    Comparator<String> prefixFirst = Comparator.comparing(name -> !name.startsWith(text));
     List<ObjectNode> first =
         found.stream()
-            .sorted(Map.Entry.comparingByKey())
+            .sorted(Map.Entry.comparingByKey(prefixFirst.thenComparing(Comparator.naturalOrder())))
             .limit(FOUND_DATABASES_MAX)
             .map(entry -> describe(entry.getValue(), counter))
             .toList();

@@ -88,10 +88,10 @@ public final class MemberText {
   public static String waitingReason(boolean knowsMembers, Optional<String> joinFailure) {
     return knowsMembers
         ? joinFailure.orElse(
-            "not a member yet; a device that was not invited needs a link that a member"
-                + " creates with 'pleach client database invite'")
+            "not a member yet; a device that was not invited needs an invite from a member"
+                + " (on a node: 'pleach client database invite')")
         : "waiting for a member or a relay of the database; if no peer responds at the"
-            + " addresses of the invite, also join with the link that 'client database share'"
-            + " prints on a member's node";
+            + " addresses of the invite, also join with a link that has a member's current"
+            + " addresses (on a node: 'pleach client database share')";
   }
 }

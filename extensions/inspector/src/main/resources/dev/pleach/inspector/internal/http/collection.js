@@ -2,7 +2,7 @@
 import { ask, InvalidRequest } from './api.js';
 import { makeGallery } from './attachments.js';
 import { $, badge, draw, make, makeTable } from './dom.js';
-import { many } from './format.js';
+import { COLLECTION_STATES, many } from './format.js';
 import { link, place } from './route.js';
 
 const PAGE_DOCUMENTS = 100;
@@ -17,6 +17,7 @@ export function selectFirstPage() {
 
 export function submitQuery() {
   query = { filter: $('filter').value.trim(), sort: $('sort').value.trim() };
+  $('count').textContent = 'searching…';
   selectFirstPage();
 }
 
@@ -76,13 +77,14 @@ async function findDocuments(request) {
   }
 }
 
-export async function showCollection() {
+export async function showCollection(state) {
   const [database, collection] = place.parts;
   const asked = place;
   const submitted = query;
   const request = { database, collection, ...query, sought: $('sought').value.trim(), skip };
   const found = await findDocuments(request);
   if (asked !== place || submitted !== query || request.skip !== skip || request.sought !== $('sought').value.trim()) return;
+  $('collection-state').textContent = COLLECTION_STATES[state]?.explanation ?? '';
   $('query-problem').textContent = found.problem ?? '';
   $('plan').textContent = describePlan(found);
   $('documents').hidden = Boolean(found.problem);

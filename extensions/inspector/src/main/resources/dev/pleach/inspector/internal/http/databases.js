@@ -1,7 +1,7 @@
 // Shows the list of databases, each with its sync state and its collections.
 import { ask } from './api.js';
 import { $, badge, draw, make } from './dom.js';
-import { commandHint, databaseName, many, time } from './format.js';
+import { COLLECTION_STATES, commandHint, databaseName, many, time } from './format.js';
 import { openInviteDialog } from './invite.js';
 import { link } from './route.js';
 
@@ -40,12 +40,22 @@ function describeDetails(sync) {
   ].filter(Boolean).join(' · ');
 }
 
+// Returns the reason why the list lacks collections, or an empty string.
+function describeOtherCollections({ closed, role, collections, syncedCollections }) {
+  if (!collections.length && closed && (!role || role === 'relay')) return 'This device cannot read the database.';
+  if (!syncedCollections.length) return 'This device syncs no collection automatically.';
+  if (!syncedCollections.includes('*')) return `This device automatically syncs only: ${syncedCollections.join(', ')}.`;
+  return collections.length ? '' : 'This device stores no collection.';
+}
+
 function listOf(database) {
-  const list = make('ul', {}, ...database.collections.map(({ name, documents }) => {
+  const list = make('ul', {}, ...database.collections.map(({ name, documents, state }) => {
     const anchor = make('a', { href: link(database.key, name), textContent: name });
-    return make('li', { className: 'split' }, anchor, make('span', { className: 'quiet', textContent: documents === null ? 'open to count' : many(documents, 'document') }));
+    const facts = [documents === null ? 'open to count' : many(documents, 'document'), COLLECTION_STATES[state]?.label];
+    return make('li', { className: 'split' }, anchor, make('span', { className: 'quiet', textContent: facts.filter(Boolean).join(' · ') }));
   }));
-  if (!database.collections.length) list.append(make('li', { className: 'quiet', textContent: 'No collection yet.' }));
+  const others = describeOtherCollections(database);
+  if (others) list.append(make('li', { className: 'quiet', textContent: others }));
   const title = database.closed ? [] : ['public'];
   if (database.closed) title.push(database.role ? `private, role of this device: ${database.role}` : 'private: ' + database.waiting);
   for (const [collection, documents] of Object.entries(database.uncounted ?? {})) {
@@ -75,12 +85,13 @@ export function showDatabases(node, found) {
   const listed = found?.databases ?? node.databases;
   const total = found?.total ?? node.databaseCount;
   $('database-search').hidden = !found && total < SEARCHED_DATABASES_MIN;
+  const advice = found ? 'Type more of the name to find the others.' : 'The others may also have unsent changes. Search by name to see the state of a database.';
   $('more-databases').textContent = total > listed.length
-    ? `This list shows ${listed.length} of ${many(total, found ? 'matching database' : 'database')}. ${found ? 'Type more of the name' : 'Search by name'} to find the others.` : '';
+    ? `This list shows ${listed.length} of ${many(total, found ? 'matching database' : 'database')}. ${advice}` : '';
   // The exact time of the last sync changes more often than its description.
   const databases = [...listed]
     .sort((a, b) => isInSync(a.syncState) - isInSync(b.syncState))
     .map(({ syncState, ...database }) => ({ ...database, readOnly: node.readOnly, state: describeState(syncState), details: describeDetails(syncState) }));
   const none = found ? 'No database has such a name.' : 'None.' + commandHint(node, '“pleach client database create” creates a database, “join” joins one.');
-  draw('collections', [databases, none], () => databases.length ? databases.map(listOf) : [make('p', { className: 'quiet', textContent: none })]);
+  draw('collections', [databases, total, none], () => total ? databases.map(listOf) : [make('p', { className: 'quiet', textContent: none })]);
 }

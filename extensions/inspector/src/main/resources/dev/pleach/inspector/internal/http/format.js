@@ -18,6 +18,12 @@ export function size(bytes) {
 // An application has no "pleach" command.
 export const commandHint = (node, text) => (node.embedded ? '' : ' ' + text);
 
+// The states in which a device has only some documents of a collection.
+export const COLLECTION_STATES = {
+  partial: { label: 'subscribed documents only', explanation: 'This device stores only the documents of its subscriptions.' },
+  arriving: { label: 'incomplete', explanation: 'The first sync of this collection has not finished, so documents may be missing.' },
+};
+
 export const shortKey = (author) => author.slice(0, 8);
 export const databaseName = (database) => database.databaseName ?? 'Database ' + database.key;
 

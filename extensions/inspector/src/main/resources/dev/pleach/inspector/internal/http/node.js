@@ -15,16 +15,19 @@ import { showUsers } from './users.js';
 const PAUSE_MILLIS = 2_000;
 // A node that responds slowly is polled less often, so that polling uses at most a twentieth of its time.
 const PAUSE_FACTOR = 20;
+const PAUSE_MILLIS_MAX = 30_000;
 // The index of a view is the number of parts in its link. The users have the link "#/users".
 const VIEWS = ['overview', 'database', 'collection', 'document', 'users'];
 const currentView = () => (place.parts[0] === 'users' ? 'users' : VIEWS[place.parts.length]);
 
 let databases = [];
 
-function currentDatabaseName() {
+function currentDatabase() {
   const [key] = place.parts;
-  return databaseName(databases.find((database) => database.key === key) ?? { key });
+  return databases.find((database) => database.key === key) ?? { key, collections: [] };
 }
+
+const currentDatabaseName = () => databaseName(currentDatabase());
 
 function showPath() {
   const { parts } = place;
@@ -73,7 +76,7 @@ async function refresh() {
   const asked = place;
   const current = currentView();
   if (current === 'database') await showDatabase(currentDatabaseName());
-  if (current === 'collection') await showCollection();
+  if (current === 'collection') await showCollection(currentDatabase().collections.find(({ name }) => name === place.parts[1])?.state);
   if (current === 'document') await showDocument();
   if (asked !== place) return;
   VIEWS.forEach((view) => { $(view).hidden = view !== current; });
@@ -82,14 +85,18 @@ async function refresh() {
 
 let timer = 0;
 let run = 0;
+let previousMillis = 0;
 // Refreshes the page now and then periodically. A later call replaces the earlier polling loop.
 async function follow() {
   clearTimeout(timer);
   const mine = ++run;
   const begun = performance.now();
   if (!isPaused()) await guard(refresh);
-  const took = performance.now() - begun;
-  if (mine === run && $('enter').hidden) timer = setTimeout(follow, Math.max(PAUSE_MILLIS, PAUSE_FACTOR * took));
+  const millis = $('error').hidden ? performance.now() - begun : 0;
+  // One slow response does not show a busy node, because the application may have stopped at a breakpoint.
+  const pause = Math.min(PAUSE_FACTOR * Math.min(millis, previousMillis), PAUSE_MILLIS_MAX);
+  previousMillis = millis;
+  if (mine === run && $('enter').hidden) timer = setTimeout(follow, Math.max(PAUSE_MILLIS, pause));
 }
 
 $('enter').onsubmit = (event) => {

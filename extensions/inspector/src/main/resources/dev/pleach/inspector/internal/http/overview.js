@@ -28,6 +28,8 @@ function pendingOf(node) {
   const unsynced = node.databases.filter((database) => !isInSync(database.syncState));
   const found = unsynced.slice(0, PENDING_DATABASES_MAX).map((database) => [databaseName(database), describeAttention(database.syncState)]);
   if (unsynced.length > found.length) found.push([many(unsynced.length - found.length, 'more database'), 'not in sync']);
+  const unlisted = node.databaseCount - node.databases.length;
+  if (unlisted > 0) found.push([many(unlisted, 'unlisted database'), 'not checked; search by name to see the state of a database']);
   if (node.pending) found.push([many(node.pending, 'block'), 'waiting for earlier blocks that have not arrived yet']);
   if (node.queue) found.push([many(node.queue, 'edit'), 'waiting to be written to the disk']);
   if (node.writesRefused) found.push(['Read-only', 'when a full disk has free space again, the node resumes automatically: ' + node.writesRefused]);
@@ -83,9 +85,8 @@ export function showNode(node) {
       ? peers.map(peerRow)
       : [make('li', { className: 'quiet', textContent: 'None.' + commandHint(node, '“pleach client p2p replicator add ADDRESS” stays connected to a peer.') })]);
   const pending = pendingOf(node);
-  // The sync state of a database that is not listed is unknown.
-  const none = `No change ${node.databaseCount > node.databases.length ? 'of the databases in memory ' : ''}is waiting to be stored or sent, and no replicator is behind.`;
-  draw('pending', [pending, none], () =>
+  const none = 'No change is waiting to be stored or sent, and no replicator is behind.';
+  draw('pending', pending, () =>
     pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: none })]);
   const room = roomOf(node.room);
   $('disk').hidden = !room.length;
