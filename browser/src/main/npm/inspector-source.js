@@ -7,6 +7,7 @@ import { read, write } from './values.js'
 
 const PAGE_DOCUMENTS = 100
 const SEARCH_BATCH_DOCUMENTS = 500
+const FOUND_DATABASES_MAX = 20
 const COUNTED_COLLECTIONS_MAX = 200
 const COMMITS_MAX = 200
 const ATTACHMENTS_MAX = 50
@@ -30,9 +31,11 @@ function parseFilter (text) {
 /** Returns the matches of a text search, up to the first match after the requested page. */
 async function search (call, query, sought, skip) {
   const matches = []
+  const texts = [sought, JSON.stringify(sought).slice(1, -1)].map(text => text.toLowerCase()) // JSON escapes quotes.
+  const containsText = json => texts.some(text => json.includes(text))
   for (let scanned = 0; matches.length <= skip + PAGE_DOCUMENTS; scanned += SEARCH_BATCH_DOCUMENTS) {
     const batch = await call('find', { ...query, skip: scanned, limit: SEARCH_BATCH_DOCUMENTS })
-    matches.push(...batch.filter(document => formatValue(document).toLowerCase().includes(sought.toLowerCase())))
+    matches.push(...batch.filter(document => containsText(formatIndented(document).toLowerCase())))
     if (batch.length < SEARCH_BATCH_DOCUMENTS) break
   }
   return matches.slice(skip)
@@ -124,9 +127,11 @@ export class InspectorSource {
 
   async #findDatabases ({ sought }) {
     const text = sought.toLowerCase()
-    const { databases: all } = await this.#status()
-    const databases = all.filter(({ key, databaseName }) => key.startsWith(text) || databaseName?.toLowerCase().includes(text))
-    return { total: databases.length, databases }
+    const { databases } = await this.#client.call('inspect')
+    const nameOf = database => database.name.toLowerCase()
+    const found = databases.filter(one => one.key.startsWith(text) || nameOf(one).includes(text))
+      .sort((a, b) => nameOf(b).startsWith(text) - nameOf(a).startsWith(text) || nameOf(a).localeCompare(nameOf(b)))
+    return { total: found.length, databases: await this.#describeDatabases(found.slice(0, FOUND_DATABASES_MAX)) }
   }
 
   /** Makes one call at a time, so that the calls of the application do not wait long. */
@@ -144,7 +149,7 @@ export class InspectorSource {
       const state = await database.syncState()
       described.push({
         key: one.key,
-        databaseName: await database.name(),
+        databaseName: one.name || undefined,
         collections,
         syncedCollections: one.syncedCollections,
         syncState: { ...state, saved: state.isSaved, complete: state.isComplete, current: state.isCurrent },

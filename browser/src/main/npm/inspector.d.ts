@@ -7,8 +7,8 @@ export interface Inspector {
 
 /**
  * Shows the databases, peers, members, documents, conflicts and histories of a peer in a panel at the bottom of the
- * window. The inspector only reads. The panel closes after the peer is closed, and replaces an earlier panel of the same
- * peer. Import this module only in development, so that a production bundle omits the inspector.
+ * window. The inspector only reads. The panel closes after the peer is closed, and replaces an earlier
+ * panel. Import this module only in development, so that a production bundle omits the inspector.
  */
 export function openInspector (pleach: Pleach, options?: {
   /**

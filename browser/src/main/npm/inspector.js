@@ -17,9 +17,6 @@ const STYLES = `
   iframe { flex: 1; min-height: 0; width: 100%; border: 0; }
   .minimized iframe { display: none; }`
 
-/** The open inspector of each peer. Hot module replacement runs an application's call again. */
-const inspectors = new WeakMap()
-
 function createElement (tag, properties, ...children) {
   const element = Object.assign(document.createElement(tag), properties)
   element.append(...children)
@@ -63,8 +60,7 @@ export function openInspector (pleach, options) {
   styles.replaceSync(STYLES)
   root.adoptedStyleSheets = [styles]
   root.append(createPanel(new InspectorSource(client, close), src, close))
-  inspectors.get(pleach)?.close()
-  inspectors.set(pleach, { close })
+  document.querySelector('pleach-inspector')?.remove() // Hot module replacement runs an application's call again.
   document.documentElement.append(host) // The application may replace the contents of the body.
   return { close }
 }

@@ -50,6 +50,7 @@ final class InspectorCalls {
     return Document.of(
         "address", database.address(),
         "key", Digest.sha256(database.id().bytes()).hex().substring(0, KEY_CHARS),
+        "name", database.name().orElse(""),
         "isClosed", database.isPrivate(),
         "syncedCollections", database.syncedCollections(),
         "localCollections", localCollections(database));

@@ -70,6 +70,11 @@ class InspectorPageTest {
       assertThat(tab.evaluateToString(text("#conflicts"))).contains("Saturday", "Sunday");
       saveScreenshots(tab);
 
+      tab.evaluateToString("document.querySelector('#commits li:last-child button').click()");
+      awaitText(tab, "#when", "After edit 1");
+      todos.erase(HEDGE);
+      awaitText(tab, "#text", "The document is deleted");
+
       inspector.close();
       tab.awaitValue(text("#error") + ".includes('does not answer')", "true");
     }
@@ -102,7 +107,7 @@ class InspectorPageTest {
   }
 
   @Test
-  void page_oneSlowResponse_keepsThePollingInterval(@TempDir Path folder) throws Exception {
+  void page_slowResponse_keepsPolling(@TempDir Path folder) throws Exception {
     try (Pleach ann = InspectorTest.open(InMemNetwork.create());
         Chromium browser = Chromium.start(folder);
         BrowserTab tab = browser.open("about:blank")) {
@@ -121,7 +126,7 @@ class InspectorPageTest {
           """);
 
       tab.awaitValue("'pause' in window", "true");
-      assertThat(Double.parseDouble(tab.evaluateToString("pause"))).isLessThan(30_000);
+      assertThat(Double.parseDouble(tab.evaluateToString("pause"))).isLessThanOrEqualTo(4_000);
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -179,6 +180,17 @@ class InspectorTest {
     String body = response.substring(response.indexOf('{'));
     assertThat(Json.parse("the response", body).at("/databases/0/databaseName").asText())
         .isEqualTo("garden");
+  }
+
+  @Test
+  void textSearch_quotesAndBackslashes_findsTheDocument() throws IOException {
+    todos.insertOne(Document.of("_id", "hedge", "title", "say \"hi\" in C:\\temp"));
+    Inspector inspector = Inspector.start(pleach);
+    ObjectNode request = (ObjectNode) Json.parse("", request(inspector, "garden", "todos"));
+
+    request.put("sought", "\"hi\" in c:\\temp");
+
+    assertThat(call(inspector, "page/documents", request.toString())).contains("hedge");
   }
 
   private static String request(Inspector inspector, String database, String collection)

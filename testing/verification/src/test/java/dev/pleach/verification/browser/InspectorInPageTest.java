@@ -176,6 +176,7 @@ class InspectorInPageTest {
 
     tab.run("await database.eraseCollection('drafts')");
     tab.await("texts('#error')", "the collection 'drafts' is not on this device");
+    assertThat(tab.run("return " + IDS)).isEmpty();
     tab.run(
         "frame().contentWindow.location.hash = frame().contentWindow.location.hash.replace('drafts', 'todos')");
     tab.await("texts('#error')", "the collection 'todos' is not on this device");
@@ -188,7 +189,13 @@ class InspectorInPageTest {
   @Test
   @Tag("extended")
   void close_ofInspectorOrPeer_removesThePanel() throws Exception {
-    tab.run("openInspector(pleach); window.inspector = openInspector(pleach)");
+    tab.run(
+        """
+        const { open } = await import('/index.js')
+        window.other = await open({ name: 'other' })
+        openInspector(other)
+        window.inspector = openInspector(pleach)
+        """);
     assertThat(tab.run("return " + PANELS)).isEqualTo("1");
     tab.await("texts('#state')", "no peer is connected");
     tab.run("window.polling = frame().contentWindow; inspector.close(); inspector.close()");
@@ -204,6 +211,28 @@ class InspectorInPageTest {
     tab.await("texts('.database h3')", "after the takeover");
     tab.run("press('Minimize'); pleach.close()");
     tab.await(PANELS, "0");
+  }
+
+  @Test
+  void search_databasesAndQuotedText_findsTheExactMatches() throws Exception {
+    tab.run(
+        """
+        for (const name of ['a team', 'b team', 'c team', 'd team', 'team two']) await pleach.privateDatabase(name)
+        const notes = (await pleach.privateDatabase('team')).collection('notes')
+        await notes.insertMany([{ _id: 1, title: 'say "hi"' }, { _id: 2, title: 'say hi' }])
+        openInspector(pleach)
+        """);
+
+    type("#database-search", "team");
+    tab.await("texts('.database h3')", "team|team two|a team|b team|c team|d team");
+    click(".database li a");
+    type("#sought", "say \"hi\"");
+    tab.await(IDS, "1");
+  }
+
+  private void type(String selector, String text) throws Exception {
+    click(selector);
+    tab.run("all('%s')[0].value = '%s'; all('%1$s')[0].oninput()".formatted(selector, text));
   }
 
   private void click(String selector) throws Exception {

@@ -78,6 +78,8 @@ final class DocumentPage {
   }
 
   private boolean containsText(Document document) {
-    return document.toJson().toLowerCase(Locale.ROOT).contains(text);
+    String json = document.toJson().toLowerCase(Locale.ROOT);
+    // The table shows the quotes and backslashes of a string without the escapes of JSON.
+    return json.contains(text) || json.contains(text.replace("\\", "\\\\").replace("\"", "\\\""));
   }
 }

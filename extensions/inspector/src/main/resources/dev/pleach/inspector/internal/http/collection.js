@@ -77,6 +77,11 @@ async function findDocuments(request) {
   }
 }
 
+export function hideDocuments() {
+  $('count').textContent = '';
+  $('documents').hidden = $('before').disabled = $('after').disabled = $('more-columns').hidden = true;
+}
+
 export async function showCollection(state) {
   const [database, collection] = place.parts;
   const asked = place;
@@ -87,12 +92,11 @@ export async function showCollection(state) {
   $('collection-state').textContent = COLLECTION_STATES[state]?.explanation ?? '';
   $('query-problem').textContent = found.problem ?? '';
   $('plan').textContent = describePlan(found);
-  $('documents').hidden = Boolean(found.problem);
   if (found.problem) {
-    $('count').textContent = '';
-    $('before').disabled = $('after').disabled = $('more-columns').hidden = true;
+    hideDocuments();
     return;
   }
+  $('documents').hidden = false;
   const last = skip + found.documents.length;
   const range = found.documents.length ? `${(skip + 1).toLocaleString('en')} to ${last.toLocaleString('en')}` : 'none';
   $('count').textContent = (request.sought || request.filter ? `matches ${range}, among ` : `${range} of `) + many(found.total, 'document');

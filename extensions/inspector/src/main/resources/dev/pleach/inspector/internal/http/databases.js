@@ -79,7 +79,7 @@ export async function findDatabases() {
   return sought ? { ...await ask('page/databases', { sought }), sought } : null;
 }
 
-// Shows the result of the search, or else the databases in memory. Databases that need attention come first.
+// Shows the result of the search, or else the databases in memory, beginning with those that need attention.
 export function showDatabases(node, found) {
   if ((found?.sought ?? '') !== searchText()) return; // the user has typed in the meantime
   const listed = found?.databases ?? node.databases;
@@ -89,8 +89,7 @@ export function showDatabases(node, found) {
   $('more-databases').textContent = total > listed.length
     ? `This list shows ${listed.length} of ${many(total, found ? 'matching database' : 'database')}. ${advice}` : '';
   // The exact time of the last sync changes more often than its description.
-  const databases = [...listed]
-    .sort((a, b) => isInSync(a.syncState) - isInSync(b.syncState))
+  const databases = (found ? listed : [...listed].sort((a, b) => isInSync(a.syncState) - isInSync(b.syncState)))
     .map(({ syncState, ...database }) => ({ ...database, readOnly: node.readOnly, state: describeState(syncState), details: describeDetails(syncState) }));
   const none = found ? 'No database has such a name.' : 'None.' + commandHint(node, '“pleach client database create” creates a database, “join” joins one.');
   draw('collections', [databases, total, none], () => total ? databases.map(listOf) : [make('p', { className: 'quiet', textContent: none })]);

@@ -32,7 +32,7 @@ export async function showDocument() {
   const found = await ask('page/history', { database, collection, id, state });
   if (asked !== place || found.state === state) return;
   state = found.state;
-  nowText = found.document || 'The document is deleted, or has not arrived yet.';
+  nowText = found.document || 'The document is deleted, or this device does not have the document.';
   $('branches').textContent = found.branches > 1
     ? `${found.branches} branches of concurrent edits: ${found.conflicts.length ? 'some edits conflict' : 'they are shown merged'}, and the next edit joins the branches.` : '';
   $('older').textContent = found.older ? many(found.older, 'older row') + ' not shown.' : '';
@@ -40,8 +40,8 @@ export async function showDocument() {
   $('attachments-section').hidden = !found.attachments.total;
   draw('attachments', [place.parts, found.attachments], () => [makeGallery({ database, collection, id }, found.attachments)]);
   showGraph(found.commits, (one) => guard(() => showAt(one)));
-  markCommit(commit);
-  if (!commit) showText('Current version', nowText);
+  // An erasure or a purge also changes the earlier versions.
+  await showAt(found.commits.find((one) => one.commit === commit) ?? null);
 }
 
 function showText(when, text) {

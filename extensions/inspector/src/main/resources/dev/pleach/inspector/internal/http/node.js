@@ -1,7 +1,7 @@
 // Runs the web page of a node: navigation and polling.
 import { ask, guard, isPaused, setToken } from './api.js';
 import { updateImages } from './attachments.js';
-import { clearQuery, movePage, selectFirstPage, showCollection, submitQuery } from './collection.js';
+import { clearQuery, hideDocuments, movePage, selectFirstPage, showCollection, submitQuery } from './collection.js';
 import { showDatabase } from './database.js';
 import { findDatabases, showDatabases } from './databases.js';
 import { openDiagnosis } from './diagnosis.js';
@@ -15,12 +15,14 @@ import { showUsers } from './users.js';
 const PAUSE_MILLIS = 2_000;
 // A node that responds slowly is polled less often, so that polling uses at most a twentieth of its time.
 const PAUSE_FACTOR = 20;
-const PAUSE_MILLIS_MAX = 30_000;
+// A slow response of an application may only mean that the application has stopped at a breakpoint.
+const APPLICATION_PAUSE_MILLIS_MAX = 4_000;
 // The index of a view is the number of parts in its link. The users have the link "#/users".
 const VIEWS = ['overview', 'database', 'collection', 'document', 'users'];
 const currentView = () => (place.parts[0] === 'users' ? 'users' : VIEWS[place.parts.length]);
 
 let databases = [];
+let isApplication = false;
 
 function currentDatabase() {
   const [key] = place.parts;
@@ -61,6 +63,7 @@ async function showStatus() {
   const node = await ask('page/status');
   const found = await findDatabases();
   databases = [...node.databases, ...(found?.databases ?? [])];
+  isApplication = node.embedded;
   showNode(node);
   showDatabases(node, found);
 }
@@ -75,9 +78,16 @@ async function refresh() {
   $('enter').hidden = true;
   const asked = place;
   const current = currentView();
-  if (current === 'database') await showDatabase(currentDatabaseName());
-  if (current === 'collection') await showCollection(currentDatabase().collections.find(({ name }) => name === place.parts[1])?.state);
-  if (current === 'document') await showDocument();
+  try {
+    if (current === 'database') await showDatabase(currentDatabaseName());
+    if (current === 'collection') await showCollection(currentDatabase().collections.find(({ name }) => name === place.parts[1])?.state);
+    if (current === 'document') await showDocument();
+  } catch (e) {
+    // The displayed data may have been erased. The query stays visible, because the query may have caused the failure.
+    if (asked === place && current === 'collection') hideDocuments();
+    else if (asked === place) $(current).hidden = true;
+    throw e;
+  }
   if (asked !== place) return;
   VIEWS.forEach((view) => { $(view).hidden = view !== current; });
   updateImages();
@@ -85,17 +95,13 @@ async function refresh() {
 
 let timer = 0;
 let run = 0;
-let previousMillis = 0;
 // Refreshes the page now and then periodically. A later call replaces the earlier polling loop.
 async function follow() {
   clearTimeout(timer);
   const mine = ++run;
   const begun = performance.now();
   if (!isPaused()) await guard(refresh);
-  const millis = $('error').hidden ? performance.now() - begun : 0;
-  // One slow response does not show a busy node, because the application may have stopped at a breakpoint.
-  const pause = Math.min(PAUSE_FACTOR * Math.min(millis, previousMillis), PAUSE_MILLIS_MAX);
-  previousMillis = millis;
+  const pause = Math.min(PAUSE_FACTOR * (performance.now() - begun), isApplication ? APPLICATION_PAUSE_MILLIS_MAX : Infinity);
   if (mine === run && $('enter').hidden) timer = setTimeout(follow, Math.max(PAUSE_MILLIS, pause));
 }
 
