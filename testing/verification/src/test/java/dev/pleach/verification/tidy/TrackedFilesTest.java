@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rejects files that were added to git by mistake, such as the data directory of a node. */
 class TrackedFilesTest {
-  private static final Set<String> FOLDERS_BESIDES_MODULES = Set.of(".ci", ".mvn", "docs");
+  private static final Set<String> FOLDERS_BESIDES_MODULES =
+      Set.of(".ci", ".github", ".mvn", "docs");
 
   private static final Pattern KEY_FILE_NAME =
       Pattern.compile("(?i)(.*/)?(key|id_(rsa|ecdsa|ed25519)|.*\\.(key|pem|p12|pfx|jks|keystore))");
