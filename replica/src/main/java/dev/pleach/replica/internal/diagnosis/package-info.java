@@ -1,2 +1,2 @@
-/** Finds the writes that are unsent, waiting or without effect, for the diagnostic report. */
+/** Reports problems, and finds the writes that are unsent, waiting or without effect. */
 package dev.pleach.replica.internal.diagnosis;

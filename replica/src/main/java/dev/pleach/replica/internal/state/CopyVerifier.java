@@ -16,6 +16,7 @@ import dev.pleach.replica.internal.kernel.scope.PeerCopy;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
+import dev.pleach.replica.internal.state.receipt.DocumentQuestions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
