@@ -30,14 +30,14 @@ public final class SharedDatabases {
   }
 
   /** Returns true if another device or a remote storage has ever had a database. */
-  boolean wasEverSynced(ScopeId commonScope) {
+  public boolean wasEverSynced(ScopeId commonScope) {
     return !stored.completeness().isComplete(commonScope)
         || stored.sentUpTo(commonScope).isPresent()
         || stored.lastSyncTime(commonScope).isPresent();
   }
 
   /** Returns true if a database was synced, has an open invite, or is offered to a host. */
-  boolean isShared(ScopeId commonScope) {
+  public boolean isShared(ScopeId commonScope) {
     return wasEverSynced(commonScope)
         || isHostingRequested(commonScope)
         || scopes

@@ -1,0 +1,151 @@
+package dev.pleach.replica.internal.state.status;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Coverage;
+import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.UploadOutcome;
+import dev.pleach.replica.internal.feature.partial.PartialSyncService;
+import dev.pleach.replica.internal.feature.question.ScopeReporter;
+import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.peers.PeerLinks;
+import dev.pleach.replica.internal.kernel.pool.PoolManager;
+import dev.pleach.replica.internal.kernel.scope.StoredReplica;
+import dev.pleach.replica.internal.state.peer.MemberLogStatus;
+import dev.pleach.replica.internal.state.receipt.DeletionPolicy;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the reason why the scopes of a database do not sync. Must be used only on the engine
+ * thread.
+ */
+public final class SyncReasonFinder {
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final PoolManager pools;
+  private final Replicators replicators;
+  private final PartialSyncService partial;
+  private final ScopeReporter reporter;
+  private final DeletionPolicy policy;
+  private final UnsentDocuments unsent;
+  private final AttachmentDelivery attachments;
+  private final MemberLogStatus logs;
+  private final ScopeStatus status;
+
+  public SyncReasonFinder(
+      StoredReplica stored,
+      PeerLinks links,
+      PoolManager pools,
+      Replicators replicators,
+      PartialSyncService partial,
+      ScopeReporter reporter,
+      DeletionPolicy policy,
+      UnsentDocuments unsent,
+      AttachmentDelivery attachments,
+      MemberLogStatus logs,
+      ScopeStatus status) {
+    this.stored = stored;
+    this.links = links;
+    this.pools = pools;
+    this.replicators = replicators;
+    this.partial = partial;
+    this.reporter = reporter;
+    this.policy = policy;
+    this.unsent = unsent;
+    this.attachments = attachments;
+    this.logs = logs;
+    this.status = status;
+  }
+
+  Optional<SyncReason> localReason(List<ScopeId> all) {
+    if (all.stream().anyMatch(reporter::hasStoreFailed)) {
+      return Optional.of(SyncReason.STORE_FAILED);
+    }
+    return Optional.of(SyncReason.MISSING_KEY)
+        .filter(any -> all.stream().anyMatch(logs::isUnreadable));
+  }
+
+  Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {
+    boolean lacksPeer =
+        all.stream()
+            .allMatch(
+                scope ->
+                    links.peersSharing(scope).stream()
+                        .noneMatch(peer -> stored.areBothMembers(scope, peer.key())));
+    if (lacksPeer && hasStorage && all.stream().anyMatch(this::isMissingInStorage)) {
+      return Optional.of(SyncReason.NO_ROUTE);
+    }
+    if (lacksPeer && !hasStorage) {
+      if (!pools.isOnline()) {
+        return Optional.of(SyncReason.OFFLINE);
+      }
+      if (all.stream().anyMatch(reporter::isBlockedByHost)) {
+        return Optional.of(SyncReason.BLOCKED);
+      }
+      if (pools.rooms().isTokenRefused(all)) {
+        return Optional.of(SyncReason.TOKEN_REFUSED);
+      }
+      if (replicators.relayInterruptions().affects(all)) {
+        return Optional.of(SyncReason.RELAY_LIMIT);
+      }
+      return Optional.of(
+          replicators.needsRelay(all) ? SyncReason.RELAY_NEEDED : SyncReason.NO_ROUTE);
+    }
+    return all.stream()
+        .filter(scope -> !hasStorage || partial.isPartial(scope))
+        .flatMap(scope -> scopeReason(scope).stream())
+        .min(Comparator.naturalOrder());
+  }
+
+  /** A sync with a storage reads the storage first, and then records an upload, even of nothing. */
+  private boolean isMissingInStorage(ScopeId scope) {
+    return logs.isEmptyLog(scope)
+        && (stored.sentUpTo(scope).isPresent()
+            || stored.writtenToLocalFolderUpTo(scope).isPresent());
+  }
+
+  private Optional<SyncReason> scopeReason(ScopeId scope) {
+    List<PeerId> receivers =
+        links.peersSharing(scope).stream()
+            .filter(
+                peer ->
+                    links
+                        .stateOf(peer, scope)
+                        .filter(state -> state.flow().sends() && state.listsAll())
+                        .isPresent())
+            .toList();
+    if ((partial.isPartial(scope) && partial.requests().coverage(scope) == Coverage.PEER_TOO_OLD)
+        || (!receivers.isEmpty()
+            && receivers.stream().noneMatch(links::sendsReports)
+            && !attachments.reportedUnsent(scope).isEmpty())) {
+      return Optional.of(SyncReason.OLDER_PEER);
+    }
+    List<UploadOutcome> refusedUploads =
+        receivers.stream()
+            .map(peer -> attachments.uploader().lastOutcome(peer, scope))
+            .filter(one -> one != UploadOutcome.STORED && one != UploadOutcome.INTERRUPTED)
+            .toList();
+    if (!refusedUploads.isEmpty() && !attachments.reportedUnsent(scope).isEmpty()) {
+      return Optional.of(
+          refusedUploads.contains(UploadOutcome.NO_SPACE)
+              ? SyncReason.QUOTA
+              : SyncReason.NOT_ACCEPTED);
+    }
+    if (unsent.in(scope).isEmpty()
+        || !receivers.stream().allMatch(peer -> reporter.refusal(peer, scope).isPresent())) {
+      if ((policy.isLeaving(scope) || partial.hasUnaccepted(scope))
+          && !receivers.isEmpty()
+          && receivers.stream().noneMatch(peer -> policy.countsForOnlyCopy(peer, scope))) {
+        return Optional.of(SyncReason.STORAGE_PEER_NEEDED);
+      }
+      return Optional.of(SyncReason.NO_SOURCE)
+          .filter(any -> status.isActive(scope) && status.lacksSource(scope));
+    }
+    return receivers.stream()
+        .flatMap(peer -> reporter.refusal(peer, scope).stream())
+        .min(Comparator.naturalOrder())
+        .or(() -> Optional.of(SyncReason.NOT_ACCEPTED));
+  }
+}

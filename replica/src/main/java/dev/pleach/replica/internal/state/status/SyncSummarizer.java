@@ -1,0 +1,189 @@
+package dev.pleach.replica.internal.state.status;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.SyncStates;
+import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
+import dev.pleach.replica.internal.kernel.peers.PeerLinks;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
+import dev.pleach.replica.internal.kernel.scope.StoredReplica;
+import dev.pleach.replica.internal.state.peer.CompletenessChecker;
+import dev.pleach.replica.internal.state.peer.ConnectedSources;
+import dev.pleach.replica.internal.state.peer.MemberLogStatus;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Describes the data of a database that has not synced. Must be used only on the engine thread. */
+public final class SyncSummarizer {
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final UnsentDocuments unsent;
+  private final AttachmentDelivery attachments;
+  private final MemberLogStatus logs;
+  private final CompletenessChecker completeness;
+  private final StorageDelivery storages;
+  private final ConnectedSources sources;
+  private final ScopeStatus status;
+  private final SyncReasonFinder reasons;
+
+  public SyncSummarizer(
+      Scopes scopes,
+      StoredReplica stored,
+      PeerLinks links,
+      UnsentDocuments unsent,
+      AttachmentDelivery attachments,
+      MemberLogStatus logs,
+      CompletenessChecker completeness,
+      StorageDelivery storages,
+      ConnectedSources sources,
+      ScopeStatus status,
+      SyncReasonFinder reasons) {
+    this.scopes = scopes;
+    this.stored = stored;
+    this.links = links;
+    this.unsent = unsent;
+    this.attachments = attachments;
+    this.logs = logs;
+    this.completeness = completeness;
+    this.storages = storages;
+    this.sources = sources;
+    this.status = status;
+    this.reasons = reasons;
+  }
+
+  /**
+   * Describes the scopes of one database.
+   *
+   * @param hasStorage true if a remote storage is working
+   * @param hasReadStorage true if this device has read all logs of a working remote storage
+   */
+  public CompletableFuture<SyncStates.Summary> summarize(
+      Set<ScopeId> all,
+      Map<ScopeId, List<DocumentId>> revoked,
+      boolean hasStorage,
+      boolean hasReadStorage) {
+    List<ScopeId> joined =
+        all.stream().filter(scope -> scopes.find(scope).isPresent()).sorted().toList();
+    return logs.load(joined)
+        .thenCompose(loaded -> unsent.load(joined))
+        .thenApply(
+            loaded -> {
+              Map<ScopeId, Long> documents = new TreeMap<>();
+              revoked.forEach((scope, found) -> documents.put(scope, (long) found.size()));
+              joined.forEach(
+                  scope ->
+                      documents.put(
+                          scope,
+                          countUnsent(scope, joined, revoked.getOrDefault(scope, List.of()))));
+              long unsentAttachments =
+                  all.stream()
+                      .flatMap(scope -> attachments.reportedUnsent(scope).stream())
+                      .collect(Collectors.toSet())
+                      .size();
+              Optional<SyncReason> reason =
+                  joined.stream()
+                      .flatMap(scope -> status.membershipReason(scope).stream())
+                      .findFirst()
+                      .or(
+                          () ->
+                              Optional.of(SyncReason.WRITES_REVOKED)
+                                  .filter(
+                                      any -> !revoked.values().stream().allMatch(List::isEmpty)))
+                      .or(() -> reasons.networkReason(joined, hasStorage))
+                      .or(() -> reasons.localReason(joined));
+              Optional<Instant> lastSync =
+                  joined.stream()
+                      .filter(scope -> !stored.isMemberLog(scope) && status.isActive(scope))
+                      .flatMap(scope -> stored.lastSyncTime(scope).stream())
+                      .min(Comparator.naturalOrder());
+              Set<ScopeId> incomplete =
+                  joined.stream()
+                      .filter(scope -> status.isActive(scope) && !status.hasEverything(scope))
+                      .collect(Collectors.toSet());
+              return new SyncStates.Summary(
+                  documents,
+                  unsentAttachments,
+                  incomplete,
+                  lastSync,
+                  reason,
+                  peersWithFormerRules(joined),
+                  isInLocalFolder(all, documents),
+                  status.areCurrent(joined, scope -> hasReadStorage || sources.hasSource(scope)));
+            });
+  }
+
+  /**
+   * The data of one scope that no other holder has confirmed.
+   *
+   * @param documents in the order of their last edits
+   * @param obstacle why the data cannot be sent now
+   * @param lacksKey true if the scope has blocks that this device cannot decrypt
+   */
+  public record Unsent(
+      List<DocumentId> documents,
+      List<Digest> attachments,
+      boolean isInLocalFolder,
+      Optional<SyncReason> obstacle,
+      boolean lacksKey) {}
+
+  /** Lists the unsent data of a joined scope. */
+  public CompletableFuture<Unsent> listUnsent(ScopeId scope, boolean hasStorage) {
+    return logs.load(List.of(scope))
+        .thenCompose(loaded -> unsent.load(List.of(scope)))
+        .thenApply(
+            loaded -> {
+              List<DocumentId> documents = List.copyOf(unsent.in(scope));
+              ScopeId common = status.commonScopeOf(scope);
+              return new Unsent(
+                  documents,
+                  attachments.reportedUnsent(scope).stream().map(LocalAttachment::id).toList(),
+                  isInLocalFolder(Set.of(scope), Map.of(scope, (long) documents.size())),
+                  status
+                      .membershipReason(common)
+                      .or(() -> reasons.networkReason(List.of(common, scope), hasStorage))
+                      .filter(reason -> reason != SyncReason.NO_SOURCE),
+                  logs.isUnreadable(scope));
+            });
+  }
+
+  /** Returns true if a folder on this device has all unsent documents and attachments. */
+  private boolean isInLocalFolder(Set<ScopeId> all, Map<ScopeId, Long> unsentDocuments) {
+    return unsentDocuments.entrySet().stream()
+            .allMatch(one -> one.getValue() == unsent.countInLocalFolder(one.getKey()))
+        && all.stream()
+            .flatMap(scope -> attachments.reportedUnsent(scope).stream())
+            .allMatch(storages::isInLocalFolder);
+  }
+
+  private List<PeerId> peersWithFormerRules(List<ScopeId> joined) {
+    return joined.stream()
+        .flatMap(scope -> links.peersSharing(scope).stream())
+        .distinct()
+        .filter(peer -> !links.usesCurrentRules(peer))
+        .sorted()
+        .toList();
+  }
+
+  private long countUnsent(ScopeId scope, List<ScopeId> all, List<DocumentId> revoked) {
+    Set<DocumentId> unconfirmed = unsent.in(scope);
+    // The member log stands for the work that belongs to no document.
+    if (unconfirmed.isEmpty()
+        && stored.isMemberLog(scope)
+        && (logs.owesEntries(scope) || all.stream().anyMatch(completeness::isUnconfirmed))) {
+      return 1;
+    }
+    return unconfirmed.size()
+        + revoked.stream().filter(document -> !unconfirmed.contains(document)).count();
+  }
+}
