@@ -382,8 +382,7 @@ public final class AttachmentGc
     return BackgroundJob.inOrder(
         List.of(
             this::releaseErased,
-            BackgroundJob.scanning(
-                from -> referrers.recheckPage(ChunkReferrers.REFERENCES_TABLE, from)),
+            BackgroundJob.scanning(from -> referrers.recheckPage(ReferenceRow.TABLE, from)),
             BackgroundJob.scanning(
                 from -> referrers.recheckPage(ChunkReferrers.UNREADABLE_TABLE, from))));
   }

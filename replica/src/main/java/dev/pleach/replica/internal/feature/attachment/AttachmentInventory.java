@@ -107,20 +107,19 @@ public final class AttachmentInventory {
 
   private Optional<byte[]> visitPage(byte[] from, Consumer<Reference> visitor) {
     List<ChunkRefCounts.Row> rows =
-        refCounts.page(
-            ChunkReferrers.REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, ROWS_PER_STEP);
+        refCounts.page(ReferenceRow.TABLE, ChunkRefCounts.EMPTY_KEY, from, ROWS_PER_STEP);
     for (ChunkRefCounts.Row row : rows) {
-      DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+      ReferenceRow reference = ReferenceRow.read(row);
       local
-          .name(document)
+          .name(reference.document())
           .ifPresent(
               name ->
                   visitor.accept(
                       new Reference(
-                          ChunkRefCounts.secondId(row.key()),
+                          reference.attachment(),
                           name.scope(),
-                          document,
-                          row.value()[0] == 1)));
+                          reference.document(),
+                          reference.isCurrent())));
     }
     return rows.size() < ROWS_PER_STEP
         ? Optional.empty()

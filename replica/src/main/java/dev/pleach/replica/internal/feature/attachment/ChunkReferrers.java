@@ -45,15 +45,13 @@ import java.util.stream.Collectors;
  * document is assumed to reference all of those sets. Must be used only on the engine thread.
  *
  * <ul>
- *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
- *       (1), and for a current reference usually the hash of the root chunk (32)
+ *   <li>{@code chunk-named}: one {@link ReferenceRow} for each reference
  *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
  *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link CommitSequence} up to
  *       which all references are known (8)
  * </ul>
  */
 final class ChunkReferrers {
-  static final String REFERENCES_TABLE = StoreSchema.Tables.ATTACHMENT_REFERENCES;
   static final String UNREADABLE_TABLE = StoreSchema.Tables.UNKNOWN_REFERENCES;
 
   private static final int ID_BYTES = 32;
@@ -126,7 +124,7 @@ final class ChunkReferrers {
     scannedUpTo = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
     scanCursor =
         scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
-    hasRows = refCounts.hasAny(REFERENCES_TABLE);
+    hasRows = refCounts.hasAny(ReferenceRow.TABLE);
     needsAllReferences = refCounts.hasAny(ChunkTable.CHUNK) || attachments.mayHaveCopies();
   }
 
@@ -206,15 +204,15 @@ final class ChunkReferrers {
    */
   Optional<byte[]> findMissing(byte[] from) {
     List<ChunkRefCounts.Row> rows =
-        refCounts.page(REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
+        refCounts.page(ReferenceRow.TABLE, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
     for (ChunkRefCounts.Row row : rows) {
-      byte[] value = row.value();
-      if (value[0] == 1
-          && (value.length == 1
-              || !chunkSets.containsTree(
-                  ChunkRefCounts.secondId(row.key()),
-                  Digest.of(Arrays.copyOfRange(value, 1, value.length))))) {
-        DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+      ReferenceRow reference = ReferenceRow.read(row);
+      if (reference.isCurrent()
+          && reference
+              .root()
+              .filter(root -> chunkSets.containsTree(reference.attachment(), root))
+              .isEmpty()) {
+        DocumentId document = reference.document();
         local.name(document).filter(this::isJoined).ifPresent(name -> onChanged(document));
       }
     }
@@ -350,10 +348,12 @@ final class ChunkReferrers {
         edit.add(new IndexRow(UNREADABLE_TABLE, document.bytes(), value));
       }
     }
-    Map<Digest, byte[]> before = new HashMap<>();
+    Map<Digest, ReferenceRow> before = new HashMap<>();
     refCounts
-        .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
-        .forEach(row -> before.put(ChunkRefCounts.secondId(row.key()), row.value()));
+        .page(ReferenceRow.TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
+        .stream()
+        .map(ReferenceRow::read)
+        .forEach(row -> before.put(row.attachment(), row));
     Set<Digest> everReferenced = new HashSet<>(before.keySet());
     everReferenced.addAll(scan.mentioned.keySet());
     if (everReferenced.isEmpty()) {
@@ -369,26 +369,23 @@ final class ChunkReferrers {
         name.map(one -> known.map(Map::keySet).orElse(everReferenced))
             .filter(named -> named.isEmpty() || !local.hidden().contains(document));
     for (Digest id : everReferenced) {
-      Optional<Boolean> oldReference =
-          Optional.ofNullable(before.get(id)).map(value -> value[0] == 1);
+      Optional<ReferenceRow> oldRow = Optional.ofNullable(before.get(id));
+      Optional<Boolean> oldReference = oldRow.map(ReferenceRow::isCurrent);
       boolean isPurged = isHistoryKnown && !scan.mentionedInHistory.contains(id);
       Optional<Boolean> newReference =
           current.map(named -> named.contains(id)).filter(isCurrent -> isCurrent || !isPurged);
-      byte[] root =
-          known.map(sets -> sets.get(id)).map(set -> set.top().name().bytes()).orElse(new byte[0]);
+      Optional<Digest> root = known.map(sets -> sets.get(id)).map(set -> set.top().name());
       if (!oldReference.equals(newReference)
           || scan.mentioned.containsKey(id)
-          || before.getOrDefault(id, root).length < root.length) {
+          || (root.isPresent() && oldRow.filter(row -> row.root().isEmpty()).isPresent())) {
         updateReference(document, id, oldReference, newReference, edit);
         if (scan.isEvicted && newReference.isEmpty()) {
           edit.rowFor(id).setFlags(ChunkSetRow.EVICTED);
         }
         edit.add(
-            new IndexRow(
-                REFERENCES_TABLE,
-                RowKeys.concat(document.bytes(), id.bytes()),
-                newReference.map(
-                    isCurrent -> RowKeys.concat(new byte[] {(byte) count(isCurrent)}, root))));
+            newReference
+                .map(isCurrent -> new ReferenceRow(document, id, isCurrent, root).toIndexRow())
+                .orElseGet(() -> ReferenceRow.deletion(document, id)));
       }
     }
     if (reportsMissing) {
@@ -405,11 +402,11 @@ final class ChunkReferrers {
   private Optional<Map<Digest, ChunkSet>> withRevoked(
       DocumentName name,
       Map<Digest, ChunkSet> inState,
-      Map<Digest, byte[]> before,
+      Map<Digest, ReferenceRow> before,
       PendingScan scan) {
     if (inState.keySet().containsAll(scan.mentioned.keySet())
-        && before.entrySet().stream()
-            .noneMatch(row -> row.getValue()[0] == 1 && !inState.containsKey(row.getKey()))) {
+        && before.values().stream()
+            .noneMatch(row -> row.isCurrent() && !inState.containsKey(row.attachment()))) {
       return Optional.of(inState);
     }
     try {

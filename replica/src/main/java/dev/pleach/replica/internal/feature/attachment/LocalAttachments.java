@@ -10,9 +10,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
-import dev.pleach.replica.internal.kernel.store.RowKeys;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +34,6 @@ import java.util.function.Predicate;
  */
 public final class LocalAttachments {
 
-  private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 1_024;
 
   private final LocalStore local;
@@ -78,12 +75,12 @@ public final class LocalAttachments {
     byte[] from = ChunkRefCounts.EMPTY_KEY;
     for (boolean hasMore = mayHaveAny(); hasMore; ) {
       List<ChunkRefCounts.Row> rows =
-          refCounts.page(
-              ChunkReferrers.REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, PAGE_SIZE);
+          refCounts.page(ReferenceRow.TABLE, ChunkRefCounts.EMPTY_KEY, from, PAGE_SIZE);
       for (ChunkRefCounts.Row row : rows) {
-        Digest id = ChunkRefCounts.secondId(row.key());
-        if (row.value()[0] == 1) {
-          DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+        ReferenceRow reference = ReferenceRow.read(row);
+        if (reference.isCurrent()) {
+          Digest id = reference.attachment();
+          DocumentId document = reference.document();
           local
               .name(document)
               .filter(name -> findTracked(name.scope(), id).isPresent())
@@ -330,9 +327,10 @@ public final class LocalAttachments {
   }
 
   private boolean isReferencedBy(ScopeId scope, DocumentId document, Digest id) {
+    byte[] key = ReferenceRow.key(document, id);
     return refCounts
-        .get(ChunkReferrers.REFERENCES_TABLE, RowKeys.concat(document.bytes(), id.bytes()))
-        .map(value -> value[0] == 1)
+        .get(ReferenceRow.TABLE, key)
+        .map(value -> ReferenceRow.read(key, value).isCurrent())
         .orElseGet(
             () ->
                 retentions.contains(id, document) && !local.tombstones().isErased(scope, document));

@@ -46,11 +46,8 @@ final class ReferrerFilter {
     try {
       List<ChunkRefCounts.Row> rows =
           refCounts.page(
-              ChunkReferrers.REFERENCES_TABLE,
-              ChunkRefCounts.EMPTY_KEY,
-              nextKey.get(),
-              ROWS_PER_PAGE);
-      rows.forEach(row -> bits.set(bitOf(row.key())));
+              ReferenceRow.TABLE, ChunkRefCounts.EMPTY_KEY, nextKey.get(), ROWS_PER_PAGE);
+      rows.forEach(row -> add(ReferenceRow.read(row).document()));
       nextKey =
           rows.size() < ROWS_PER_PAGE
               ? Optional.empty()

@@ -5,7 +5,6 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +12,6 @@ import java.util.function.Consumer;
 
 /** Finds the documents that currently reference some attachments. Not thread-safe. */
 public final class ReferrerScan {
-  private static final int ID_BYTES = 32;
   private static final int PAGE_SIZE = 1_024;
 
   private ReferrerScan() {}
@@ -23,25 +21,24 @@ public final class ReferrerScan {
       IndexStore indexes, Set<Digest> attachments, Consumer<DocumentId> visitor) {
     return BackgroundJob.scanning(
         from -> {
-          List<byte[]> keys = new ArrayList<>();
+          List<ChunkRefCounts.Row> rows = new ArrayList<>();
           List<DocumentId> found = new ArrayList<>();
           indexes.scan(
-              ChunkReferrers.REFERENCES_TABLE,
+              ReferenceRow.TABLE,
               new byte[0],
               from,
               (key, value) -> {
-                keys.add(key);
-                if (value[0] == 1
-                    && attachments.contains(
-                        Digest.of(Arrays.copyOfRange(key, ID_BYTES, key.length)))) {
-                  found.add(DocumentId.of(Arrays.copyOf(key, ID_BYTES)));
+                rows.add(new ChunkRefCounts.Row(key, value));
+                ReferenceRow reference = ReferenceRow.read(key, value);
+                if (reference.isCurrent() && attachments.contains(reference.attachment())) {
+                  found.add(reference.document());
                 }
-                return keys.size() < PAGE_SIZE;
+                return rows.size() < PAGE_SIZE;
               });
           found.forEach(visitor);
-          return keys.size() < PAGE_SIZE
+          return rows.size() < PAGE_SIZE
               ? Optional.empty()
-              : Optional.of(Arrays.copyOf(keys.get(PAGE_SIZE - 1), 2 * ID_BYTES + 1));
+              : Optional.of(rows.get(PAGE_SIZE - 1).nextKey());
         });
   }
 }

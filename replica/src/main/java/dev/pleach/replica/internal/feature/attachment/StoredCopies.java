@@ -8,7 +8,6 @@ import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Refere
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.RowKeys;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import java.util.stream.Collectors;
  * be used only on the engine thread.
  */
 public final class StoredCopies {
-  private static final int ID_BYTES = 32;
   private static final int ROWS_PER_STEP = 256;
 
   private final LocalStore local;
@@ -90,11 +88,7 @@ public final class StoredCopies {
         BackgroundJob.scanning(
             from -> {
               List<ChunkRefCounts.Row> rows =
-                  refCounts.page(
-                      ChunkReferrers.REFERENCES_TABLE,
-                      ChunkRefCounts.EMPTY_KEY,
-                      from,
-                      ROWS_PER_STEP);
+                  refCounts.page(ReferenceRow.TABLE, ChunkRefCounts.EMPTY_KEY, from, ROWS_PER_STEP);
               rows.forEach(row -> copyOf(row).ifPresent(visitor));
               return rows.size() < ROWS_PER_STEP
                   ? Optional.empty()
@@ -114,28 +108,24 @@ public final class StoredCopies {
 
   private List<StoredCopy> copiesOf(DocumentId document) {
     return refCounts
-        .page(
-            ChunkReferrers.REFERENCES_TABLE,
-            document.bytes(),
-            ChunkRefCounts.EMPTY_KEY,
-            Integer.MAX_VALUE)
+        .page(ReferenceRow.TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
         .stream()
         .flatMap(row -> copyOf(row).stream())
         .toList();
   }
 
   /** The root chunk is stored last, so an attachment without its root is an unfinished download. */
-  private Optional<StoredCopy> copyOf(ChunkRefCounts.Row reference) {
-    Digest id = ChunkRefCounts.secondId(reference.key());
-    byte[] value = reference.value();
-    boolean knowsRoot = value.length > 1;
-    if (value[0] != 1
-        || (knowsRoot
-            && !chunkSets.contains(id, Digest.of(Arrays.copyOfRange(value, 1, value.length))))) {
+  private Optional<StoredCopy> copyOf(ChunkRefCounts.Row row) {
+    ReferenceRow reference = ReferenceRow.read(row);
+    Digest id = reference.attachment();
+    if (!reference.isCurrent()
+        || reference.root().filter(root -> !chunkSets.contains(id, root)).isPresent()) {
       return Optional.empty();
     }
-    DocumentId document = DocumentId.of(Arrays.copyOf(reference.key(), ID_BYTES));
-    return local.name(document).flatMap(name -> copyOf(id, name.scope(), document, !knowsRoot));
+    DocumentId document = reference.document();
+    return local
+        .name(document)
+        .flatMap(name -> copyOf(id, name.scope(), document, reference.root().isEmpty()));
   }
 
   private Optional<StoredCopy> copyOf(

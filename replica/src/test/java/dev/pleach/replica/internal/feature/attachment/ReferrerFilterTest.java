@@ -20,9 +20,7 @@ class ReferrerFilterTest {
 
   private static IndexRow reference(DocumentId document) {
     return IndexRow.put(
-        ChunkReferrers.REFERENCES_TABLE,
-        RowKeys.concat(document.bytes(), new byte[32]),
-        new byte[] {1});
+        ReferenceRow.TABLE, RowKeys.concat(document.bytes(), new byte[32]), new byte[] {1});
   }
 
   @Test
