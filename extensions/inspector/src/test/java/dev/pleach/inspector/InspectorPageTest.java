@@ -116,11 +116,15 @@ class InspectorPageTest {
       // The next request takes 20 seconds by the page's clock, as at a breakpoint.
       tab.evaluate(
           """
-          const [realFetch, realTimeout] = [fetch, setTimeout], realNow = performance.now.bind(performance);
+          const [realFetch, realTimeout] = [fetch, setTimeout];
+          const realNow = performance.now.bind(performance);
           window.fetch = (...args) => {
             window.fetch = realFetch;
             performance.now = () => realNow() + 20000;
-            window.setTimeout = (task, millis) => { window.pause ??= millis; return realTimeout(task, millis); };
+            window.setTimeout = (task, millis) => {
+              window.pause ??= millis;
+              return realTimeout(task, millis);
+            };
             return realFetch(...args);
           };
           """);

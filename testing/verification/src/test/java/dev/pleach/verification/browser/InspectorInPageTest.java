@@ -131,8 +131,10 @@ class InspectorInPageTest {
         const database = await pleach.privateDatabase('garden', { memberName: 'Alice' })
         await database.invite({ role: 'read', name: 'Bob' })
         const seeds = database.collection('seeds')
-        await seeds.insertMany(Array.from({ length: 600 }, (_, _id) => ({ _id, name: `seed ${_id}` })))
-        await seeds.insertOne({ _id: 2n ** 60n, name: 'typed', at: new Date(0), price: new Decimal('1.50'),
+        await seeds.insertMany(
+          Array.from({ length: 600 }, (_, _id) => ({ _id, name: `seed ${_id}` })))
+        await seeds.insertOne({ _id: 2n ** 60n, name: 'typed', at: new Date(0),
+          price: new Decimal('1.50'),
           photo: await pleach.putAttachment('bytes', { type: 'image/png' }) })
         openInspector(pleach)
         """);
@@ -165,7 +167,8 @@ class InspectorInPageTest {
         window.database = await pleach.join('%s', { collections: [] })
         await pleach.addPeer('/ip4/127.0.0.1/tcp/%d/ws')
         await database.collection('drafts').insertOne({ _id: 'first' })
-        window.names = async () => (await database.collections()).map(one => one.collectionName).join()
+        window.names = async () =>
+          (await database.collections()).map(one => one.collectionName).join()
         """
             .formatted(site.node().databases().get(0).address(), site.nodePort()));
     tab.await("names()", "drafts,todos");
@@ -217,7 +220,9 @@ class InspectorInPageTest {
   void search_databasesAndQuotedText_findsTheExactMatches() throws Exception {
     tab.run(
         """
-        for (const name of ['a team', 'b team', 'c team', 'd team', 'team two']) await pleach.privateDatabase(name)
+        for (const name of ['a team', 'b team', 'c team', 'd team', 'team two']) {
+          await pleach.privateDatabase(name)
+        }
         const notes = (await pleach.privateDatabase('team')).collection('notes')
         await notes.insertMany([{ _id: 1, title: 'say "hi"' }, { _id: 2, title: 'say hi' }])
         openInspector(pleach)
