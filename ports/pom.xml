@@ -24,5 +24,16 @@
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-dag-core</artifactId>
     </dependency>
+    <dependency>
+      <!-- Only Stages logs, and each module that uses Stages has its own dependency on SLF4J. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module dev.pleach.port {
   requires static transitive org.jspecify;
+  requires static org.slf4j;
   requires transitive dev.pleach.dag;
 
   exports dev.pleach.port;

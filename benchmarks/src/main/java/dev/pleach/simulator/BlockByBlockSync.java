@@ -5,6 +5,7 @@ import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
+import dev.pleach.port.support.Stages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -61,7 +62,7 @@ final class BlockByBlockSync {
             random,
             NetworkConditions.ideal(conditions.roundTrip()).withLoss(conditions.loss()));
     Transport server = startPeer(network, random);
-    var unused = startPeer(network, random).dial(server.listenAddresses().get(0));
+    Stages.ignore(startPeer(network, random).dial(server.listenAddresses().get(0)));
     if (!timeline.runUntil(() -> queued.isEmpty() && inFlight.isEmpty(), Duration.ofHours(1))) {
       throw new IllegalStateException("the baseline did not finish, seed " + seed);
     }

@@ -9,6 +9,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
+import dev.pleach.port.support.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,24 +166,19 @@ public final class Admission implements ForwardingTransport {
 
     void startCheck() {
       Scheduler.Cancellation timer = scheduler.runAfter(timeout, () -> decide(false));
-      var unused =
-          CompletableFuture.completedFuture(connection.remote())
-              .thenCompose(check::apply)
-              .whenComplete(
-                  (result, failure) -> {
-                    if (failure != null) {
-                      WARNINGS.warn(
-                          "the admission check of peer "
-                              + connection.remote()
-                              + " failed: "
-                              + failure);
-                    }
-                    scheduler.run(
-                        () -> {
-                          timer.cancel();
-                          decide(Boolean.TRUE.equals(result));
-                        });
-                  });
+      Stages.onEnd(
+          CompletableFuture.completedFuture(connection.remote()).thenCompose(check::apply),
+          (result, failure) -> {
+            if (failure != null) {
+              WARNINGS.warn(
+                  "the admission check of peer " + connection.remote() + " failed: " + failure);
+            }
+            scheduler.run(
+                () -> {
+                  timer.cancel();
+                  decide(Boolean.TRUE.equals(result));
+                });
+          });
     }
 
     private void decide(boolean isApproved) {

@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.feature.remote.StorageWorker;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
@@ -54,7 +55,7 @@ final class ReplicaShutdown {
 
   /** Writes the latest changes to the remote storages, and then closes the engine. */
   private void closeStorages() {
-    var unused =
+    Stages.ignore(
         CompletableFuture.allOf(
                 storages.stream()
                     .map(
@@ -63,7 +64,7 @@ final class ReplicaShutdown {
                                 .closeAsync()
                                 .toCompletableFuture())
                     .toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> runAfterQueuedEdits(this::closeEngine));
+            .thenRun(() -> runAfterQueuedEdits(this::closeEngine)));
   }
 
   private void closeEngine() {

@@ -2,6 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.kernel.pool.PeerPool;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.concurrent.CompletionStage;
@@ -55,8 +56,8 @@ public final class ReplicationPool implements AutoCloseable {
 
   /** Registers a listener for the events of the pool. */
   public Subscription subscribe(PoolListener listener) {
-    var unused = executor.call(() -> pool.add(listener));
-    return () -> executor.call(() -> pool.remove(listener));
+    Stages.ignore(executor.call(() -> pool.add(listener)));
+    return () -> Stages.ignore(executor.call(() -> pool.remove(listener)));
   }
 
   /**
@@ -84,6 +85,6 @@ public final class ReplicationPool implements AutoCloseable {
   /** Cancels the pool without waiting for the cancellation to complete. */
   @Override
   public void close() {
-    var unused = cancel();
+    Stages.ignore(cancel());
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.feature.remote.StorageWorker;
 import dev.pleach.replica.internal.kernel.scheduling.Workers;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class StorageSync implements AutoCloseable {
     // The timer needs a worker of its own, because the engine and the storage may both be blocked.
     Scheduler.Cancellation timer =
         Workers.newWorker(scheduler).runAfter(CLOSE_TIMEOUT, () -> closed.complete(null));
-    var unused = worker.finish().whenComplete((last, failure) -> closed.complete(null));
+    Stages.onEnd(worker.finish(), (last, failure) -> closed.complete(null));
     return closed.thenRun(timer::cancel).thenRun(whenClosed);
   }
 

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.kernel.commit.TransactionMarker;
 import dev.pleach.replica.internal.kernel.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
@@ -92,22 +93,20 @@ public final class Transaction {
           if (previous.isDone()) {
             call.accept(result);
           } else {
-            var unused =
-                previous.whenComplete(
-                    (value, failure) -> runLater(() -> call.accept(result), result));
+            Stages.onEnd(previous, (value, failure) -> runLater(() -> call.accept(result), result));
           }
         });
   }
 
   private void runLater(Runnable task, CompletableFuture<?> result) {
-    var unused =
+    Stages.ignore(
         executor
             .call(
                 () -> {
                   task.run();
                   return true;
                 })
-            .exceptionally(result::completeExceptionally);
+            .exceptionally(result::completeExceptionally));
   }
 
   /**
@@ -125,11 +124,11 @@ public final class Transaction {
         result -> {
           TransactionWorkspace current = requireOpen();
           isEnded = true;
-          var unused =
+          Stages.ignore(
               current
                   .commit(isValid)
                   .thenApply(result::complete)
-                  .exceptionally(failure -> result.completeExceptionally(failure.getCause()));
+                  .exceptionally(failure -> result.completeExceptionally(failure.getCause())));
         });
   }
 

@@ -19,6 +19,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Subscription;
 import java.time.Duration;
 import java.util.Optional;
@@ -131,7 +132,7 @@ final class SimulatedPhone implements AutoCloseable {
                         arrival.complete(System.nanoTime());
                       }
                     }));
-    var unused = arrival.whenComplete((nanos, failure) -> watch.close());
+    Stages.onEnd(arrival, (nanos, failure) -> watch.close());
     return arrival;
   }
 

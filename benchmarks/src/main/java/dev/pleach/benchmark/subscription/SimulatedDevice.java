@@ -9,6 +9,7 @@ import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
+import dev.pleach.port.support.Stages;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedClock;
 import dev.pleach.simulator.SimulatedKeys;
@@ -129,11 +130,11 @@ final class SimulatedDevice implements AutoCloseable {
   }
 
   void dial(SimulatedDevice other) {
-    var unused =
+    Stages.ignore(
         Objects.requireNonNull(running)
             .process()
             .transport()
-            .dial(SimulatedNetwork.addressOf(other.peer()));
+            .dial(SimulatedNetwork.addressOf(other.peer())));
   }
 
   private void runMetered(Object key) {

@@ -1,6 +1,7 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.dag.DocumentName;
+import dev.pleach.port.support.Stages;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -102,12 +103,9 @@ final class CallQueue {
   }
 
   private void runAfterLeasing(Call call, List<DocumentName> names) {
-    var unused =
-        leases
-            .acquire(names)
-            .whenComplete(
-                (done, failure) ->
-                    executor.execute(() -> resume(call, Optional.ofNullable(failure))));
+    Stages.onEnd(
+        leases.acquire(names),
+        (done, failure) -> executor.execute(() -> resume(call, Optional.ofNullable(failure))));
   }
 
   private void resume(Call call, Optional<Throwable> failure) {

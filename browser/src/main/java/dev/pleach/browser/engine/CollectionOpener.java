@@ -1,6 +1,7 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.docdb.Collection;
+import dev.pleach.port.support.Stages;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -109,9 +110,7 @@ final class CollectionOpener {
       return false;
     }
     waiting.put(collectionKey, new ArrayDeque<>(List.of(call)));
-    var unused =
-        opening.whenComplete(
-            (done, failure) -> executor.accept(() -> runQueuedCalls(collectionKey)));
+    Stages.onEnd(opening, (done, failure) -> executor.accept(() -> runQueuedCalls(collectionKey)));
     return true;
   }
 

@@ -5,6 +5,7 @@ import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -125,7 +126,7 @@ public final class PageEngine implements AutoCloseable {
       if (write.isDone()) {
         finish(write.join(), in, answer);
       } else {
-        var unused = write.thenAccept(ready -> executor.run(() -> finish(ready, in, answer)));
+        Stages.onResult(write, ready -> executor.run(() -> finish(ready, in, answer)));
       }
     } catch (RuntimeException | Error e) {
       fail(answer, e);
@@ -155,7 +156,7 @@ public final class PageEngine implements AutoCloseable {
         answer.accept(Json.write(handlerFor(name).handle(in)), "", "");
         return;
       }
-      var unused =
+      Stages.ignore(
           asyncHandler
               .handle(in)
               .thenAccept(value -> answer.accept(Json.write(value), "", ""))
@@ -163,7 +164,7 @@ public final class PageEngine implements AutoCloseable {
                   thrown -> {
                     fail(answer, thrown);
                     return null;
-                  });
+                  }));
     } catch (CallLeases.MissingLeaseException e) {
       throw e; // The queue repeats the call.
     } catch (RuntimeException | Error e) {

@@ -1,6 +1,7 @@
 package dev.pleach.browser.store;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,17 +63,16 @@ public final class Compactor implements AutoCloseable {
       scheduled = Optional.empty();
       return;
     }
-    var unused =
-        compact()
-            .whenComplete(
-                (done, failure) -> {
-                  scheduled = Optional.empty();
-                  if (!isClosed && failure != null) {
-                    LOG.warn("erased data is still in the files: {}", failure.getMessage());
-                  } else if (!isClosed && store.isCompactionDue()) {
-                    schedule();
-                  }
-                });
+    Stages.onEnd(
+        compact(),
+        (done, failure) -> {
+          scheduled = Optional.empty();
+          if (!isClosed && failure != null) {
+            LOG.warn("erased data is still in the files: {}", failure.getMessage());
+          } else if (!isClosed && store.isCompactionDue()) {
+            schedule();
+          }
+        });
   }
 
   /** Compacts the store like {@link PageStore#compact}, but without blocking. */

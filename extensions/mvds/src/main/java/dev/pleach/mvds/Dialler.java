@@ -8,6 +8,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
+import dev.pleach.port.support.Stages;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -67,14 +68,11 @@ final class Dialler {
       return;
     }
     target.isDialling = true;
-    var unused =
-        transport
-            .dial(address)
-            .whenComplete(
-                (peer, failure) ->
-                    executor.run(
-                        () ->
-                            onDialCompleted(address, target, Optional.ofNullable(peer), failure)));
+    Stages.onEnd(
+        transport.dial(address),
+        (peer, failure) ->
+            executor.run(
+                () -> onDialCompleted(address, target, Optional.ofNullable(peer), failure)));
   }
 
   private void onDialCompleted(

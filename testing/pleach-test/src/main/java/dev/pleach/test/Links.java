@@ -1,6 +1,7 @@
 package dev.pleach.test;
 
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.SimulatedNetwork;
 import dev.pleach.simulator.Timeline;
@@ -140,16 +141,15 @@ final class Links {
         && canReach(one, other)
         && !network.isConnected(one.peerId(), other.peerId())) {
       Duration start = timeline.elapsed();
-      var unused =
-          one.dial(other)
-              .whenComplete(
-                  (peer, failure) -> {
-                    // A dial that takes no time has found an existing connection, which the other
-                    // device may have closed already in a restart.
-                    if (failure != null || timeline.elapsed().equals(start)) {
-                      timeline.after(REDIAL_DELAY, () -> connect(one, other));
-                    }
-                  });
+      Stages.onEnd(
+          one.dial(other),
+          (peer, failure) -> {
+            // A dial that takes no time has found an existing connection, which the other
+            // device may have closed already in a restart.
+            if (failure != null || timeline.elapsed().equals(start)) {
+              timeline.after(REDIAL_DELAY, () -> connect(one, other));
+            }
+          });
     }
   }
 

@@ -10,6 +10,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.StateRoot;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
@@ -97,7 +98,7 @@ public final class EnginePeer implements SimulatedPeer {
 
   @Override
   public void follow(PeerAddress address) {
-    replica.stayConnected(address);
+    Stages.ignore(replica.stayConnected(address));
   }
 
   @Override

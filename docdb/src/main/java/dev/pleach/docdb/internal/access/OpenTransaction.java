@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoRecording;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import dev.pleach.replica.Replica;
@@ -107,7 +108,7 @@ public final class OpenTransaction {
 
   /** Runs an action after {@link #close} or the commit, with true after the commit. */
   void afterEnd(Consumer<Boolean> action) {
-    var unused = isCommitted.thenAccept(action);
+    Stages.onResult(isCommitted, action);
   }
 
   /** Must be called last, whether or not the transaction has committed. */

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.access;
 
+import dev.pleach.port.support.Stages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -39,10 +40,10 @@ final class WriteFuture<T> extends CompletableFuture<T> {
     }
     CompletableFuture<T> future =
         TRACKS_STAGES ? new WriteFuture<>(new OutcomeCheck(onChecked)) : new CompletableFuture<>();
-    var unused =
+    Stages.ignore(
         source.handle(
             (result, failure) ->
-                failure == null ? future.complete(result) : future.completeExceptionally(failure));
+                failure == null ? future.complete(result) : future.completeExceptionally(failure)));
     return future;
   }
 

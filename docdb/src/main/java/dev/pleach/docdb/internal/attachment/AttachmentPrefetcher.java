@@ -9,6 +9,7 @@ import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Attachments;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.MissingChunkListener;
 import dev.pleach.replica.Replica;
@@ -152,7 +153,7 @@ public final class AttachmentPrefetcher implements MissingChunkListener, AutoClo
   private void markRunning(CompletableFuture<?> work, Missing item) {
     running.put(work, item);
     replica.syncStates().trackDownloads(scope -> item.isIn(scope::equals), work);
-    var unused = work.thenRun(() -> running.remove(work));
+    Stages.onSuccess(work, () -> running.remove(work));
   }
 
   /** Returns true if a matching scope may have a missing attachment that was not tried yet. */

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.attachment;
 
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChunkHold;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,17 +52,15 @@ final class FetchedChunkWriter {
       stored = batchStored;
       batchStored = new CompletableFuture<>();
     }
-    var unused =
-        CompletableFuture.completedFuture(chunks)
-            .thenCompose(lease::put)
-            .whenComplete(
-                (hashes, failure) -> {
-                  if (failure == null) {
-                    stored.complete(null);
-                  } else {
-                    stored.completeExceptionally(failure);
-                  }
-                  writeBatch();
-                });
+    Stages.onEnd(
+        CompletableFuture.completedFuture(chunks).thenCompose(lease::put),
+        (hashes, failure) -> {
+          if (failure == null) {
+            stored.complete(null);
+          } else {
+            stored.completeExceptionally(failure);
+          }
+          writeBatch();
+        });
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.catalog;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.port.support.Stages;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,10 +40,9 @@ public final class CollectionWaits {
   public CompletionStage<Void> awaitListed(String name, CompletionStage<Void> deadline) {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
     listingWaiters.put(listed, name);
-    var unused =
-        executor
-            .call(() -> states.isListed(name) && listed.complete(true))
-            .whenComplete((checked, failure) -> deadline.thenRun(() -> listed.complete(false)));
+    Stages.onEnd(
+        executor.call(() -> states.isListed(name) && listed.complete(true)),
+        (checked, failure) -> Stages.onSuccess(deadline, () -> listed.complete(false)));
     return listed.thenAccept(
         isListed -> {
           listingWaiters.remove(listed);
@@ -55,8 +55,8 @@ public final class CollectionWaits {
   /** Completes a future with true when a collection {@linkplain CollectionStates#exists exists}. */
   public void completeWhenExisting(String name, CompletableFuture<Boolean> result) {
     listingWaiters.put(result, name);
-    var unusedRemoval = result.whenComplete((any, failure) -> listingWaiters.remove(result));
-    var unused = executor.call(() -> states.exists(name) && result.complete(true));
+    Stages.onEnd(result, (any, failure) -> listingWaiters.remove(result));
+    Stages.ignore(executor.call(() -> states.exists(name) && result.complete(true)));
   }
 
   void notifyWaiters(String name) {

@@ -16,6 +16,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
@@ -155,12 +156,12 @@ public final class DatabaseRegistry {
     Optional.ofNullable(loaded.get(DatabaseId.closed(id.bytes())))
         .ifPresent(
             entry -> {
-              var unused =
-                  entry.joined.thenAccept(
-                      database ->
-                          database
-                              .collectionsIfReadable()
-                              .ifPresent(all -> all.selector().syncDropped()));
+              Stages.onResult(
+                  entry.joined,
+                  database ->
+                      database
+                          .collectionsIfReadable()
+                          .ifPresent(all -> all.selector().syncDropped()));
             });
   }
 
@@ -392,8 +393,8 @@ public final class DatabaseRegistry {
     LoadedDatabase entry =
         new LoadedDatabase(id, new OpenResources(replica, scope -> registerScope(scope, id)));
     loaded.put(id, entry);
-    var unusedTracked = replica.syncStates().trackJoin(entry.joined);
-    var unused =
+    Stages.ignore(replica.syncStates().trackJoin(entry.joined));
+    Stages.onEnd(
         executor
             .call(
                 () ->
@@ -403,17 +404,16 @@ public final class DatabaseRegistry {
                         executor,
                         entry.resources,
                         secrets -> openCollections(entry, secrets)))
-            .thenCompose(stage -> stage)
-            .whenComplete(
-                (joined, failure) -> {
-                  if (failure == null) {
-                    entry.joined.complete(joined);
-                  } else {
-                    entry.resources.close();
-                    loaded.remove(id, entry); // Lets the next call try again.
-                    entry.joined.completeExceptionally(failure);
-                  }
-                });
+            .thenCompose(stage -> stage),
+        (joined, failure) -> {
+          if (failure == null) {
+            entry.joined.complete(joined);
+          } else {
+            entry.resources.close();
+            loaded.remove(id, entry); // Lets the next call try again.
+            entry.joined.completeExceptionally(failure);
+          }
+        });
     if (mayUnload() && isIdleCheckScheduled.compareAndSet(false, true)) {
       replica.scheduler().runAfter(IDLE_CHECK_INTERVAL, this::runIdleCheck);
     }
@@ -475,7 +475,7 @@ public final class DatabaseRegistry {
 
   /** Releases a partly left database, and loads the database again as a restart would. */
   private boolean restore(LoadedDatabase entry) {
-    var unused = entry.joined.thenAccept(JoinedDatabase::unload);
+    Stages.onResult(entry.joined, JoinedDatabase::unload);
     entry.resources.close();
     boolean isStored =
         options.store().states().get(MetadataRecords.database(entry.id).name()).isPresent();

@@ -8,6 +8,7 @@ import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.StateQueue;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Subscription;
@@ -181,17 +182,16 @@ public final class DatabaseSyncState {
 
     private void refresh() {
       isOutdated = false;
-      read()
-          .thenAccept(this::publish)
-          .whenComplete(
-              (done, failure) -> {
-                isBusy = false;
-                if (failure != null) {
-                  LOG.debug("the sync state is read again after the next change", failure);
-                } else if (isOutdated) {
-                  refreshAfter(WATCH_DELAY);
-                }
-              });
+      Stages.onEnd(
+          read().thenAccept(this::publish),
+          (done, failure) -> {
+            isBusy = false;
+            if (failure != null) {
+              LOG.debug("the sync state is read again after the next change", failure);
+            } else if (isOutdated) {
+              refreshAfter(WATCH_DELAY);
+            }
+          });
     }
 
     private void publish(SyncState state) {

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import java.util.HashMap;
@@ -285,7 +286,7 @@ final class JoinedCollections {
             .thenAccept(
                 hasIndexes -> {
                   if (names.contains(scope.name()) && (hasIndexes || scope.hasNewWriteRule())) {
-                    var unused = open(scope.name());
+                    Stages.ignore(open(scope.name()));
                   }
                 }));
   }
@@ -344,7 +345,8 @@ final class JoinedCollections {
 
   /** Closes a dropped collection, and deletes its derived data. The scope continues to sync. */
   CompletionStage<Void> deactivate(String name) {
-    opened(name).ifPresent(open -> open.thenAccept(collection -> collection.scope().markDropped()));
+    opened(name)
+        .ifPresent(open -> Stages.onResult(open, collection -> collection.scope().markDropped()));
     Supplier<CompletionStage<LocalCollection>> detached = detach(name);
     markInactive(secrets.membership(name).scopeId());
     // A running search skips this name, so the record must precede the result of that search.
@@ -495,7 +497,8 @@ final class JoinedCollections {
   }
 
   static void logFailure(String action, CompletionStage<?> work) {
-    work.whenComplete(
+    Stages.onEnd(
+        work,
         (result, failure) -> {
           if (failure != null && !(failure.getCause() instanceof ReplicaClosedException)) {
             LOG.error("could not {} a collection", action, failure);

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.executor;
 
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ public final class EngineShutdown {
       return;
     }
     CompletableFuture<Boolean> idle = writes.restrict(WriteSequencer.Admission.NONE);
-    var unused = replica.setOnline(false);
+    Stages.ignore(replica.setOnline(false));
     engine.workers().cancelEvaluations();
     WriteProgress progress = engine.progress();
     progress.getAndReset();

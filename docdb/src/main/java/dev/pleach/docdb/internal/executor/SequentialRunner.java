@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.executor;
 
+import dev.pleach.port.support.Stages;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +37,7 @@ public final class SequentialRunner<T> {
       while (items.hasNext()) {
         CompletableFuture<Void> step = work.apply(items.next()).toCompletableFuture();
         if (!step.isDone()) {
-          CompletableFuture<Void> unused = step.whenComplete((nothing, e) -> onStepCompleted(e));
+          Stages.onEnd(step, (nothing, e) -> onStepCompleted(e));
           return;
         }
         step.join();

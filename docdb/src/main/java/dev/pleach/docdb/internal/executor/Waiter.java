@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.executor;
 
+import dev.pleach.port.support.Stages;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ public interface Waiter {
       @Override
       public <T> CompletionStage<T> waitFor(CompletionStage<T> stage) {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-        stage.whenComplete((result, failure) -> executor.execute(() -> resumed.complete(true)));
+        Stages.onEnd(stage, (result, failure) -> executor.execute(() -> resumed.complete(true)));
         return resumed.thenCompose(done -> stage);
       }
     };

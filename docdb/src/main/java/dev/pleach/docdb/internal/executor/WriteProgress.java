@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.executor;
 
+import dev.pleach.port.support.Stages;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,12 +18,12 @@ public final class WriteProgress {
   /** Records the size of a running commit, because the store reports no progress. */
   public <T> CompletionStage<T> trackCommit(long documents, CompletionStage<T> commit) {
     committingDocuments.addAndGet(documents);
-    var unused =
-        commit.whenComplete(
-            (result, failure) -> {
-              advance();
-              committingDocuments.addAndGet(-documents);
-            });
+    Stages.onEnd(
+        commit,
+        (result, failure) -> {
+          advance();
+          committingDocuments.addAndGet(-documents);
+        });
     return commit;
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.executor;
 
 import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaClosedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,7 +95,7 @@ public final class WriteSequencer {
     if (unfinishedCount() == 0) {
       action.run();
     } else {
-      var unused = Tasks.start(() -> enqueueAction(action));
+      Stages.ignore(Tasks.start(() -> enqueueAction(action)));
     }
   }
 
@@ -131,12 +132,12 @@ public final class WriteSequencer {
 
   private <T> CompletionStage<T> enqueue(Supplier<CompletionStage<PreparedWrite<T>>> preparation) {
     Write<T> write = add();
-    var unused =
+    Stages.ignore(
         startOrFail(preparation)
             .exceptionally(
                 failure ->
                     new PreparedWrite<>(List.of(), turn -> FutureBackports.failedFuture(failure)))
-            .thenAccept(prepared -> onPrepared(write, prepared));
+            .thenAccept(prepared -> onPrepared(write, prepared)));
     return write.result;
   }
 
@@ -239,16 +240,16 @@ public final class WriteSequencer {
   private <T> void start(Write<T> write, boolean isOnWorker) {
     CompletionStage<T> outcome =
         isOnWorker ? QueryCancellation.run(engine::onSearchStep, write::start) : write.start();
-    var unused =
-        outcome.whenComplete(
-            (value, failure) -> {
-              Runnable finish = () -> finish(write, value, failure);
-              if (isOnWorker && !engine.isOnEngineThread()) {
-                engine.runEvenIfClosed(finish); // Dependent actions expect the engine thread.
-              } else {
-                finish.run();
-              }
-            });
+    Stages.onEnd(
+        outcome,
+        (value, failure) -> {
+          Runnable finish = () -> finish(write, value, failure);
+          if (isOnWorker && !engine.isOnEngineThread()) {
+            engine.runEvenIfClosed(finish); // Dependent actions expect the engine thread.
+          } else {
+            finish.run();
+          }
+        });
   }
 
   private <T> void finish(Write<T> write, T value, @Nullable Throwable failure) {

@@ -18,6 +18,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.MissingData;
@@ -108,19 +109,16 @@ public final class ConflictResolver {
       return;
     }
     nextPage = replica.awaitChanges(scope.id(), after, PAGE_SIZE).toCompletableFuture();
-    var unused =
-        nextPage
-            .thenCompose(page -> resolveAll(page.documents()).thenApply(done -> page.next()))
-            .whenComplete(
-                (next, failure) -> {
-                  if (failure == null) {
-                    replica.scheduler().run(() -> follow(next));
-                  } else if (isActive()) {
-                    LOG.debug(
-                        "resolving conflicts in '{}' is retried later", scope.name(), failure);
-                    replica.scheduler().runAfter(RETRY_DELAY, () -> follow(after));
-                  }
-                });
+    Stages.onEnd(
+        nextPage.thenCompose(page -> resolveAll(page.documents()).thenApply(done -> page.next())),
+        (next, failure) -> {
+          if (failure == null) {
+            replica.scheduler().run(() -> follow(next));
+          } else if (isActive()) {
+            LOG.debug("resolving conflicts in '{}' is retried later", scope.name(), failure);
+            replica.scheduler().runAfter(RETRY_DELAY, () -> follow(after));
+          }
+        });
   }
 
   private CompletionStage<Void> resolveAll(List<DocumentId> documents) {

@@ -5,6 +5,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Topic;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.SealedBroadcaster;
 import dev.pleach.replica.Subscription;
@@ -117,7 +118,7 @@ public final class MembersBroadcaster implements Broadcaster {
    */
   @Override
   public void publish(Topic topic, byte[] message) {
-    var unused = update().thenAccept(done -> publishNow(topic, message));
+    Stages.ignore(update().thenAccept(done -> publishNow(topic, message)));
   }
 
   private void publishNow(Topic topic, byte[] message) {

@@ -17,6 +17,7 @@ import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
@@ -401,7 +402,8 @@ public final class DatabaseDeleter {
   }
 
   private static void logFailure(CompletionStage<?> work) {
-    work.whenComplete(
+    Stages.onEnd(
+        work,
         (result, failure) -> {
           if (failure != null && !(failure.getCause() instanceof ReplicaClosedException)) {
             LOG.warn("the deletion of a database continues at the next start", failure);

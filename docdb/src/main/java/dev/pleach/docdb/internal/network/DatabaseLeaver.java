@@ -15,6 +15,7 @@ import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.List;
@@ -145,7 +146,7 @@ public final class DatabaseLeaver {
 
   /** Stops looking for the peers of a left database once the database has stopped syncing. */
   public void stopDiscoveryWhenLeft(DatabaseId database) {
-    var unused =
+    Stages.ignore(
         removals
             .whenEnded(database)
             .thenRun(
@@ -154,17 +155,17 @@ public final class DatabaseLeaver {
                     discovery.leave(database);
                     removeRelays(database);
                   }
-                });
+                }));
   }
 
   private void removeRelays(DatabaseId database) {
-    var unused =
+    Stages.ignore(
         executor.call(
             () -> {
               if (!databases.contains(database)) {
                 relays.remove(database);
               }
               return true;
-            });
+            }));
   }
 }

@@ -10,6 +10,7 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.UploadOutcome;
 import java.time.Duration;
@@ -153,14 +154,13 @@ final class HostUpload {
   }
 
   private <T> void continueAfter(CompletionStage<T> stage, Consumer<T> step) {
-    stage
-        .thenAccept(step)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              }
-            });
+    Stages.onEnd(
+        stage.thenAccept(step),
+        (done, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   /**

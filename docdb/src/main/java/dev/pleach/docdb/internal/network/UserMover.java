@@ -15,6 +15,7 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.CopyStatus;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -83,16 +84,16 @@ public final class UserMover {
         return new Move(host, user, target, listener).run();
       } finally {
         // This task does not block, so an interrupt cannot leave a database frozen.
-        var unused =
+        Stages.ignore(
             executor.call(
                 () -> {
                   replica.moves().freeze(any -> false);
                   replica.moves().disconnect(address, target.peer());
                   return true;
-                });
+                }));
       }
     } finally {
-      var unused = previous.thenRun(() -> ended.complete(null));
+      Stages.onSuccess(previous, () -> ended.complete(null));
     }
   }
 
@@ -264,12 +265,12 @@ public final class UserMover {
         executor.awaitWrite(() -> deleter.delete(id, UnsentChanges.DISCARD, Optional.of(host)));
       } catch (StoreException e) {
         // A database that is still joined must stay in the list that a repeated move reads.
-        var unused =
+        Stages.ignore(
             executor.call(
                 () -> {
                   host.accounts().reloadDatabase(id);
                   return true;
-                });
+                }));
         throw e;
       }
     }

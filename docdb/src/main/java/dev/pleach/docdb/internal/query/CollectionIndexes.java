@@ -18,6 +18,7 @@ import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.port.WallClock;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
@@ -141,13 +142,13 @@ public final class CollectionIndexes {
             IndexRows rows = new IndexRows(scope.materializer(), index);
             CompletableFuture<CollectionView> view =
                 scope.openView(viewName(index), rows.version(), rows).toCompletableFuture();
-            var unused =
-                view.whenComplete(
-                    (done, failure) -> {
-                      if (failure != null) {
-                        LOG.debug("could not build the index on {}", index, failure);
-                      }
-                    });
+            Stages.onEnd(
+                view,
+                (done, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("could not build the index on {}", index, failure);
+                  }
+                });
             return new OpenIndex(index, rows, view);
           });
     } finally {
@@ -183,7 +184,7 @@ public final class CollectionIndexes {
         created,
         () -> {
           if (entry.equals(byName.get(name(index)))) {
-            var unused = finishCreation(openIndex(index));
+            Stages.ignore(finishCreation(openIndex(index)));
           }
         });
     return created;
@@ -222,7 +223,7 @@ public final class CollectionIndexes {
         () -> {
           OpenIndex current = byName.get(name(index));
           if (current == null || !viewName(current.index()).equals(viewName(index))) {
-            var unused = finishDrop(index);
+            Stages.ignore(finishDrop(index));
           }
         });
     return dropped;

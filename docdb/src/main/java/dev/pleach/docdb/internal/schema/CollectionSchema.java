@@ -21,6 +21,7 @@ import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ViewFunction;
@@ -180,7 +181,7 @@ public final class CollectionSchema {
     lock.lock();
     try {
       if (isInterrupted && lastChange.toCompletableFuture().isDone()) {
-        var unused = set(source());
+        Stages.ignore(set(source()));
       }
     } finally {
       lock.unlock();

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.store;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -83,7 +84,7 @@ public final class OpenResources {
   /** Keeps the database loaded until the given work has succeeded or failed. */
   public <T> CompletionStage<T> keepLoadedDuring(CompletionStage<T> work) {
     pendingWork.incrementAndGet();
-    var unused = work.whenComplete((result, failure) -> pendingWork.decrementAndGet());
+    Stages.onEnd(work, (result, failure) -> pendingWork.decrementAndGet());
     return work;
   }
 
@@ -94,13 +95,13 @@ public final class OpenResources {
    */
   public void retryOnStoreFailure(ScopeId scope, CompletionStage<?> work, Runnable retry) {
     ScopeResources owner = byScope.get(scope);
-    var unused =
-        work.whenComplete(
-            (result, failure) -> {
-              if (owner != null && isRetryable(failure)) {
-                scheduleRetry(scope, owner, retry);
-              }
-            });
+    Stages.onEnd(
+        work,
+        (result, failure) -> {
+          if (owner != null && isRetryable(failure)) {
+            scheduleRetry(scope, owner, retry);
+          }
+        });
   }
 
   private static boolean isRetryable(@Nullable Throwable failure) {
@@ -132,7 +133,7 @@ public final class OpenResources {
         scope,
         repaired,
         () -> {
-          var unused = runRepair(scope, repair);
+          Stages.ignore(runRepair(scope, repair));
         });
     return repaired;
   }
@@ -165,7 +166,7 @@ public final class OpenResources {
         .ifPresent(
             resources -> {
               resources.subscriptions().forEach(Subscription::close);
-              resources.views().forEach(name -> replica.closeView(scope, name));
+              resources.views().forEach(name -> Stages.ignore(replica.closeView(scope, name)));
             });
   }
 

@@ -25,6 +25,7 @@ import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Problem;
@@ -294,22 +295,23 @@ public final class CollectionObservers implements DocumentListener {
   public CompletionStage<Observation> observe(
       List<KeyRange> ranges, Observation.Observer observer) {
     CompletableFuture<Observation> done = new CompletableFuture<>();
-    executor
-        .call(
-            () -> {
-              Observation observation = observe(observer);
-              reportNextPage(
-                  observation,
-                  RowCursor.ascending(
-                      scope.rows(), ranges, ApiBridge.order(Sort.BY_ID).comparator()),
-                  done);
-              return observation;
-            })
-        .exceptionally(
-            failure -> {
-              done.completeExceptionally(failure);
-              return null;
-            });
+    Stages.ignore(
+        executor
+            .call(
+                () -> {
+                  Observation observation = observe(observer);
+                  reportNextPage(
+                      observation,
+                      RowCursor.ascending(
+                          scope.rows(), ranges, ApiBridge.order(Sort.BY_ID).comparator()),
+                      done);
+                  return observation;
+                })
+            .exceptionally(
+                failure -> {
+                  done.completeExceptionally(failure);
+                  return null;
+                }));
     return done;
   }
 
@@ -328,17 +330,15 @@ public final class CollectionObservers implements DocumentListener {
         replica.scheduler().run(() -> reportNextPage(observation, cursor, done));
       }
     } catch (CorruptDataException e) {
-      scope
-          .requireOpen()
-          .awaitReadable()
-          .whenComplete(
-              (readable, failure) -> {
-                if (failure == null) {
-                  replica.scheduler().run(() -> reportNextPage(observation, cursor, done));
-                } else {
-                  end(observation, done, failure);
-                }
-              });
+      Stages.onEnd(
+          scope.requireOpen().awaitReadable(),
+          (readable, failure) -> {
+            if (failure == null) {
+              replica.scheduler().run(() -> reportNextPage(observation, cursor, done));
+            } else {
+              end(observation, done, failure);
+            }
+          });
     } catch (RuntimeException e) {
       end(observation, done, e);
     }
@@ -367,13 +367,13 @@ public final class CollectionObservers implements DocumentListener {
                   observation.reportPage(List.of());
                   return observation;
                 });
-    var unused =
-        started.whenComplete(
-            (observation, failure) -> {
-              if (failure != null) {
-                watcher.close();
-              }
-            });
+    Stages.onEnd(
+        started,
+        (observation, failure) -> {
+          if (failure != null) {
+            watcher.close();
+          }
+        });
     return started.thenApply(
         observation -> {
           Watch watch =

@@ -9,6 +9,7 @@ import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Feeds;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.UnknownScopeException;
@@ -60,7 +61,7 @@ public final class FeedPage implements Feeds.Visitor {
     return replica.withDeadline(
         timeout,
         deadline -> {
-          var unused = deadline.thenRun(page::stopWaiting);
+          Stages.onSuccess(deadline, page::stopWaiting);
           page.readFrom(position);
           return page.result;
         });
@@ -73,20 +74,17 @@ public final class FeedPage implements Feeds.Visitor {
 
   private void readFrom(String position) {
     changed = new CompletableFuture<>();
-    var unused =
-        replica
-            .feeds()
-            .read(scope.id(), scope.readVersion(), position, this, changed)
-            .whenComplete(
-                (step, failure) -> {
-                  if (scope.isClosed() || failure instanceof UnknownScopeException) {
-                    endAfterRemoval();
-                  } else if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else {
-                    continueAfter(step);
-                  }
-                });
+    Stages.onEnd(
+        replica.feeds().read(scope.id(), scope.readVersion(), position, this, changed),
+        (step, failure) -> {
+          if (scope.isClosed() || failure instanceof UnknownScopeException) {
+            endAfterRemoval();
+          } else if (failure != null) {
+            result.completeExceptionally(failure);
+          } else {
+            continueAfter(step);
+          }
+        });
   }
 
   private static boolean needsReset(CollectionScope scope, String position) {
@@ -108,7 +106,7 @@ public final class FeedPage implements Feeds.Visitor {
       changed.complete(null);
       result.complete(List.copyOf(entries));
     } else if (step.isAtEnd()) {
-      var unused = changed.thenRun(() -> readFrom(step.next()));
+      Stages.onSuccess(changed, () -> readFrom(step.next()));
     } else {
       readFrom(step.next());
     }

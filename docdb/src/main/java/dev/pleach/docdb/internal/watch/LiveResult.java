@@ -13,6 +13,7 @@ import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import java.util.List;
 import java.util.Map;
@@ -81,16 +82,16 @@ final class LiveResult implements Watch {
 
   /** Runs the first query as soon as changes are observed. */
   void start() {
-    var unused =
-        observation.whenComplete(
-            (started, failure) ->
-                onListenerThread(
-                    () -> {
-                      if (failure != null) {
-                        throw Tasks.unwrapped(failure);
-                      }
-                      refill(window.capacity());
-                    }));
+    Stages.onEnd(
+        observation,
+        (started, failure) ->
+            onListenerThread(
+                () -> {
+                  if (failure != null) {
+                    throw Tasks.unwrapped(failure);
+                  }
+                  refill(window.capacity());
+                }));
   }
 
   private final class ChangeObserver implements Observation.Observer {
@@ -120,7 +121,7 @@ final class LiveResult implements Watch {
   public void close() {
     closed = true;
     pendingChanges.shrink();
-    var unused = observation.thenAccept(observers::end);
+    Stages.onResult(observation, observers::end);
   }
 
   // ---- On the engine thread

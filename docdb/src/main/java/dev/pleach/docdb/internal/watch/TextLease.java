@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.watch;
 
 import dev.pleach.dag.DocumentName;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.PartialSync;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ public final class TextLease {
     try {
       if (!isClosed && sync.needsLeases(originalName.scope())) {
         var next = sync.lease(originalName.scope(), List.of(originalName), false);
-        var unused = next.thenAccept(PartialSync.Lease::requestMissing);
+        Stages.onResult(next, PartialSync.Lease::requestMissing);
         release();
         current = Optional.of(next);
       }
@@ -47,6 +48,6 @@ public final class TextLease {
   }
 
   private void release() {
-    current.ifPresent(lease -> lease.thenAccept(PartialSync.Lease::release));
+    current.ifPresent(lease -> Stages.onResult(lease, PartialSync.Lease::release));
   }
 }

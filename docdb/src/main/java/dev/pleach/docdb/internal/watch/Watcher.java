@@ -12,6 +12,7 @@ import dev.pleach.docdb.QueueBudget;
 import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -306,17 +307,15 @@ final class Watcher implements Observation.Observer, EventQueue.Overflow {
     if (!queue.peek().filter(Change::isDeferred).isPresent()) {
       return;
     }
-    var unused =
-        source
-            .read(() -> runLocked(this::loadDeferredEvents))
-            .whenComplete(
-                (isRead, failure) -> {
-                  if (failure != null) {
-                    fail(Tasks.unwrapped(failure));
-                  } else if (!isRead) {
-                    runLocked(this::dropDeferredEvents);
-                  }
-                });
+    Stages.onEnd(
+        source.read(() -> runLocked(this::loadDeferredEvents)),
+        (isRead, failure) -> {
+          if (failure != null) {
+            fail(Tasks.unwrapped(failure));
+          } else if (!isRead) {
+            runLocked(this::dropDeferredEvents);
+          }
+        });
   }
 
   private void dropDeferredEvents() {

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.write;
 
 import dev.pleach.dag.Value;
+import dev.pleach.port.support.Stages;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class DocumentLocks {
     ids.forEach(id -> Optional.ofNullable(lastRequests.get(id)).ifPresent(earlier::add));
     CompletableFuture<?> end = write.handle((result, failure) -> true);
     ids.forEach(id -> lastRequests.put(id, end));
-    var unused = end.thenRun(() -> release(ids, end));
+    Stages.onSuccess(end, () -> release(ids, end));
     return CompletableFuture.allOf(earlier.toArray(new CompletableFuture<?>[0]));
   }
 

@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.value.DocumentIds;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.PartialSync;
 import java.util.List;
 import java.util.Optional;
@@ -150,7 +151,7 @@ public final class WriteSubmitter {
         .lease(names, peers)
         .thenApply(
             granted -> {
-              var unused = ended.thenRun(() -> access.afterEnd(granted::release));
+              Stages.onSuccess(ended, () -> access.afterEnd(granted::release));
               WriteLease lease = new WriteLease(scope, access, granted, granted);
               return ids.stream().anyMatch(lease::lacksContent)
                   ? new PreparedWrite<T>(

@@ -25,6 +25,7 @@ import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
+import dev.pleach.port.support.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -172,7 +173,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
       CompletableFuture<StopReason> stopRequest)
       throws InterruptedException {
     CompletableFuture<StopReason> stopReason = new CompletableFuture<>();
-    var unused = stopRequest.thenAccept(stopReason::complete);
+    Stages.onResult(stopRequest, stopReason::complete);
     isOpening = true;
     if (stopRequest.isDone()) {
       return StopReason.REQUESTED;
@@ -181,17 +182,21 @@ abstract class AbstractStartCommand implements Callable<Integer> {
         NodeRuntime.open(
             directory, parts(), network.peers(), topics, this::applyOptions, counters)) {
       isOpening = false;
-      node.replica()
-          .failure()
-          .thenAccept(
-              error -> {
-                if (error instanceof OutOfMemoryError) {
-                  OutOfMemoryWatchdog.halt();
-                }
-                stopReason.complete(new StopReason(Optional.of(error), Optional.empty()));
-              });
-      node.diskSpaceRecovered().thenRun(() -> stopReason.complete(StopReason.DISK_SPACE_RECOVERED));
-      node.storeReleased().thenRun(() -> stopReason.complete(StopReason.STORE_RELEASED));
+      Stages.ignore(
+          node.replica()
+              .failure()
+              .thenAccept(
+                  error -> {
+                    if (error instanceof OutOfMemoryError) {
+                      OutOfMemoryWatchdog.halt();
+                    }
+                    stopReason.complete(new StopReason(Optional.of(error), Optional.empty()));
+                  }));
+      Stages.ignore(
+          node.diskSpaceRecovered()
+              .thenRun(() -> stopReason.complete(StopReason.DISK_SPACE_RECOVERED)));
+      Stages.ignore(
+          node.storeReleased().thenRun(() -> stopReason.complete(StopReason.STORE_RELEASED)));
       configure(node);
       invite.ifPresent(link -> join(node, link));
       storeOptions.storages().forEach(node::syncThrough);
@@ -310,7 +315,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
       JoinProgress.watch(database, invite);
       return;
     }
-    var unused =
+    Stages.ignore(
         node.replica()
             .awaitInSync()
             .thenRun(
@@ -318,7 +323,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
                     Log.report(
                         Level.INFO,
                         "up to date; collections: "
-                            + String.join(", ", database.localCollections())));
+                            + String.join(", ", database.localCollections()))));
   }
 
   private void printStartup(NodeRuntime node) {

@@ -3,6 +3,7 @@ package dev.pleach.node.internal.monitor;
 import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.Ticker;
+import dev.pleach.port.support.Stages;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,14 +40,12 @@ final class HealthProbe {
     if (pendingSince.isEmpty()) {
       long began = ticker.nanos();
       pendingSince = Optional.of(began);
-      var unused =
-          node.replica()
-              .state("node/pulse")
-              .whenComplete(
-                  (nothing, failure) -> {
-                    waits.add(ticker.nanos() - began);
-                    pendingSince = Optional.empty();
-                  });
+      Stages.onEnd(
+          node.replica().state("node/pulse"),
+          (nothing, failure) -> {
+            waits.add(ticker.nanos() - began);
+            pendingSince = Optional.empty();
+          });
     }
     isStoreUnreachable = node.storeFailure().isPresent();
   }

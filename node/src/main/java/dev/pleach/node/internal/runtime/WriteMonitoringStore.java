@@ -5,6 +5,7 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -106,7 +107,7 @@ final class WriteMonitoringStore implements ForwardingStore {
       }
       Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
       writeFailure = Optional.of(e.getMessage() + " (since " + now + ")");
-      var unused = CompletableFuture.runAsync(this::startPollingFreeSpace);
+      Stages.ignore(CompletableFuture.runAsync(this::startPollingFreeSpace));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
@@ -48,14 +49,14 @@ public final class DecisionProblems {
                 engine::newRevokedWriteScan,
                 withSubject(receiver)));
     reporters.forEach(engine.events()::addObserver);
-    var unused =
+    Stages.ignore(
         executor.call(
             () -> {
               for (DatabaseId database : engine.scopes().logs().loaded()) {
                 reporters.forEach(reporter -> reporter.memberLogChanged(database));
               }
               return true;
-            });
+            }));
     return () -> reporters.forEach(engine.events()::removeObserver);
   }
 
@@ -65,7 +66,7 @@ public final class DecisionProblems {
         receiver.accept(problem);
         return;
       }
-      var unused =
+      Stages.ignore(
           executor
               .call(
                   () ->
@@ -75,7 +76,7 @@ public final class DecisionProblems {
               .thenCompose(subject -> subject)
               .exceptionally(failure -> "")
               .thenAccept(
-                  subject -> receiver.accept(problem.withMessage(subject + problem.message())));
+                  subject -> receiver.accept(problem.withMessage(subject + problem.message()))));
     };
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
 import dev.pleach.replica.internal.feature.erasure.ScopeRebase;
@@ -46,7 +47,7 @@ public final class HiddenScopeRebaser {
       erasures.postponeRebase(
           hidden.scopeId(),
           () -> {
-            var unused = rebaseScope(hidden, rebase);
+            Stages.ignore(rebaseScope(hidden, rebase));
           });
       return CompletableFuture.completedFuture(null);
     }

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
 import dev.pleach.replica.internal.feature.member.MembershipChangeHandler;
 import dev.pleach.replica.internal.feature.view.ViewManager;
@@ -46,6 +47,6 @@ public final class ScopeRemover {
       stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
     }
     lifecycle.leave(scope);
-    var unused = views.dropAll(scope); // If interrupted, resumes at the next start.
+    Stages.ignore(views.dropAll(scope)); // If interrupted, resumes at the next start.
   }
 }

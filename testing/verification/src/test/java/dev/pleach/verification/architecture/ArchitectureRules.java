@@ -143,11 +143,12 @@ final class ArchitectureRules {
         .as("3. crdt uses neither dag.sync nor the codec and signature libraries");
   }
 
-  /** Rule 3, part 2: a port uses only Pleach types and JDK types. */
+  /** Rule 3, part 2: a port uses only Pleach types and JDK types. {@code Stages} also logs. */
   ArchRule portsUseNoLibrary() {
     return classes()
         .that()
         .resideInAPackage(in("port"))
+        .and(describe("are not Stages", type -> !isStages(type)))
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(in("port"), in("dag"), "java..", "org.jspecify.."))
@@ -180,8 +181,9 @@ final class ArchitectureRules {
 
   /**
    * Rule 3, part 4: {@code port.support} owns threads and receives untrusted input, so only
-   * adapters, the transport base and the signalling server may use the package. Two classes do
-   * neither and are exempt: the backports, and {@code RetryingFiles}, which rule 10 requires.
+   * adapters, the transport base and the signalling server may use the package. Some classes do
+   * neither and are exempt: the backports, and {@code RetryingFiles} and {@code Stages}, which
+   * rules 10 and 11 require.
    */
   ArchRule onlyAdaptersUsePortSupport() {
     return noClasses()
@@ -192,7 +194,8 @@ final class ArchitectureRules {
         .dependOnClassesThat(
             resideInAPackage(in("port.support"))
                 .and(describe("are not backports", type -> !type.getName().endsWith("Backports")))
-                .and(describe("are not RetryingFiles", type -> !isRetryingFiles(type))))
+                .and(describe("are not RetryingFiles", type -> !isRetryingFiles(type)))
+                .and(describe("are not Stages", type -> !isStages(type))))
         .as("3. only adapters, the transport base and the signalling server use port.support");
   }
 
@@ -426,6 +429,24 @@ final class ArchitectureRules {
                 "the target renames or deletes a file",
                 access -> RENAME_OR_DELETION.matcher(access.getTarget().getFullName()).lookingAt()))
         .as("10. only RetryingFiles renames and deletes files");
+  }
+
+  /**
+   * Rule 11: a stage for which nobody waits is passed to {@code Stages}, which logs its failure.
+   * The backports and the testkit are exempt, because they run without SLF4J.
+   */
+  ArchRule stagesAreNotDiscarded() {
+    return classes()
+        .that(describe("are not Stages", (JavaClass type) -> !isStages(type)))
+        .and(describe("are not backports", type -> !type.getName().endsWith("Backports")))
+        .and()
+        .resideOutsideOfPackage(in("testkit"))
+        .should(new DiscardedStages())
+        .as("11. an ignored stage is passed to Stages");
+  }
+
+  private boolean isStages(JavaClass type) {
+    return type.getName().equals(root + ".port.support.Stages");
   }
 
   private boolean isRetryingFiles(JavaClass type) {

@@ -61,6 +61,10 @@ class ArchitectureRulesTest {
         broken("testlibrary", ArchitectureRules::noTestLibraryInTheProduct, "UsesMockito"),
         broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inMethod"),
         broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inBlock"),
+        broken("stage", ArchitectureRules::stagesAreNotDiscarded, "DiscardsStages.inTheMiddle"),
+        broken(
+            "stage", ArchitectureRules::stagesAreNotDiscarded, "DiscardsStages.atTheEndOfABlock"),
+        broken("stage", ArchitectureRules::stagesAreNotDiscarded, "DiscardsStages.asStatement"),
         broken("files", ArchitectureRules::renamesAndDeletionsAreRetried, "ChangesFiles.moves"),
         broken("files", ArchitectureRules::renamesAndDeletionsAreRetried, "ChangesFiles.deletes"),
         broken(

@@ -61,7 +61,8 @@ class ArchitectureTest {
         rules.noPolymorphicDeserialisation(),
         rules.noTestLibraryInTheProduct(),
         rules.monitorsDoNotWait(),
-        rules.renamesAndDeletionsAreRetried());
+        rules.renamesAndDeletionsAreRetried(),
+        rules.stagesAreNotDiscarded());
   }
 
   @ParameterizedTest

@@ -6,9 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
@@ -21,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
@@ -104,7 +100,7 @@ final class MonitorWaits extends ArchCondition<JavaClass> {
   }
 
   private void addCalls(JavaClass type) {
-    ClassNode node = read(type);
+    ClassNode node = Bytecode.read(type);
     List<String> supertypes =
         type.getAllClassesSelfIsAssignableTo().stream()
             .map(supertype -> supertype.getName().replace('.', '/'))
@@ -155,15 +151,5 @@ final class MonitorWaits extends ArchCondition<JavaClass> {
     return Stream.iterate(block.handler.getNext(), Objects::nonNull, AbstractInsnNode::getNext)
         .limit(3)
         .anyMatch(instruction -> instruction.getOpcode() == Opcodes.MONITOREXIT);
-  }
-
-  private static ClassNode read(JavaClass type) {
-    try (InputStream in = type.getSource().orElseThrow().getUri().toURL().openStream()) {
-      ClassNode node = new ClassNode();
-      new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-      return node;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -13,6 +13,7 @@ import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
+import dev.pleach.port.support.Stages;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -96,10 +97,9 @@ final class DirectLinkUpgrader {
             .map(address -> host.connect(address, peer))
             .toArray(CompletableFuture[]::new);
     if (identify.protocols().contains(HolePunch.ID)) {
-      var unused =
-          CompletableFuture.allOf(attempts)
-              .whenComplete(
-                  (all, e) -> link.execute(() -> requestHolePunch(link, attemptsMax, true)));
+      Stages.onEnd(
+          CompletableFuture.allOf(attempts),
+          (all, e) -> link.execute(() -> requestHolePunch(link, attemptsMax, true)));
     }
   }
 
@@ -181,7 +181,7 @@ final class DirectLinkUpgrader {
       selectAddresses(addresses, IpAddresses::isOnLocalSubnet)
           .forEach(
               address -> {
-                var unused = host.connect(address, Optional.of(relayed.remote()));
+                Stages.ignore(host.connect(address, Optional.of(relayed.remote())));
               });
     }
   }

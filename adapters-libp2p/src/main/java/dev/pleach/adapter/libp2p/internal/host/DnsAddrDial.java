@@ -6,6 +6,7 @@ import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
+import dev.pleach.port.support.Stages;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,18 +42,16 @@ final class DnsAddrDial {
       Iterator<Multiaddr> addresses,
       Function<Multiaddr, CompletableFuture<Link>> dialer,
       CompletableFuture<Link> result) {
-    var unused =
-        dialer
-            .apply(addresses.next())
-            .whenComplete(
-                (link, failure) -> {
-                  if (failure == null) {
-                    result.complete(link);
-                  } else if (addresses.hasNext()) {
-                    tryNext(addresses, dialer, result);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                });
+    Stages.onEnd(
+        dialer.apply(addresses.next()),
+        (link, failure) -> {
+          if (failure == null) {
+            result.complete(link);
+          } else if (addresses.hasNext()) {
+            tryNext(addresses, dialer, result);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 }

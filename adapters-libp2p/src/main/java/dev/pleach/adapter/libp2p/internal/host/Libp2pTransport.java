@@ -21,6 +21,7 @@ import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
 import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.Lane;
+import dev.pleach.port.support.Stages;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -256,19 +257,18 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     CompletableFuture<PeerId> result = new CompletableFuture<>();
     CompletableFuture<PeerId> callerResult = new CompletableFuture<>();
     Lane executor = new Lane(dialThreads, e -> LOG.error("a dial of {} failed", address, e));
-    var unused =
-        result.whenComplete(
-            (peer, e) ->
-                executor.run(
-                    () -> {
-                      if (peer != null) {
-                        callerResult.complete(peer);
-                      } else {
-                        callerResult.completeExceptionally(
-                            new TransportException(
-                                "cannot dial " + address + ": " + e.getMessage()));
-                      }
-                    }));
+    Stages.onEnd(
+        result,
+        (peer, e) ->
+            executor.run(
+                () -> {
+                  if (peer != null) {
+                    callerResult.complete(peer);
+                  } else {
+                    callerResult.completeExceptionally(
+                        new TransportException("cannot dial " + address + ": " + e.getMessage()));
+                  }
+                }));
     try {
       startDial(dialTarget(address), result);
     } catch (TransportException e) {
@@ -311,17 +311,16 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       completeWhenOpen(known.get(), result);
       return;
     }
-    var unused =
-        host.dial(target, expected)
-            .whenComplete(
-                (link, e) -> {
-                  if (link == null) {
-                    boolean isWrapped = e instanceof CompletionException && e.getCause() != null;
-                    result.completeExceptionally(isWrapped ? e.getCause() : e);
-                  } else {
-                    completeWhenOpen(link, result);
-                  }
-                });
+    Stages.onEnd(
+        host.dial(target, expected),
+        (link, e) -> {
+          if (link == null) {
+            boolean isWrapped = e instanceof CompletionException && e.getCause() != null;
+            result.completeExceptionally(isWrapped ? e.getCause() : e);
+          } else {
+            completeWhenOpen(link, result);
+          }
+        });
   }
 
   private void completeWhenOpen(Link link, CompletableFuture<PeerId> result) {
@@ -349,24 +348,21 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    * opening does.
    */
   private void completeWhenOpen(SyncConnection connection, CompletableFuture<PeerId> result) {
-    var unused =
-        connection
-            .opened()
-            .whenComplete(
-                (peer, e) -> {
-                  if (peer != null && !connection.isEnded()) {
-                    result.complete(peer);
-                    return;
-                  }
-                  Throwable failure =
-                      e == null ? new TransportException("the connection is closed") : e;
-                  Optional<Link> current = host.link(connection.remote());
-                  if (current.isPresent() && !current.get().equals(connection.link())) {
-                    completeWhenOpen(current.get(), result);
-                  } else {
-                    awaitInboundConnection(connection.remote(), result, failure);
-                  }
-                });
+    Stages.onEnd(
+        connection.opened(),
+        (peer, e) -> {
+          if (peer != null && !connection.isEnded()) {
+            result.complete(peer);
+            return;
+          }
+          Throwable failure = e == null ? new TransportException("the connection is closed") : e;
+          Optional<Link> current = host.link(connection.remote());
+          if (current.isPresent() && !current.get().equals(connection.link())) {
+            completeWhenOpen(current.get(), result);
+          } else {
+            awaitInboundConnection(connection.remote(), result, failure);
+          }
+        });
   }
 
   /**
@@ -397,7 +393,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   }
 
   private void notifyWaiters(SyncConnection connection) {
-    var unused =
+    Stages.ignore(
         connection
             .opened()
             .thenAccept(
@@ -406,7 +402,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                   if (waiting != null) {
                     waiting.forEach(result -> result.complete(peer));
                   }
-                });
+                }));
   }
 
   // ---- links
@@ -499,7 +495,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
           transportListener, onClosed); // Report now, so nothing is lost if it closes immediately.
     } else {
       Runnable report = () -> connection.report(transportListener, onClosed);
-      var unused = previousEnd.get().thenRun(() -> connection.link().execute(report));
+      Stages.ignore(previousEnd.get().thenRun(() -> connection.link().execute(report)));
     }
     notifyWaiters(connection);
   }

@@ -38,6 +38,7 @@ import dev.pleach.port.Ticker;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FaultLog;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -332,8 +333,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Dials a peer through the relays on which this node listens, without waiting for the result. */
   void dialAtRelays(PeerId peer) {
-    var unused =
-        relays.dialThroughOwnRelays(peer, new TransportException("no relay can reach " + peer));
+    Stages.ignore(
+        relays.dialThroughOwnRelays(peer, new TransportException("no relay can reach " + peer)));
   }
 
   /** Handles a new reservation, through which peers can now dial this node at a relay. */
@@ -471,7 +472,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       if (running != dialled) {
         return running;
       }
-      var unused = dialled.whenComplete((link, e) -> runningDials.remove(address, dialled));
+      Stages.onEnd(dialled, (link, e) -> runningDials.remove(address, dialled));
     }
     sockets.connect(
         target.get(),

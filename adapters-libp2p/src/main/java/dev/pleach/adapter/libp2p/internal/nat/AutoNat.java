@@ -7,6 +7,7 @@ import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -172,10 +173,10 @@ public final class AutoNat {
 
     @Override
     protected void onMessage(byte[] message) throws WireFault {
-      var unused =
+      Stages.ignore(
           dialBack
               .apply(decodeRequest(message))
-              .thenAccept(response -> link.execute(() -> respond(response)));
+              .thenAccept(response -> link.execute(() -> respond(response))));
     }
 
     private void respond(Response response) {

@@ -15,6 +15,7 @@ import dev.pleach.dag.sync.IdleTick;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -208,16 +209,15 @@ public final class RelayClient {
       }
       state.isRequestPending = true;
     }
-    var unused =
-        link(state.relay)
-            .whenComplete(
-                (link, e) -> {
-                  if (link == null) {
-                    onReservationFailed(state, String.valueOf(e.getMessage()));
-                  } else {
-                    link.execute(() -> reserve(state, link));
-                  }
-                });
+    Stages.onEnd(
+        link(state.relay),
+        (link, e) -> {
+          if (link == null) {
+            onReservationFailed(state, String.valueOf(e.getMessage()));
+          } else {
+            link.execute(() -> reserve(state, link));
+          }
+        });
   }
 
   private void reserve(ReservationState state, Link link) {

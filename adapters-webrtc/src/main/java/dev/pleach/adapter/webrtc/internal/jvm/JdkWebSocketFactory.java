@@ -4,6 +4,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;
+import dev.pleach.port.support.Stages;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -62,13 +63,13 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
     void open() {
       opening =
           client.newWebSocketBuilder().connectTimeout(connectTimeout).buildAsync(server, this);
-      var unused =
-          opening.whenComplete(
-              (socket, failure) -> {
-                if (failure != null) {
-                  end("cannot reach " + server + ": " + rootMessage(failure));
-                }
-              });
+      Stages.onEnd(
+          opening,
+          (socket, failure) -> {
+            if (failure != null) {
+              end("cannot reach " + server + ": " + rootMessage(failure));
+            }
+          });
     }
 
     private void end(String reason) {
@@ -91,17 +92,15 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
       if (current == null) {
         throw new IllegalStateException("nothing has been received from " + server + " yet");
       }
-      var unused =
-          current
-              .sendText(text, true)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null) {
-                      loop.execute(onSent);
-                    } else {
-                      end("sending to " + server + " failed: " + rootMessage(failure));
-                    }
-                  });
+      Stages.onEnd(
+          current.sendText(text, true),
+          (done, failure) -> {
+            if (failure == null) {
+              loop.execute(onSent);
+            } else {
+              end("sending to " + server + " failed: " + rootMessage(failure));
+            }
+          });
     }
 
     /** Sends a close frame if that is still possible, and closes the socket in any case. */
@@ -112,11 +111,11 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
       opening.cancel(
           true); // Otherwise a handshake response that never ends would keep its socket open.
       if (current != null) {
-        var unused =
+        Stages.onEnd(
             current
                 .sendClose(WebSocket.NORMAL_CLOSURE, "")
-                .orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .whenComplete((w, e) -> current.abort());
+                .orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS),
+            (w, e) -> current.abort());
       }
     }
 

@@ -28,6 +28,7 @@ import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
 import dev.pleach.port.support.FaultLog;
 import dev.pleach.port.support.Lane;
+import dev.pleach.port.support.Stages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,16 +186,16 @@ public final class DataChannelTransport
   public CompletionStage<PeerId> dial(PeerAddress address) {
     CompletableFuture<PeerId> result = new CompletableFuture<>();
     CompletableFuture<PeerId> named = new CompletableFuture<>();
-    var unused =
-        result.whenComplete(
-            (peer, e) -> {
-              if (peer != null) {
-                named.complete(peer);
-              } else {
-                named.completeExceptionally(
-                    new TransportException("cannot dial " + address + ": " + e.getMessage()));
-              }
-            });
+    Stages.onEnd(
+        result,
+        (peer, e) -> {
+          if (peer != null) {
+            named.complete(peer);
+          } else {
+            named.completeExceptionally(
+                new TransportException("cannot dial " + address + ": " + e.getMessage()));
+          }
+        });
     Optional<RoomAddress> target =
         RoomAddress.parse(address).filter(room -> room.peer().isPresent());
     if (target.isEmpty()) {

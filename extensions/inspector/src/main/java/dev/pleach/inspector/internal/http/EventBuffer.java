@@ -5,6 +5,7 @@ import dev.pleach.docdb.EventQueue;
 import dev.pleach.docdb.QueueBudget;
 import dev.pleach.docdb.Watch;
 import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.port.support.Stages;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -330,7 +331,7 @@ final class EventBuffer {
       } finally {
         lock.unlock();
       }
-      var unused = stream.watch.thenAccept(Watch::close);
+      Stages.onResult(stream.watch, Watch::close);
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.port.support.Stages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,15 +108,14 @@ final class FeedApi {
       if (shared != null) {
         return shared;
       }
-      var unused =
+      Stages.onEnd(
           CompletableFuture.completedFuture(position)
               .thenCompose(
-                  after -> collection.changesAsync(after, 1, Duration.ofMillis(AWAIT_MILLIS_MAX)))
-              .whenComplete(
-                  (entries, failure) -> {
-                    nextChanges.remove(scope);
-                    created.countDown();
-                  });
+                  after -> collection.changesAsync(after, 1, Duration.ofMillis(AWAIT_MILLIS_MAX))),
+          (entries, failure) -> {
+            nextChanges.remove(scope);
+            created.countDown();
+          });
       return created;
     }
 

@@ -1,6 +1,7 @@
 package dev.pleach.inspector.internal.http;
 
 import dev.pleach.docdb.Watch;
+import dev.pleach.port.support.Stages;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -91,7 +92,7 @@ final class SharedStateWatch<T> {
     }
 
     void closeOwnWatch() {
-      var unused = ownWatch.thenAccept(Watch::close);
+      Stages.onResult(ownWatch, Watch::close);
     }
   }
 }

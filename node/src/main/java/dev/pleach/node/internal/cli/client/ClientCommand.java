@@ -12,6 +12,7 @@ import dev.pleach.node.internal.text.StatusFormatter;
 import dev.pleach.node.internal.text.SyncStateFormatter;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.port.support.Stages;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -74,9 +75,10 @@ public final class ClientCommand extends CommandGroup {
     boolean hasRoots = !printsText && !isWithoutRoots;
     CompletableFuture<Void> answered = new CompletableFuture<>();
     if (hasRoots) {
-      answered
-          .orTimeout(SLOW_STATUS_SECONDS, TimeUnit.SECONDS)
-          .exceptionally(ClientCommand::explainSlowStatus);
+      Stages.ignore(
+          answered
+              .orTimeout(SLOW_STATUS_SECONDS, TimeUnit.SECONDS)
+              .exceptionally(ClientCommand::explainSlowStatus));
     }
     try {
       client.stream(

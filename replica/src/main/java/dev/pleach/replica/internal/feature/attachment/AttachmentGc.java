@@ -12,6 +12,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
@@ -209,7 +210,7 @@ public final class AttachmentGc
   public void scopeJoined(ScopeId scope) {
     if (refCounts.hasAny(ChunkReferrers.UNREADABLE_TABLE)
         && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
-      var unused = submit(inventory.updateAllJob());
+      Stages.ignore(submit(inventory.updateAllJob()));
     }
     if (referrers.reportsMissing() && !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty()) {
       search(from -> referrers.findMissing(scope, from));
@@ -267,7 +268,7 @@ public final class AttachmentGc
       lease.isInvalidated = true;
       scheduler.run(
           () -> {
-            var unused = submit(sweeper.deleteIfGarbageJob(lease.id));
+            Stages.ignore(submit(sweeper.deleteIfGarbageJob(lease.id)));
           });
     } else if (hasLimit) {
       scheduler.run(
@@ -416,7 +417,7 @@ public final class AttachmentGc
   private void update() {
     isUpdateScheduled = false;
     if (hasNewErasures) {
-      var unused = submit(this::releaseErased);
+      Stages.ignore(submit(this::releaseErased));
     }
     evictions.start();
     startIfNeeded();
@@ -427,7 +428,7 @@ public final class AttachmentGc
     isSweepScheduled = false;
     leases.stream().filter(ChunkLease::isExpired).forEach(this::expireLease);
     BackgroundJob unreferenced = sweeper.deleteUnreferencedJob(false);
-    var unused =
+    Stages.ignore(
         submit(
             BackgroundJob.inOrder(
                 List.of(
@@ -441,7 +442,7 @@ public final class AttachmentGc
                         scheduleSweep();
                       }
                       return false;
-                    })));
+                    }))));
   }
 
   /**

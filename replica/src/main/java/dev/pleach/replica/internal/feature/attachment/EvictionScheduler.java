@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.feature.attachment;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.kernel.event.PeerListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
@@ -58,24 +59,24 @@ final class EvictionScheduler implements PeerListener, SyncRequestListener {
                     return limit.evictCaches();
                   })
               .thenAccept(this::askForReceipts);
-      var unused = caches.whenComplete((done, failure) -> onFailure(failure));
+      Stages.onEnd(caches, (done, failure) -> onFailure(failure));
     }
   }
 
   private void askForReceipts(Deque<StoredCopy> candidates) {
     if (receipts.isDone()) {
       receipts = limit.evictWithReceipts(candidates);
-      var unused =
-          receipts.whenComplete(
-              (done, failure) -> {
-                onFailure(failure);
-                if (limit.isExceeded() && (limit.lacksReceipts() || limit.needsEviction())) {
-                  scheduleRetry();
-                } else if (!limit.isExceeded()) {
-                  retryDelay = FIRST_RETRY_DELAY;
-                  limit.retry(); // The store may exceed the limit again.
-                }
-              });
+      Stages.onEnd(
+          receipts,
+          (done, failure) -> {
+            onFailure(failure);
+            if (limit.isExceeded() && (limit.lacksReceipts() || limit.needsEviction())) {
+              scheduleRetry();
+            } else if (!limit.isExceeded()) {
+              retryDelay = FIRST_RETRY_DELAY;
+              limit.retry(); // The store may exceed the limit again.
+            }
+          });
     } else {
       limit.onDownloadChanged(); // The running request does not know these candidates.
     }
@@ -119,8 +120,8 @@ final class EvictionScheduler implements PeerListener, SyncRequestListener {
             done -> {
               CompletableFuture<Void> ended = receipts.exceptionally(failure -> null);
               if (!ended.isDone()) {
-                var unused =
-                    ended.thenRun(scheduler.runAfter(WAIT_MAX, () -> ended.complete(null))::cancel);
+                Stages.onSuccess(
+                    ended, scheduler.runAfter(WAIT_MAX, () -> ended.complete(null))::cancel);
               }
               return ended;
             });

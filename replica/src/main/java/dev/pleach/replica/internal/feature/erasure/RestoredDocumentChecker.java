@@ -9,6 +9,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.NotAllowedException;
@@ -149,17 +150,15 @@ public final class RestoredDocumentChecker
                     log.state().rights(tip.author(), list).hasLostRole()
                         || !log.state().counting(tip.author(), list).isAll())
         && awaitedLists.add(list)) {
-      var unused =
-          source
-              .awaitSync(list)
-              .whenComplete(
-                  (done, failure) -> {
-                    awaitedLists.remove(list);
-                    if (failure == null) {
-                      dueLists.add(list);
-                      job.start();
-                    }
-                  });
+      Stages.onEnd(
+          source.awaitSync(list),
+          (done, failure) -> {
+            awaitedLists.remove(list);
+            if (failure == null) {
+              dueLists.add(list);
+              job.start();
+            }
+          });
     }
   }
 
@@ -232,17 +231,15 @@ public final class RestoredDocumentChecker
     boolean isFirst = !awaited.containsKey(scope);
     awaited.computeIfAbsent(scope, any -> new LinkedHashMap<>()).put(hidden, document);
     if (isFirst) {
-      var unused =
-          source
-              .awaitSync(scope)
-              .whenComplete(
-                  (done, failure) -> {
-                    Map<DocumentId, RestoredDocument> documents = awaited.remove(scope);
-                    if (documents != null && failure == null) {
-                      due.putAll(documents);
-                      job.start();
-                    }
-                  });
+      Stages.onEnd(
+          source.awaitSync(scope),
+          (done, failure) -> {
+            Map<DocumentId, RestoredDocument> documents = awaited.remove(scope);
+            if (documents != null && failure == null) {
+              due.putAll(documents);
+              job.start();
+            }
+          });
     }
   }
 
@@ -255,7 +252,7 @@ public final class RestoredDocumentChecker
             || local.rows().tips(hidden).stream()
                 .anyMatch(tip -> finder.isLocalAuthor(tip.author()));
     if (hasEdited && rebaser.rebasedBlocks(hidden).isEmpty()) {
-      var unused =
+      Stages.ignore(
           source
               .lease(scope, List.of(document.hidden(), document.target()))
               .thenAccept(
@@ -268,7 +265,7 @@ public final class RestoredDocumentChecker
                     } finally {
                       lease.release();
                     }
-                  });
+                  }));
     }
   }
 
@@ -282,7 +279,7 @@ public final class RestoredDocumentChecker
   private boolean step() {
     finder.refreshAuthors();
     if (!applier.isIdle()) {
-      var unused = applier.whenIdle().whenComplete((done, failure) -> job.start());
+      Stages.onEnd(applier.whenIdle(), (done, failure) -> job.start());
       return false;
     }
     try {

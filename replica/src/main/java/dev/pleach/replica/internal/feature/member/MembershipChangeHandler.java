@@ -15,6 +15,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
@@ -184,7 +185,7 @@ public final class MembershipChangeHandler
       scopes
           .find(scope)
           .flatMap(ScopeMembership::closedDatabase)
-          .ifPresent(database -> writeMissingEntries(scopes.logs().log(database)));
+          .ifPresent(database -> Stages.ignore(writeMissingEntries(scopes.logs().log(database))));
     }
     scopes
         .find(scope)
@@ -210,7 +211,7 @@ public final class MembershipChangeHandler
         .map(SignedBlock::block)
         .filter(ReceivedJoin::isJoin)
         .anyMatch(join -> log.state().device(join.author()).equals(Optional.of(sender.key())))) {
-      writeMissingEntries(log);
+      Stages.ignore(writeMissingEntries(log));
     }
   }
 
@@ -278,12 +279,13 @@ public final class MembershipChangeHandler
     if (log.join().isPending()) {
       boolean keepsAuthor = log.join().needsNewAuthor(); // The key store cannot renew its key.
       // If a removal arrives before the edit runs, the next call renews the key and joins.
-      write(
-          log,
-          found ->
-              found.join().needsNewAuthor() && !keepsAuthor
-                  ? List.of()
-                  : found.join().createEntry().stream().toList());
+      Stages.ignore(
+          write(
+              log,
+              found ->
+                  found.join().needsNewAuthor() && !keepsAuthor
+                      ? List.of()
+                      : found.join().createEntry().stream().toList()));
     }
   }
 
@@ -410,7 +412,7 @@ public final class MembershipChangeHandler
           WRITE_DELAY_MIN.plusMillis((random[0] & 0xffL) * WRITE_DELAY_STEP_MILLIS),
           () -> {
             scheduledWrites.remove(log.database());
-            writeMissingEntries(log);
+            Stages.ignore(writeMissingEntries(log));
           });
     }
   }

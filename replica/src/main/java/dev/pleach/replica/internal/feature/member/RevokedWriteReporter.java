@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
@@ -104,8 +105,8 @@ public final class RevokedWriteReporter
 
   private void search(DatabaseId database, List<ScopeId> collections) {
     LocalMemberLog log = scopes.logs().log(database);
-    var unused =
-        newScan.apply(database).ofAllMembers(collections).thenAccept(found -> report(log, found));
+    Stages.ignore(
+        newScan.apply(database).ofAllMembers(collections).thenAccept(found -> report(log, found)));
   }
 
   @Override
@@ -136,11 +137,11 @@ public final class RevokedWriteReporter
     Set<DocumentId> documents = changed.remove(scope);
     Optional<DatabaseId> database = searchedDatabaseOf(scope);
     if (documents != null && database.isPresent()) {
-      var unused =
+      Stages.ignore(
           newScan
               .apply(database.get())
               .ofDocuments(scope, documents.iterator())
-              .thenAccept(found -> report(scopes.logs().log(database.get()), found));
+              .thenAccept(found -> report(scopes.logs().log(database.get()), found)));
     }
   }
 

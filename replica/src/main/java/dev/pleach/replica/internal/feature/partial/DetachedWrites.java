@@ -16,6 +16,7 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.PartialSync;
@@ -126,7 +127,7 @@ public final class DetachedWrites {
   }
 
   void recordAssignments(DocumentId document, List<List<String>> paths) {
-    var unused =
+    Stages.ignore(
         jobs.runNow(
             JobRunner.Policy.RETRYING,
             () -> {
@@ -143,7 +144,7 @@ public final class DetachedWrites {
               unmerged.add(document);
               mergeSoon(document);
               return false;
-            });
+            }));
   }
 
   private List<Value> assignedPaths(DocumentId document) {
@@ -163,7 +164,7 @@ public final class DetachedWrites {
   }
 
   private void mergeSoon(DocumentId document) {
-    var unused =
+    Stages.ignore(
         jobs.run(
                 JobRunner.Policy.RETRYING,
                 () -> {
@@ -177,7 +178,7 @@ public final class DetachedWrites {
                       document,
                       failure.toString());
                   return null;
-                });
+                }));
   }
 
   /** Writes the assigned fields again if the history of the document has returned. */

@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.internal.kernel.scope.PeerCopy;
 import dev.pleach.replica.internal.kernel.scope.RequestOutcome;
@@ -98,29 +99,28 @@ public final class DocumentLeases {
           document ->
               Optional.ofNullable(unfinished.put(document, finished)).ifPresent(earlier::add));
     }
-    var unused =
+    Stages.onEnd(
         CompletableFuture.allOf(earlier.toArray(new CompletableFuture<?>[0]))
             .thenCompose(ready -> earlierSources)
             .thenAccept(expected::addAll)
-            .thenCompose(ready -> lease.prepare(asksPeers, expected))
-            .whenComplete(
-                (done, failure) -> {
-                  boolean isDelivered =
-                      failure == null
-                          ? result.complete(lease)
-                          : result.completeExceptionally(
-                              Objects.requireNonNullElse(failure.getCause(), failure));
-                  if (failure != null || !isDelivered) {
-                    lease.release();
-                  }
-                  // The next lease starts in a later task, and therefore sees the write of this
-                  // lease.
-                  scheduler.run(
-                      () -> {
-                        lease.documents.forEach(document -> unfinished.remove(document, finished));
-                        finished.complete(null);
-                      });
-                });
+            .thenCompose(ready -> lease.prepare(asksPeers, expected)),
+        (done, failure) -> {
+          boolean isDelivered =
+              failure == null
+                  ? result.complete(lease)
+                  : result.completeExceptionally(
+                      Objects.requireNonNullElse(failure.getCause(), failure));
+          if (failure != null || !isDelivered) {
+            lease.release();
+          }
+          // The next lease starts in a later task, and therefore sees the write of this
+          // lease.
+          scheduler.run(
+              () -> {
+                lease.documents.forEach(document -> unfinished.remove(document, finished));
+                finished.complete(null);
+              });
+        });
   }
 
   /** Fetches documents page by page, and completes with the outcome for each document. */

@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
@@ -46,7 +47,7 @@ final class DocumentMatcher {
 
   /** Opens an evaluator for a joined scope, and passes the result to an action in a later task. */
   void openEvaluator(ScopeId scope, Consumer<Optional<FilterEvaluator>> action) {
-    var unused =
+    Stages.ignore(
         CompletableFuture.completedFuture(scopes.require(scope))
             .thenCompose(provider::open)
             .exceptionally(
@@ -54,7 +55,7 @@ final class DocumentMatcher {
                   LOG.debug("filters cannot be evaluated in scope {} now", scope, failure);
                   return Optional.empty();
                 })
-            .thenAccept(opened -> scheduler.run(() -> action.accept(opened)));
+            .thenAccept(opened -> scheduler.run(() -> action.accept(opened))));
   }
 
   /** Returns the visible state, or empty if the document is absent, corrupt or no map document. */
@@ -77,7 +78,7 @@ final class DocumentMatcher {
   /** Passes the outcome of an evaluator's call to an action, unless the replica is closed. */
   <T> void whenEvaluated(
       CompletionStage<T> call, Consumer<T> onResult, Consumer<Throwable> onFailure) {
-    var unused =
+    Stages.ignore(
         call.thenAccept(onResult)
             .exceptionally(
                 failure -> {
@@ -86,7 +87,7 @@ final class DocumentMatcher {
                     onFailure.accept(cause);
                   }
                   return null;
-                });
+                }));
   }
 
   /** Returns the purged document if a document is a purge record. A record follows its target. */

@@ -4,6 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.FilterEvaluator;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class LocalFilters implements InterestMatcher.Owner {
   /** Must precede each use. Returns false if a filter cannot be evaluated now. */
   boolean compile() {
     if (evaluator.isEmpty()) {
-      var unused = open();
+      Stages.ignore(open());
       return false;
     }
     Set<Value.ByteString> filters = scope.wanted().filters();

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.RequestOutcome;
@@ -70,15 +71,14 @@ final class RevokedWriteFetcher {
                             found.add(entry.document());
                           }
                         }));
-    var unused =
+    Stages.onEnd(
         jobs.run(JobRunner.Policy.CONTINUOUS, scan)
-            .thenCompose(done -> leases.fetch(scope, found, Set.of()))
-            .whenComplete(
-                (outcomes, failure) -> {
-                  if (failure != null
-                      || !outcomes.values().stream().allMatch(RequestOutcome.ANSWERED::equals)) {
-                    checked.remove(scope);
-                  }
-                });
+            .thenCompose(done -> leases.fetch(scope, found, Set.of())),
+        (outcomes, failure) -> {
+          if (failure != null
+              || !outcomes.values().stream().allMatch(RequestOutcome.ANSWERED::equals)) {
+            checked.remove(scope);
+          }
+        });
   }
 }

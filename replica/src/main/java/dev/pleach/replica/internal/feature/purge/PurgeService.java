@@ -9,6 +9,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.PurgeProblem.Kind;
 import dev.pleach.replica.PurgeResult;
@@ -198,15 +199,13 @@ public final class PurgeService implements ScopeListener {
   public void scopeJoined(ScopeId scope) {
     if (scopes.find(scope).flatMap(ScopeMembership::closedDatabase).isPresent()
         && !local.purges().page(scope.bytes(), scope.bytes(), 1).isEmpty()) {
-      var unused =
-          jobs.runNow(JobRunner.Policy.CONTINUOUS, reauthorize(scope))
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null && !(failure instanceof ReplicaClosedException)) {
-                      LOG.error(
-                          "the purge records of scope {} could not be checked", scope, failure);
-                    }
-                  });
+      Stages.onEnd(
+          jobs.runNow(JobRunner.Policy.CONTINUOUS, reauthorize(scope)),
+          (done, failure) -> {
+            if (failure != null && !(failure instanceof ReplicaClosedException)) {
+              LOG.error("the purge records of scope {} could not be checked", scope, failure);
+            }
+          });
     }
   }
 
@@ -300,20 +299,18 @@ public final class PurgeService implements ScopeListener {
         .forEach(name -> byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(name));
     byScope.forEach(
         (scope, names) -> {
-          var unused =
-              writeAndApply(names, goal)
-                  .whenComplete(
-                      (outcome, failure) -> {
-                        if (failure != null) {
-                          LOG.debug(
-                              "no purge records are written for scope {} now", scope, failure);
-                          if (Throwables.getCausalChain(failure).stream()
-                              .anyMatch(StoreException.class::isInstance)) {
-                            hasFailedAttestation |= goal instanceof PurgeGoal.Attestation;
-                            scheduleConsolidation();
-                          }
-                        }
-                      });
+          Stages.onEnd(
+              writeAndApply(names, goal),
+              (outcome, failure) -> {
+                if (failure != null) {
+                  LOG.debug("no purge records are written for scope {} now", scope, failure);
+                  if (Throwables.getCausalChain(failure).stream()
+                      .anyMatch(StoreException.class::isInstance)) {
+                    hasFailedAttestation |= goal instanceof PurgeGoal.Attestation;
+                    scheduleConsolidation();
+                  }
+                }
+              });
         });
   }
 

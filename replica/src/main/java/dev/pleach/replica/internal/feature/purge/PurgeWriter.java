@@ -8,6 +8,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ReplicaPorts;
@@ -135,14 +136,13 @@ final class PurgeWriter {
     Request request = new Request(names, goal);
     requests.add(request);
     job.start();
-    var unused =
-        job.whenIdle()
-            .whenComplete(
-                (idle, failure) -> {
-                  if (failure != null) {
-                    request.outcome.completeExceptionally(failure);
-                  }
-                });
+    Stages.onEnd(
+        job.whenIdle(),
+        (idle, failure) -> {
+          if (failure != null) {
+            request.outcome.completeExceptionally(failure);
+          }
+        });
     return request.outcome;
   }
 

@@ -10,6 +10,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaPorts;
@@ -359,24 +360,21 @@ final class RetentionScheduler implements CommitListener, ScopeListener {
     }
 
     void purgePage(Position after) {
-      var unused =
-          CompletableFuture.completedFuture(after)
-              .thenCompose(this::purgeAfter)
-              .whenComplete(
-                  (next, failure) -> {
-                    if (failure != null) {
-                      LOG.debug(
-                          "the retention of scope {} is not applied in this round", scope, failure);
-                    }
-                    if (isCancelled()) {
-                      return; // The retention has changed, or the replica is closed.
-                    }
-                    if (failure == null && next.isPresent()) {
-                      scheduler.run(() -> purgePage(next.get()));
-                    } else {
-                      finish();
-                    }
-                  });
+      Stages.onEnd(
+          CompletableFuture.completedFuture(after).thenCompose(this::purgeAfter),
+          (next, failure) -> {
+            if (failure != null) {
+              LOG.debug("the retention of scope {} is not applied in this round", scope, failure);
+            }
+            if (isCancelled()) {
+              return; // The retention has changed, or the replica is closed.
+            }
+            if (failure == null && next.isPresent()) {
+              scheduler.run(() -> purgePage(next.get()));
+            } else {
+              finish();
+            }
+          });
     }
 
     /** Purges one page, and completes with the position of the next page. */

@@ -5,6 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;
 import dev.pleach.replica.internal.kernel.event.NoticeKind;
@@ -224,12 +225,12 @@ public final class Questions implements NoticeListener, PeerListener, ScopeListe
                 .withDocuments(question.documents);
         Sent sent = new Sent(question, report, reporter.commitSequence());
         queue.sent.put(lastNumber, sent);
-        var unused =
-            question.result.whenComplete(
-                (answer, cancelled) -> {
-                  queue.sent.remove(report.number());
-                  sendWaiting(peer, queue);
-                });
+        Stages.onEnd(
+            question.result,
+            (answer, cancelled) -> {
+              queue.sent.remove(report.number());
+              sendWaiting(peer, queue);
+            });
         requests.send(
             peer,
             report.number(),

@@ -10,6 +10,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.PrimaryViewFunction;
@@ -194,15 +195,14 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
   }
 
   private void removeOnFailure(OpenView open) {
-    var unused =
-        open.caughtUp()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    views.remove(open.name, open);
-                    viewsByScope.clear();
-                  }
-                });
+    Stages.onEnd(
+        open.caughtUp(),
+        (done, failure) -> {
+          if (failure != null) {
+            views.remove(open.name, open);
+            viewsByScope.clear();
+          }
+        });
   }
 
   // ---- corruption
@@ -236,7 +236,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
               }
             });
     for (String name : unfinished) {
-      var unused = drop(name);
+      Stages.ignore(drop(name));
     }
   }
 
@@ -269,7 +269,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
     }
     CompletableFuture<Void> removed = new CompletableFuture<>();
     dropping.put(name, removed);
-    var unused = removed.whenComplete((done, failure) -> dropping.remove(name));
+    Stages.onEnd(removed, (done, failure) -> dropping.remove(name));
     int rebuilds = ViewRecord.find(store.states(), name).map(ViewRecord::rebuilds).orElse(0);
     clear(
         name,
@@ -315,14 +315,13 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
           next.ifPresent(step -> current[0] = step);
           return next.isPresent();
         };
-    var unused =
-        jobs.run(JobRunner.Policy.THROTTLED, job)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  }
-                });
+    Stages.onEnd(
+        jobs.run(JobRunner.Policy.THROTTLED, job),
+        (done, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   /** Persists the stage, so that the work resumes after a crash, and deletes all rows. */

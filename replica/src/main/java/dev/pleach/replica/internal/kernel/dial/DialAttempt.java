@@ -6,6 +6,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaPorts;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -67,14 +68,14 @@ public final class DialAttempt {
       return;
     }
     inFlight++;
-    transportFor(ports, address)
-        .map(transport -> transport.dial(address))
-        .orElseGet(
-            () ->
-                FutureBackports.failedFuture(
-                    new TransportException("no transport dials " + address)))
-        .whenComplete(
-            (peer, failure) -> ports.scheduler().run(() -> onDialEnded(address, peer, failure)));
+    Stages.onEnd(
+        transportFor(ports, address)
+            .map(transport -> transport.dial(address))
+            .orElseGet(
+                () ->
+                    FutureBackports.failedFuture(
+                        new TransportException("no transport dials " + address))),
+        (peer, failure) -> ports.scheduler().run(() -> onDialEnded(address, peer, failure)));
     if (!remaining.isEmpty()) {
       nextAddressTimer = ports.scheduler().runAfter(NEXT_ADDRESS_DELAY, this::dialNext);
     }

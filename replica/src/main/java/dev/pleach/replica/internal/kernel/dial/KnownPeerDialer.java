@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.kernel.dial;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.internal.kernel.discovery.AddressBook;
 import java.time.Duration;
@@ -141,7 +142,7 @@ public final class KnownPeerDialer {
       entry = round.poll();
     }
     if (entry != null) {
-      var unused = DialAttempt.start(ports, entry.addresses(), this::recordAddress);
+      Stages.ignore(DialAttempt.start(ports, entry.addresses(), this::recordAddress));
       step = ports.scheduler().runAfter(DIAL_INTERVAL, this::dialNext);
     } else if (!isPaused) {
       nextRound.failed();

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.kernel.dial;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaPorts;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,9 +97,9 @@ public final class OneOffDialRetrier {
     }
 
     private void dial() {
-      var unused =
-          DialAttempt.start(ports, List.of(address), onAnswered)
-              .whenComplete((found, failure) -> OneOffDialRetrier.this.check(peer));
+      Stages.onEnd(
+          DialAttempt.start(ports, List.of(address), onAnswered),
+          (found, failure) -> OneOffDialRetrier.this.check(peer));
     }
   }
 }

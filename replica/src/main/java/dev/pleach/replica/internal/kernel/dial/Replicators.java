@@ -9,6 +9,7 @@ import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Transport;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
@@ -604,7 +605,7 @@ public final class Replicators {
         return;
       }
       dialling = true;
-      DialAttempt.start(ports, List.of(address), (peer, at) -> {}).whenComplete(this::dialled);
+      Stages.onEnd(DialAttempt.start(ports, List.of(address), (peer, at) -> {}), this::dialled);
     }
 
     private void dialled(@Nullable PeerId found, @Nullable Throwable failure) {

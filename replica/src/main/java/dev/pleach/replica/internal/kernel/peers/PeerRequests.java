@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -65,15 +66,15 @@ public final class PeerRequests<M, T> {
     Map<Long, Pending> ofPeer = pending.computeIfAbsent(peer, any -> new LinkedHashMap<>());
     ofPeer.put(number, request);
     request.attempt();
-    var unused =
-        result.whenComplete(
-            (value, failure) -> {
-              request.timer.cancel();
-              ofPeer.remove(number);
-              if (ofPeer.isEmpty()) {
-                pending.remove(peer);
-              }
-            });
+    Stages.onEnd(
+        result,
+        (value, failure) -> {
+          request.timer.cancel();
+          ofPeer.remove(number);
+          if (ofPeer.isEmpty()) {
+            pending.remove(peer);
+          }
+        });
   }
 
   /** Ignores a response unless its request to the same peer is pending. */

@@ -7,6 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.kernel.event.AcknowledgementListener;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
@@ -214,14 +215,14 @@ public final class ReplicationAcks implements AcknowledgementListener, CommitLis
     }
     Wait wait = new Wait(peers, result);
     waits.add(wait);
-    var unused = result.whenComplete((any, failure) -> executor.run(() -> unregister(wait)));
+    Stages.onEnd(result, (any, failure) -> executor.run(() -> unregister(wait)));
     return wait;
   }
 
   /** Runs a job and then an action, unless the wait ends first. */
   private void runInSlices(Wait wait, BackgroundJob job, Runnable then) {
     BackgroundJob untilWaitEnds = () -> !wait.result.isDone() && job.step();
-    var unused =
+    Stages.ignore(
         jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(untilWaitEnds))
             .thenRun(
                 () -> {
@@ -234,7 +235,7 @@ public final class ReplicationAcks implements AcknowledgementListener, CommitLis
                   wait.result.completeExceptionally(
                       Objects.requireNonNullElse(failure.getCause(), failure));
                   return null;
-                });
+                }));
   }
 
   private void collectRequirements(Wait wait, Set<DocumentId> documents, Duration timeout) {
@@ -273,7 +274,7 @@ public final class ReplicationAcks implements AcknowledgementListener, CommitLis
       return;
     }
     Scheduler.Cancellation timer = executor.runAfter(timeout, () -> end(wait, false));
-    var unused = wait.result.whenComplete((any, failure) -> timer.cancel());
+    Stages.onEnd(wait.result, (any, failure) -> timer.cancel());
     if (!isQueryImminent) {
       isQueryImminent = true;
       queryTimer.resetDelay();

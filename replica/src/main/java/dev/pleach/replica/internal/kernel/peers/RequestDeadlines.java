@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -44,12 +45,12 @@ final class RequestDeadlines {
         new Deadline(Duration.ofMillis(silenceMax.toMillis() / SILENT_CHECKS_MAX), onExpired);
     open.add(deadline);
     deadline.scheduleCheck(0);
-    var unused =
-        request.whenComplete(
-            (result, failure) -> {
-              deadline.timer.cancel();
-              open.remove(deadline);
-            });
+    Stages.onEnd(
+        request,
+        (result, failure) -> {
+          deadline.timer.cancel();
+          open.remove(deadline);
+        });
   }
 
   /** Expires all deadlines, because the connection has ended. */

@@ -4,6 +4,7 @@ import dev.pleach.dag.sync.FrameCodec;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
 import dev.pleach.replica.internal.kernel.scheduling.RetryTimer;
@@ -82,12 +83,12 @@ public final class RequestExchange {
         ended);
     Scheduler.Cancellation timer =
         scheduler.runAfter(timeout, () -> result.complete(Optional.empty()));
-    var unused =
-        result.whenComplete(
-            (response, failure) -> {
-              timer.cancel();
-              scheduler.run(() -> ended.complete(Optional.empty()));
-            });
+    Stages.onEnd(
+        result,
+        (response, failure) -> {
+          timer.cancel();
+          scheduler.run(() -> ended.complete(Optional.empty()));
+        });
   }
 
   /**
@@ -126,12 +127,11 @@ public final class RequestExchange {
   }
 
   private void handleRequest(PeerId peer, long number, byte[] request) {
-    var unused =
+    Stages.onEnd(
         CompletableFuture.completedFuture(handler.orElseThrow())
             .thenCompose(function -> function.apply(peer, request))
-            .thenApply(answer -> frame(RESPONSE, number, answer))
-            .whenComplete(
-                (frame, failure) -> scheduler.run(() -> sendResponse(peer, frame, failure)));
+            .thenApply(answer -> frame(RESPONSE, number, answer)),
+        (frame, failure) -> scheduler.run(() -> sendResponse(peer, frame, failure)));
   }
 
   private void sendResponse(PeerId peer, byte @Nullable [] frame, @Nullable Throwable failure) {

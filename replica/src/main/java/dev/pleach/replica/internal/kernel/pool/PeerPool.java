@@ -6,6 +6,7 @@ import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.PoolCancelledException;
 import dev.pleach.replica.PoolListener;
 import dev.pleach.replica.PoolOptions;
@@ -156,8 +157,9 @@ public final class PeerPool {
 
     void dial() {
       int now = round;
-      DialAttempt.start(ports, List.of(address), (peer, where) -> {})
-          .whenComplete((peer, failure) -> dialled(now, peer, failure));
+      Stages.onEnd(
+          DialAttempt.start(ports, List.of(address), (peer, where) -> {}),
+          (peer, failure) -> dialled(now, peer, failure));
     }
 
     private void dialled(int startRound, @Nullable PeerId peer, @Nullable Throwable failure) {
@@ -596,8 +598,9 @@ public final class PeerPool {
       int startRound = round;
       List<PeerAddress> addresses =
           foundBy.values().stream().flatMap(List::stream).distinct().toList();
-      DialAttempt.start(ports, addresses, links::recordAddress)
-          .whenComplete((p, failure) -> dialled(startRound, failure));
+      Stages.onEnd(
+          DialAttempt.start(ports, addresses, links::recordAddress),
+          (p, failure) -> dialled(startRound, failure));
     }
 
     private void dialled(int startRound, @Nullable Throwable failure) {

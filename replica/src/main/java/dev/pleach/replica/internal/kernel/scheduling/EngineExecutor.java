@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.kernel.scheduling;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -183,12 +184,12 @@ public final class EngineExecutor implements ForwardingScheduler {
   /** Runs a task that completes the result, then or later. An exception fails the result. */
   public <T> CompletableFuture<T> callWithFuture(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    var unused =
+    Stages.ignore(
         call(() -> {
               task.accept(result);
               return true;
             })
-            .exceptionally(result::completeExceptionally);
+            .exceptionally(result::completeExceptionally));
     return result;
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.scheduling;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -28,7 +29,7 @@ public final class PendingWaits {
   public <T> CompletableFuture<T> track(CompletionStage<T> wait) {
     CompletableFuture<T> result = wait.toCompletableFuture();
     if (add(result)) {
-      var unused = result.whenComplete((value, failure) -> remove(result));
+      Stages.onEnd(result, (value, failure) -> remove(result));
     } else {
       result.completeExceptionally(new ReplicaClosedException());
     }
@@ -50,12 +51,12 @@ public final class PendingWaits {
     CompletionStage<T> outcome = wait.apply(deadline);
     Scheduler.Cancellation timer = scheduler.runAfter(timeout, () -> deadline.complete(null));
     CompletableFuture<T> result = track(outcome.thenApply(this::requireOpen));
-    var unused =
-        result.whenComplete(
-            (value, failure) -> {
-              timer.cancel();
-              deadline.complete(null);
-            });
+    Stages.onEnd(
+        result,
+        (value, failure) -> {
+          timer.cancel();
+          deadline.complete(null);
+        });
     return result;
   }
 

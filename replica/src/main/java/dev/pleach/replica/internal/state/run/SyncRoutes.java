@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Hosts;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.internal.feature.question.Answer;
 import dev.pleach.replica.internal.feature.question.Questions;
@@ -119,14 +120,14 @@ public final class SyncRoutes {
       ScopeId scope = owners(replicator).min(Comparator.naturalOrder()).orElse(NO_SCOPE);
       CompletableFuture<Answer> probe = questions.askAboutUnshared(peer, scope, Set.of(Flag.WAIT));
       probes.put(peer, probe);
-      var unused =
-          probe.thenAccept(
-              answer -> {
-                if (answer.flags().isEmpty()) {
-                  probes.remove(peer); // The connection has ended.
-                }
-                onAnswer.run();
-              });
+      Stages.onResult(
+          probe,
+          answer -> {
+            if (answer.flags().isEmpty()) {
+              probes.remove(peer); // The connection has ended.
+            }
+            onAnswer.run();
+          });
     }
   }
 

@@ -8,6 +8,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
@@ -102,7 +103,7 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
   private void onRequest(PeerId peer, Envelope request) {
     Upload upload = new Upload(peer, request.log());
     if (running.add(upload)) {
-      var unused =
+      Stages.ignore(
           CompletableFuture.completedFuture(request.message())
               .thenCompose(message -> handle(peer, request.log(), message))
               .exceptionally(AttachmentHost::onFailure)
@@ -113,7 +114,7 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
                         peer,
                         NoticeKind.HOSTING_RESPONSE,
                         new Envelope(request.number(), request.log(), response).encode());
-                  });
+                  }));
     }
   }
 
@@ -251,7 +252,7 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
 
   /** Continues the deletions of databases that a crash has interrupted. */
   public void resume() {
-    var unused =
+    Stages.ignore(
         jobs.runNow(
             JobRunner.Policy.THROTTLED,
             BackgroundJob.scanning(
@@ -260,13 +261,14 @@ public final class AttachmentHost implements CommitListener, NoticeListener {
                         .firstDatabase(from)
                         .map(
                             log ->
-                                deleteNextIfDiscarded(log) ? from : HostedChunks.keyAfter(log))));
+                                deleteNextIfDiscarded(log) ? from : HostedChunks.keyAfter(log)))));
   }
 
   @Override
   public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.DISCARDED && scopes.find(change.scope()).isEmpty()) {
-      var unused = jobs.run(JobRunner.Policy.RETRYING, () -> deleteNextIfDiscarded(change.scope()));
+      Stages.ignore(
+          jobs.run(JobRunner.Policy.RETRYING, () -> deleteNextIfDiscarded(change.scope())));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.pleach.dag.member.Hosts;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.UploadOutcome;
 import dev.pleach.replica.internal.feature.attachment.AttachmentGc;
@@ -355,11 +356,11 @@ public final class AttachmentUploader
     target.isRunning = true;
     target.current = target.next;
     target.next = new CompletableFuture<>();
-    var unused =
+    Stages.ignore(
         CompletableFuture.completedFuture(target)
             .thenCompose(this::runRound)
             .exceptionally(AttachmentUploader::onFailure)
-            .thenAccept(outcome -> onRoundEnded(target, outcome));
+            .thenAccept(outcome -> onRoundEnded(target, outcome)));
   }
 
   private CompletableFuture<UploadOutcome> runRound(Target target) {

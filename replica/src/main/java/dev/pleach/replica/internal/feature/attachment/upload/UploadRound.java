@@ -4,6 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.UploadOutcome;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Reference;
@@ -253,17 +254,16 @@ final class UploadRound {
       result.complete(null);
       return;
     }
-    var unused =
+    Stages.onEnd(
         jobs.run(JobRunner.Policy.CONTINUOUS, () -> false)
-            .thenCompose(started -> downloadAndUpload(missing.next()))
-            .whenComplete(
-                (ended, failure) -> {
-                  if (failure == null) {
-                    uploadNext(missing, result);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                });
+            .thenCompose(started -> downloadAndUpload(missing.next())),
+        (ended, failure) -> {
+          if (failure == null) {
+            uploadNext(missing, result);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   private CompletableFuture<Void> downloadAndUpload(Reference reference) {

@@ -1,0 +1,32 @@
+package dev.pleach.verification.architecture;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.tree.ClassNode;
+
+/** Reads the bytecode of a class, for the rules that need more than ArchUnit's model. */
+final class Bytecode {
+  private Bytecode() {}
+
+  /** Reads a class without line numbers and the names of variables. */
+  static ClassNode read(JavaClass type) {
+    return read(type, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+  }
+
+  static ClassNode readWithNames(JavaClass type) {
+    return read(type, ClassReader.SKIP_FRAMES);
+  }
+
+  private static ClassNode read(JavaClass type, int options) {
+    try (InputStream in = type.getSource().orElseThrow().getUri().toURL().openStream()) {
+      ClassNode node = new ClassNode();
+      new ClassReader(in).accept(node, options);
+      return node;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
