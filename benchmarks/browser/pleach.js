@@ -4,7 +4,7 @@ import { registerSteps } from './steps.js'
 registerSteps(async name => {
   const pleach = await open({ name, persist: false })
   const existing = (await pleach.databases())[0]
-  const database = existing ?? await pleach.createDatabase()
+  const database = existing ?? await pleach.publicDatabase('benchmark')
   const todos = database.collection('todos')
   if (!existing && await todos.createIndex({ owner: 1 }) !== 'owner_1') throw new Error('the index has the wrong fields')
   const text = database.collection('notes').text('note', 'text')

@@ -102,6 +102,16 @@ test('the standard names and the deprecated names give the same results', async 
   assert.deepEqual(await days.misfits(), await days.schemaViolations())
 })
 
+test('publicDatabase opens one public database for a name, and refuses a private database', async () => {
+  const board = await pleach.publicDatabase('board')
+  assert.deepEqual([board.isPrivate, await board.name()], [false, 'board'])
+  assert.equal((await pleach.publicDatabase('board')).address, board.address)
+  assert.equal((await pleach.database('board')).address, board.address)
+  const secrets = await pleach.privateDatabase('secrets')
+  await assert.rejects(pleach.publicDatabase('secrets'), { kind: 'InvalidState', message: /is private/ })
+  assert.equal((await pleach.database('secrets')).address, secrets.address)
+})
+
 test('a collection can be evicted, or dropped everywhere', async () => {
   const own = await pleach.createDatabase()
   for (const name of ['evicted', 'dropped']) await own.collection(name).insertOne({ _id: 1 })

@@ -3,10 +3,13 @@ package embed;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WatchStart;
@@ -21,12 +24,11 @@ public final class Main {
     InMemNetwork network = InMemNetwork.create();
     try (Pleach alice = open(network);
         Pleach bob = open(network)) {
-      Database database = alice.createDatabase();
+      Database database = alice.privateDatabase("garden");
       database.createCollection("todos").insertOne(Document.of("title", "water the hedge"));
 
-      bob.replica().addReplicator(alice.replica().listenAddresses().get(0));
-      Collection todos =
-          bob.joinDatabase(database.id()).awaitCollection("todos", Duration.ofSeconds(30));
+      Invite invite = database.members().invite(InviteTerms.of(Role.WRITE));
+      Collection todos = bob.join(invite).awaitCollection("todos", Duration.ofSeconds(30));
       CompletableFuture<Document> arrived = new CompletableFuture<>();
       todos.watch(
           Filter.all(), WatchStart.EXISTING, event -> event.after().ifPresent(arrived::complete));

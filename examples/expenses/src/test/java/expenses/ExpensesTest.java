@@ -264,7 +264,7 @@ class ExpensesTest implements BookPanel.Dialogs {
     awaitText(bob.error, "no invite to a club");
     join(club().members().invite(InviteTerms.of(Role.WRITE)).link().replace(":a", ":0"));
     awaitText(bob.error, "the digits 2 to 7");
-    join(devices.alice().database("public").invite().link());
+    join(devices.alice().publicDatabase("public").invite().link());
     awaitText(bob.error, "no invite to a club");
     join(inviteToAnotherClub());
     awaitText(bob.status, "Joining");

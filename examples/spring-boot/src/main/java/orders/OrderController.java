@@ -1,11 +1,13 @@
 package orders;
 
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Accumulator;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Stage;
 import java.util.List;
 import org.springframework.http.HttpStatus;
@@ -37,10 +39,10 @@ class OrderController {
     return orders.aggregate(Stage.group("item", Accumulator.sum("count", "count"))).toList();
   }
 
-  /** Returns a link with which any device can read and write the database. */
+  /** Returns a link with which one device can join as a writer. Protect this route with a login. */
   @PostMapping("/invites")
   String invite() {
-    return shop.invite().link();
+    return shop.members().invite(InviteTerms.of(Role.WRITE)).link();
   }
 
   @ExceptionHandler({InvalidDocumentException.class, DuplicateIdException.class})

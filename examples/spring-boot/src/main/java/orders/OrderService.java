@@ -22,6 +22,6 @@ public class OrderService {
 
   @Bean
   Database shop(Pleach pleach) {
-    return pleach.database("shop");
+    return pleach.privateDatabase("shop");
   }
 }

@@ -1,15 +1,16 @@
 package files;
 
 import dev.pleach.adapter.file.FileKeyStore;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Store;
 import dev.pleach.transport.MessageTransport;
 import java.nio.file.Files;
@@ -42,13 +43,14 @@ public final class Main {
         Pleach alice = open(folder, "alice", store);
         Store other = JournalStore.in(folder.resolve("bob"));
         Pleach bob = open(folder, "bob", other)) {
-      boolean isFirst = alice.databases().isEmpty();
-      Database database = isFirst ? alice.createDatabase() : alice.databases().get(0);
+      Database database = alice.privateDatabase("notes");
       database.createCollection("notes").insertOne(Document.of("text", note));
 
-      PeerAddress address = alice.replica().listenAddresses().get(0);
-      bob.replica().addReplicator(address);
-      Database copy = bob.joinDatabase(database.id());
+      // Bob joins in the first run, and reconnects automatically in later runs.
+      Database copy =
+          bob.databases().isEmpty()
+              ? bob.join(database.members().invite(InviteTerms.of(Role.READ)))
+              : bob.database(database.id());
       Collection notes = copy.awaitCollection("notes", Duration.ofSeconds(30));
       CountDownLatch arrived = new CountDownLatch(1);
       notes.watch(Filter.eq("text", note), WatchStart.EXISTING, event -> arrived.countDown());

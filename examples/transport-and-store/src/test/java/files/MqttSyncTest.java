@@ -29,7 +29,7 @@ class MqttSyncTest {
     Store bobStore = InMemStore.create();
     BROKER.kill(); // A device must also start without the broker.
     try (Pleach alice = open("alice", InMemStore.create(), BROKER.uri())) {
-      Database garden = alice.database("garden");
+      Database garden = alice.publicDatabase("garden");
       var todos = garden.createCollection("todos");
       var first = todos.insertOne(Document.of("title", "water the hedge"));
       BROKER.start();
@@ -45,7 +45,7 @@ class MqttSyncTest {
       var third = todos.insertOne(Document.of("title", "plant a tree"));
       try (Pleach bob = open("bob", bobStore, BROKER.uri())) {
         assertThat(garden.awaitPeers(third, 1, TIMEOUT)).isTrue();
-        assertThat(bob.database("ours").collection("todos").countDocuments()).isEqualTo(3);
+        assertThat(bob.publicDatabase("ours").collection("todos").countDocuments()).isEqualTo(3);
       }
     }
   }

@@ -168,7 +168,7 @@ final class PrivateDatabaseFactory {
           "the database '"
               + name
               + "' is public and cannot become private: open the database with"
-              + " database(name), or choose another name");
+              + " publicDatabase(name), or choose another name");
     }
     return id;
   }

@@ -9,7 +9,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
-import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Store;
@@ -42,7 +42,7 @@ class ExplicitAdaptersTest {
     try (Store store = RocksStores.open(RocksStoreOptions.of(home));
         Pleach pleach =
             Pleach.open(PleachOptions.builder(store, keys).transport(transport).build())) {
-      Database database = pleach.createDatabase();
+      Database database = pleach.privateDatabase("garden");
       Collection todos = database.createCollection("todos");
       todos.insertOne(
           Document.of("_id", "hedge").with("title", "water the hedge").with("times", 0));
@@ -53,23 +53,21 @@ class ExplicitAdaptersTest {
       List<Document> done =
           todos.find(Filter.gt("times", 0)).sort(Sort.descending("times")).toList();
       List<Revision> history = todos.history("hedge");
-      String address = database.address(); // Anyone who has the address may read and write.
-      PeerAddress peer = pleach.replica().listenAddresses().get(0);
+      Invite invite = database.members().invite(InviteTerms.of(Role.READ));
       assertThat(done).hasSize(1);
       assertThat(history).hasSize(2);
-      assertThat(receiveOnSecondNode(address, peer)).isEqualTo(done.get(0));
+      assertThat(receiveOnSecondNode(invite)).isEqualTo(done.get(0));
     }
   }
 
-  private static Document receiveOnSecondNode(String address, PeerAddress peer) throws Exception {
+  private static Document receiveOnSecondNode(Invite invite) throws Exception {
     KeyStore keys = InMemKeyStore.create();
     Transport transport = Libp2pTransports.create(keys.peerKey(), Libp2pOptions.defaults());
 
     try (Store store = InMemStore.create();
         Pleach pleach =
             Pleach.open(PleachOptions.builder(store, keys).transport(transport).build())) {
-      pleach.replica().addReplicator(peer); // Keeps both peers up to date.
-      Database database = pleach.joinDatabase(DatabaseId.parse(address));
+      Database database = pleach.join(invite);
       Collection todos = database.awaitCollection("todos", Duration.ofSeconds(30));
       todos.watch(Filter.all(), WatchStart.EXISTING, event -> System.out.println(event.after()));
       CompletableFuture<Document> arrived = new CompletableFuture<>();

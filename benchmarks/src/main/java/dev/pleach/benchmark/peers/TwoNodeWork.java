@@ -97,7 +97,7 @@ final class TwoNodeWork implements Work {
   }
 
   private static Database database(Pleach sender) {
-    return sender.database(NOTES);
+    return sender.publicDatabase(NOTES);
   }
 
   @Override

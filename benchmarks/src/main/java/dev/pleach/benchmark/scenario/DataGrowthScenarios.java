@@ -58,6 +58,7 @@ final class DataGrowthScenarios {
                 UpdateOptions.defaults()));
   }
 
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void documents(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
       Database database = device.pleach().createDatabase();
@@ -150,6 +151,7 @@ final class DataGrowthScenarios {
         });
   }
 
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void edits(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
       Database database = device.pleach().createDatabase();

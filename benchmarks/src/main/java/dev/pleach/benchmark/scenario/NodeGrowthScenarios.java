@@ -94,6 +94,7 @@ final class NodeGrowthScenarios {
   }
 
   /** Creates a database with a notes collection, and waits until the peer knows the collection. */
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   private static Database share(Device device, Device peer) {
     Database database = device.pleach().createDatabase();
     database.createCollection(DataGrowthScenarios.NOTES);
@@ -107,6 +108,7 @@ final class NodeGrowthScenarios {
   }
 
   /** Without discovery, each peer is connected only to the device that writes. */
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   private static void measureDelivery(int size, boolean findsPeers, GrowthMeter meter)
       throws Exception {
     List<Device> others = new ArrayList<>();
@@ -134,6 +136,7 @@ final class NodeGrowthScenarios {
     }
   }
 
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void members(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
       Database database = device.pleach().createPrivateDatabase("Alice");

@@ -19,6 +19,7 @@ final class StorageGrowthScenarios {
 
   private StorageGrowthScenarios() {}
 
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void commits(int size, GrowthMeter meter) throws Exception {
     int documents = size / (1 + EDITS_EACH);
     String storage = "folder:" + Files.createDirectory(meter.newFolder());

@@ -77,6 +77,7 @@ final class SubscriptionRun implements AutoCloseable {
   private long peakHeap;
   private long nextSampleTraffic = Long.MAX_VALUE;
 
+  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   SubscriptionRun(int count) {
     this.count = count;
     jobs = new Jobs(count);

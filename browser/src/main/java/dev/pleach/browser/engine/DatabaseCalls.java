@@ -58,7 +58,8 @@ final class DatabaseCalls {
         Map.entry("dropCollectionEverywhere", this::dropCollectionEverywhere),
         Map.entry("eraseCollection", this::eraseCollection),
         Map.entry("databaseName", in -> CallResults.stringOrNull(database(in).name())),
-        Map.entry("namedDatabase", in -> describe(pleach.database(in.string("name")))),
+        Map.entry("namedDatabase", this::openNamed),
+        Map.entry("publicDatabase", in -> describe(pleach.publicDatabase(in.string("name")))),
         Map.entry("findDatabase", this::find),
         Map.entry("setName", in -> toDocument(database(in).setName(in.string("name"))).toValue()),
         Map.entry("room", in -> describe(pleach.room(in.string("secret")))),
@@ -119,6 +120,12 @@ final class DatabaseCalls {
         pleach.findDatabase(in.string("name")).map(DatabaseCalls::toDocument));
   }
 
+  @SuppressWarnings("deprecation") // Implements the deprecated database(name) of the npm package.
+  private Value openNamed(Arguments in) {
+    return describe(pleach.database(in.string("name")));
+  }
+
+  @SuppressWarnings("deprecation") // Implements the deprecated createDatabase of the npm package.
   private Value create(Arguments in) {
     Database created =
         in.isSet("closed")

@@ -48,7 +48,7 @@ class CoroutinesTest {
               .offline()
               .build()
       )
-  private val database = pleach.createDatabase()
+  private val database = pleach.publicDatabase("test")
 
   @AfterEach fun close() = pleach.close()
 

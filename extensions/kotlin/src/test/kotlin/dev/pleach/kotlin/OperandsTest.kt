@@ -25,7 +25,7 @@ class OperandsTest {
   private val keys = InMemKeyStore.create(java.util.Random(1)::nextBytes)
   private val pleach =
       Pleach.open(PleachOptions.builder(InMemStore.create(), keys).offline().build())
-  private val accounts = pleach.createDatabase().createCollection("accounts").typed<Account>()
+  private val accounts = pleach.publicDatabase("test").createCollection("accounts").typed<Account>()
   private val ann = Account(UserId("ann"), UserId("eve"), 1, State.Open)
   private val bob = Account(UserId("bob"), UserId("ann"), 5, State.Paid(1))
 

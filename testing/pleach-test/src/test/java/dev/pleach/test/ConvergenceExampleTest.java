@@ -20,7 +20,7 @@ class ConvergenceExampleTest {
           TestDevice ann = network.device("ann");
           TestDevice bob = network.device("bob");
           stock(ann).insertOne(Document.of("_id", "spade", "count", 10));
-          bob.pleach().join(ann.pleach().database("shop").invite()).setName("shop");
+          bob.pleach().join(ann.pleach().publicDatabase("shop").invite()).setName("shop");
           network.settle();
 
           network.partition(ann);
@@ -35,6 +35,6 @@ class ConvergenceExampleTest {
   }
 
   private static Collection stock(TestDevice device) {
-    return device.pleach().database("shop").createCollection("stock");
+    return device.pleach().publicDatabase("shop").createCollection("stock");
   }
 }

@@ -85,6 +85,43 @@ class DatabaseNamesTest {
   }
 
   @Test
+  void publicDatabase_concurrentCallsAndRestart_openOnePublicDatabase() {
+    Set<DatabaseId> ids =
+        IntStream.range(0, 16)
+            .parallel()
+            .mapToObj(i -> node.pleach().publicDatabase("board").id())
+            .collect(Collectors.toSet());
+
+    Database board = node.restart().pleach().publicDatabase("board");
+
+    assertThat(ids).containsExactly(board.id());
+    assertThat(board.isPrivate()).isFalse();
+    assertThat(node.pleach().findDatabase("board").map(Database::id)).contains(board.id());
+  }
+
+  @Test
+  void publicDatabase_afterLeave_joinsAgain() {
+    DatabaseId id = node.pleach().publicDatabase("board").id();
+    node.pleach().leaveDatabase(id);
+
+    assertThat(node.pleach().publicDatabase("board").id()).isEqualTo(id);
+    assertThat(node.pleach().databases()).hasSize(1);
+  }
+
+  @Test
+  void publicDatabase_nameOfPrivateDatabase_throwsAndChangesNothing() {
+    DatabaseId id = node.pleach().privateDatabase("garden").id();
+    node.pleach().leaveDatabase(id);
+
+    assertThatThrownBy(() -> node.pleach().publicDatabase("garden"))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("'garden' is private");
+
+    assertThat(node.pleach().databases()).isEmpty();
+    assertThat(node.pleach().database("garden").id()).isEqualTo(id);
+  }
+
+  @Test
   void privateDatabase_canBeNamedAndRenamed() {
     Database privateDatabase = node.pleach().createPrivateDatabase("ann");
     assertThat(privateDatabase.name()).isEmpty();

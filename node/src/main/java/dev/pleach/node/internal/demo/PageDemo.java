@@ -32,6 +32,7 @@ public final class PageDemo implements AutoCloseable {
    * @param folder the parent folder of the node's data directory
    * @param npmPackage the folder that contains the files of the npm package
    */
+  @SuppressWarnings("deprecation") // Each run creates another database, even in a used folder.
   public PageDemo(Path folder, InetAddress host, Path npmPackage) {
     SignalOptions options = SignalOptions.on(new InetSocketAddress(host, 0));
     signals =

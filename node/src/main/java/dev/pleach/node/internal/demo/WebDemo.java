@@ -47,6 +47,7 @@ public final class WebDemo implements AutoCloseable {
   }
 
   /** Starts two nodes that connect to each other over the named transport. */
+  @SuppressWarnings("deprecation") // Each run creates another database, even in a used folder.
   public void startTwo(String transport, List<String> servers) {
     List<String> signals =
         transport.equals(NodeAdapters.WEBRTC) && servers.isEmpty()

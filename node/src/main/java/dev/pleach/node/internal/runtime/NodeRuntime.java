@@ -353,7 +353,8 @@ public final class NodeRuntime implements ServedNode, AutoCloseable {
     return ProcessStatus.of(counters, folder);
   }
 
-  /** Creates a database with one collection. */
+  /** Creates a public database with one collection. */
+  @SuppressWarnings("deprecation") // Each call creates another database, which needs no name.
   public DatabaseId createDatabase(String collection) {
     Database database = pleach.createDatabase();
     database.createCollection(collection);

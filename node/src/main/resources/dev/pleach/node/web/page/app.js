@@ -28,7 +28,7 @@ async function listOf (pleach) {
     return joined
   }
   const known = await pleach.databases()
-  return known.find(one => one.address === localStorage.getItem(STORE)) ?? known[0] ?? pleach.createDatabase()
+  return known.find(one => one.address === localStorage.getItem(STORE)) ?? known[0] ?? pleach.publicDatabase('todos')
 }
 
 function row (todos, todo) {

@@ -78,6 +78,7 @@ final class MembersApi {
    *
    * @param recoveryInvite receives the recovery link of a recoverable database
    */
+  @SuppressWarnings("deprecation") // The route also creates databases without a name.
   static Database create(Pleach pleach, JsonNode in, Consumer<Invite> recoveryInvite) {
     String name = in.path("name").asText("");
     boolean hasKeyPerCollection = flag(in, "keyPerCollection");
