@@ -1,5 +1,7 @@
 package dev.pleach.dag;
 
+import static java.util.stream.Collectors.joining;
+
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Base64;
@@ -17,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * their canonical DAG-CBOR bytes are equal. Maps iterate in canonical key order (shorter keys
  * first, then by unsigned UTF-8 bytes).
  *
- * <p>{@link #toJsonValue} returns the Extended JSON with which a document writes the value.
+ * <p>{@link #toJsonValue} returns the Extended JSON with which a document writes the value. {@code
+ * toString} returns a text unchanged and a number as its digits, so that an {@code _id} can be
+ * printed. Other values have a form for people, which may change and cannot be parsed.
  *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
@@ -112,6 +116,11 @@ public sealed interface Value extends JsonConvertible {
     public @Nullable Object toJsonValue() {
       return null;
     }
+
+    @Override
+    public String toString() {
+      return "null";
+    }
   }
 
   /** A boolean value. */
@@ -124,6 +133,11 @@ public sealed interface Value extends JsonConvertible {
     @Override
     public Object toJsonValue() {
       return value;
+    }
+
+    @Override
+    public String toString() {
+      return Boolean.toString(value);
     }
   }
 
@@ -171,6 +185,11 @@ public sealed interface Value extends JsonConvertible {
     public Object toJsonValue() {
       return isInt64() ? Long.valueOf(int64()) : big;
     }
+
+    @Override
+    public String toString() {
+      return big.toString();
+    }
   }
 
   /**
@@ -194,6 +213,11 @@ public sealed interface Value extends JsonConvertible {
     public Object toJsonValue() {
       return value;
     }
+
+    @Override
+    public String toString() {
+      return Double.toString(value);
+    }
   }
 
   /** A string without unpaired surrogates. */
@@ -210,6 +234,11 @@ public sealed interface Value extends JsonConvertible {
 
     @Override
     public Object toJsonValue() {
+      return value;
+    }
+
+    @Override
+    public String toString() {
       return value;
     }
   }
@@ -269,6 +298,11 @@ public sealed interface Value extends JsonConvertible {
     public Object toJsonValue() {
       return Map.of("$link", cid.toString());
     }
+
+    @Override
+    public String toString() {
+      return cid.toString();
+    }
   }
 
   /** An immutable list of values. */
@@ -286,6 +320,11 @@ public sealed interface Value extends JsonConvertible {
     @Override
     public Object toJsonValue() {
       return JsonForm.toList(this);
+    }
+
+    @Override
+    public String toString() {
+      return values.stream().map(Value::describeElement).collect(joining(", ", "[", "]"));
     }
   }
 
@@ -346,7 +385,14 @@ public sealed interface Value extends JsonConvertible {
 
     @Override
     public String toString() {
-      return entries.toString();
+      return entries.entrySet().stream()
+          .map(entry -> entry.getKey() + "=" + describeElement(entry.getValue()))
+          .collect(joining(", ", "{", "}"));
     }
+  }
+
+  /** Quotes a text, so that the text "1" differs from the number 1 in a list or a map. */
+  private static String describeElement(Value element) {
+    return element instanceof Text text ? '"' + text.value() + '"' : element.toString();
   }
 }

@@ -56,7 +56,24 @@ class ValueTest {
             Value.of(
                 Map.of("aa", Value.of(1), "b", Value.of(2), "", Value.of(3), "a", Value.of(4)));
     assertThat(map.entries().keySet()).containsExactly("", "a", "b", "aa");
-    assertThat(map).hasToString("{=Int[big=3], a=Int[big=4], b=Int[big=2], aa=Int[big=1]}");
+    assertThat(map).hasToString("{=3, a=4, b=2, aa=1}");
+  }
+
+  @Example
+  void toString_scalar_isTheContent() {
+    assertThat(Value.of("hedge")).hasToString("hedge");
+    assertThat(Value.of(-7)).hasToString("-7");
+    assertThat(Value.of(7.0)).hasToString("7.0");
+    assertThat(Value.of(true)).hasToString("true");
+    assertThat(Value.NULL).hasToString("null");
+  }
+
+  @Example
+  void toString_listOrMap_quotesTexts() {
+    Value list = Value.of(List.of(Value.of(1), Value.of("1")));
+
+    assertThat(Value.of(Map.of("a", list, "b", Value.of("x"))))
+        .hasToString("{a=[1, \"1\"], b=\"x\"}");
   }
 
   @Example

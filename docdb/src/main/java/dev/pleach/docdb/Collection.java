@@ -1332,4 +1332,13 @@ public final class Collection {
   <T> T await(Supplier<CompletionStage<T>> work) {
     return executor.await(work);
   }
+
+  /**
+   * Returns a description such as {@code Collection[name=todos]}. The method does not block, and
+   * also works after the node is closed.
+   */
+  @Override
+  public String toString() {
+    return "Collection[name=" + name() + "]";
+  }
 }

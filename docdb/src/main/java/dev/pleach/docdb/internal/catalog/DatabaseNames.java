@@ -35,6 +35,9 @@ public final class DatabaseNames {
 
   private volatile CachedNames cache = new CachedNames(-1, Map.of());
 
+  /** The names that were last read or written. Unlike the cache, a write does not clear them. */
+  private final Map<DatabaseId, String> lastKnownNames = new ConcurrentHashMap<>();
+
   private record CachedNames(long writes, Map<String, List<String>> byAddress) {}
 
   public DatabaseNames(Replica replica, EngineInvoker executor, StateStore states) {
@@ -45,7 +48,14 @@ public final class DatabaseNames {
 
   /** Returns the database with the given name, even if this device has left the database. */
   public Optional<DatabaseId> find(String name) {
-    return MetadataRecords.databaseName(states, requireValidName(name));
+    return findUnvalidated(requireValidName(name));
+  }
+
+  /** Works like {@link #find}, but returns empty instead of rejecting a link or an address. */
+  public Optional<DatabaseId> findUnvalidated(String name) {
+    Optional<DatabaseId> database = MetadataRecords.databaseName(states, name);
+    database.ifPresent(found -> lastKnownNames.put(found, name));
+    return database;
   }
 
   /**
@@ -60,6 +70,7 @@ public final class DatabaseNames {
       DatabaseId database = existing.orElseGet(newId);
       if (existing.isEmpty()) {
         put(MetadataRecords.databaseName(name, database));
+        lastKnownNames.put(database, name);
       }
       return database;
     } finally {
@@ -68,7 +79,17 @@ public final class DatabaseNames {
   }
 
   public Optional<String> nameOf(DatabaseId database) {
-    return namesOf(database).stream().findFirst();
+    Optional<String> name = namesOf(database).stream().findFirst();
+    name.ifPresent(found -> lastKnownNames.put(database, found));
+    return name;
+  }
+
+  /**
+   * Returns the name that was last read or written for a database, without reading the store. May
+   * be called on any thread, also after the node is closed.
+   */
+  public Optional<String> lastKnownNameOf(DatabaseId database) {
+    return Optional.ofNullable(lastKnownNames.get(database));
   }
 
   public void setName(DatabaseId database, String name) {
@@ -91,6 +112,8 @@ public final class DatabaseNames {
               name,
               database)); // Written first, so that a crash cannot leave the database without a
       // name.
+      other.ifPresent(lastKnownNames::remove);
+      lastKnownNames.put(database, name);
       previousNames.stream()
           .filter(previousName -> !previousName.equals(name))
           .map(MetadataRecords::databaseNameRemoval)
@@ -108,6 +131,7 @@ public final class DatabaseNames {
 
   /** Deletes the names of a database without blocking. May be called on the engine thread. */
   public CompletionStage<Void> deleteNames(DatabaseId database) {
+    lastKnownNames.remove(database);
     return SequentialRunner.run(
             namesOf(database), name -> replica.putState(MetadataRecords.databaseNameRemoval(name)))
         .whenComplete((done, failure) -> writes.incrementAndGet());
