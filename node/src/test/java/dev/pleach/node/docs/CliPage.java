@@ -83,6 +83,9 @@ public final class CliPage {
             + "** "
             + prose(command.usageMessage().description()));
     List<String> items = new ArrayList<>();
+    if (command.aliases().length > 0) {
+      items.add("Alias: " + codeList(List.of(command.aliases())) + ".");
+    }
     Stream.concat(
             parameters(command).filter(parameter -> !parameter.description().isEmpty()),
             options(command).stream().filter(option -> !isShared(option)))

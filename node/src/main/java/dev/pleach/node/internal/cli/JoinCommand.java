@@ -33,7 +33,7 @@ public final class JoinCommand extends AbstractStartCommand {
   public static final String SYNCED_COLLECTIONS_HELP =
       "Automatically syncs only collections that match this pattern, in which *"
           + " matches any characters: 'house-5/*'. Can be repeated. The patterns are"
-          + " stored, and 'client database keep' changes them. Other collections are"
+          + " stored, and 'client database synced-collections' changes them. Other collections are"
           + " downloaded on demand.";
 
   public static final String NAME_HELP =

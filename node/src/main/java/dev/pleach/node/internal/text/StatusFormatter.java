@@ -118,7 +118,7 @@ public final class StatusFormatter {
       lines.add(
           "    the limit is exceeded: documents and attachments without another copy need more space");
       remedy(
-          "connect to a device that has the attachments, raise --max-storage, or free space with 'client collection drop' and 'client compact'");
+          "connect to a device that has the attachments, raise --max-storage, or free space with 'client collection evict' and 'client compact'");
     } else if (usage.path("store").asLong() > usage.path("limit").asLong(Long.MAX_VALUE)) {
       remedy("the excess is the store's log and deleted data: 'client compact' frees that space");
     }
@@ -477,7 +477,7 @@ public final class StatusFormatter {
     if (!overLimit.isEmpty()) {
       lines.add(
           "  not synced, because this node has reached its collection limit: " + names(overLimit));
-      remedy("remove collections with 'client collection drop', or start with --collections-max");
+      remedy("remove collections with 'client collection evict', or start with --collections-max");
     }
     for (JsonNode offender : offenders) {
       lines.add(

@@ -207,12 +207,13 @@ public final class ClientCommand extends CommandGroup {
     }
 
     @Command(
-        name = "drop",
+        name = "evict",
+        aliases = "drop",
         description = {
           "Deletes a collection from this node only, with its indexes and its schema.",
           "The documents are deleted after a peer or a remote" + " storage has accepted them."
         })
-    void drop(
+    void evict(
         @Parameters(paramLabel = "COLLECTION") String name,
         @Option(
                 names = {"--yes", "-y"},

@@ -130,15 +130,16 @@ final class DatabaseCommands extends CommandGroup {
   }
 
   @Command(
-      name = "keep",
+      name = "synced-collections",
+      aliases = "keep",
       description = {
         "Sets which collections this node syncs automatically. Without a PATTERN,"
             + " prints the current patterns.",
         "The node knows only the names of the other collections, and downloads such a"
             + " collection when a command uses it. Collections that are already on the node"
-            + " stay until 'collection drop'."
+            + " stay until 'collection evict'."
       })
-  void keep(
+  void syncedCollections(
       @Parameters(
               paramLabel = "PATTERN",
               arity = "0..*",
@@ -445,7 +446,10 @@ final class DatabaseCommands extends CommandGroup {
     call("database/accept-writes", "member", member);
   }
 
-  @Command(name = "rename", description = "Sets or changes the name of a database on this node.")
+  @Command(
+      name = "rename",
+      aliases = "set-name",
+      description = "Sets or changes the name of a database on this node.")
   void rename(@Parameters(paramLabel = "NAME", description = JoinCommand.NAME_HELP) String name) {
     call("database/rename", "databaseName", name);
   }
@@ -485,9 +489,10 @@ final class DatabaseCommands extends CommandGroup {
   }
 
   @Command(
-      name = "unhost",
+      name = "stop-hosting",
+      aliases = "unhost",
       description = "Asks a hosting node to delete its copy of this database.")
-  void unhost(
+  void stopHosting(
       @Parameters(paramLabel = "ADDRESS", description = "The multiaddr or URL of the hosting node.")
           String address,
       @Parameters(paramLabel = "TOKEN", description = "The token that 'database host' used.")

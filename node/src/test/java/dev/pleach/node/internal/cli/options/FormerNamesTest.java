@@ -64,6 +64,23 @@ class FormerNamesTest {
         .hasMessageContaining("already set in line 1");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "collection, evict, drop, todos",
+    "database, synced-collections, keep, todos",
+    "database, stop-hosting, unhost, ADDRESS TOKEN",
+    "database, rename, set-name, garden",
+    "subscription, add, subscribe, todos mine {}",
+    "subscription, remove, unsubscribe, todos mine",
+    "subscription, peer, peer-filter, todos PEER {}"
+  })
+  void command_alias_selectsSameCommand(String group, String name, String alias, String arguments) {
+    for (String given : List.of(name, alias)) {
+      String line = String.join(" ", "client", group, given, arguments);
+      assertThat(parse(line.split(" ")).name()).isEqualTo(name);
+    }
+  }
+
   @Test
   void command_eitherName_selectsSameCommand() {
     for (String given : List.of("purge-history", "forget-history")) {
