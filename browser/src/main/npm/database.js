@@ -67,6 +67,11 @@ export class Database {
   async dropCollectionEverywhere (name) { await this.#call('dropCollectionEverywhere', { collection: name }) }
   async eraseCollection (name) { await this.#call('eraseCollection', { collection: name }) }
 
+  /** Only a call without arguments covers the whole database, so that an undefined variable does not. */
+  async declareComplete (...names) {
+    await this.#call('declareComplete', names.length === 0 ? {} : { collection: this.collection(names[0]).collectionName })
+  }
+
   async dropCollection (name, options) {
     return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG, discardUnsent: FLAG }), collection: name })
   }

@@ -112,6 +112,25 @@ test('publicDatabase opens one public database for a name, and refuses a private
   assert.equal((await pleach.database('secrets')).address, secrets.address)
 })
 
+test('declareComplete ends the initial sync when the only complete copy is lost', async () => {
+  const lost = await open({ folder: path.join(folder, 'lost') })
+  const link = await (await lost.publicDatabase('lost')).invite()
+  await lost.close()
+  const copy = await pleach.join(link)
+  await copy.collection('todos').insertOne({ _id: 1 })
+  const isLoading = async () => (await copy.syncState()).isLoading
+
+  await assertRejected(() => copy.declareComplete(undefined), /needs a name/)
+  await assert.rejects(copy.declareComplete('absent'), { kind: 'UnknownCollection' })
+  assert.notEqual(await copy.subscriptions('todos').coverage(), 'complete')
+  await copy.declareComplete('todos')
+  assert.equal(await copy.subscriptions('todos').coverage(), 'complete')
+  assert.equal(await isLoading(), true)
+  await copy.declareComplete()
+  assert.equal(await isLoading(), false)
+  assert.deepEqual((await copy.collections()).map(one => one.collectionName), ['todos'])
+})
+
 test('a collection can be evicted, or dropped everywhere', async () => {
   const own = await pleach.createDatabase()
   for (const name of ['evicted', 'dropped']) await own.collection(name).insertOne({ _id: 1 })

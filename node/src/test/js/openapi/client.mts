@@ -28,6 +28,8 @@ async function checkDatabase() {
   await POST('/v2/database/keep', { body: { database } });
   await POST('/v2/collection/create', { body: todos });
   await POST('/v2/collection/list', { body: { database } });
+  assert.equal((await POST('/v2/collection/declare-complete', { body: todos })).data?.state, 'here');
+  assert.equal((await POST('/v2/database/declare-complete', { body: { database } })).data?.complete, true);
   await POST('/v2/collection/rules', { body: { ...todos, rules: { fields: { price: 'admin' } } } });
 }
 

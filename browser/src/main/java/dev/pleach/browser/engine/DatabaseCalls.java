@@ -24,6 +24,7 @@ final class DatabaseCalls {
   static final Set<String> CALLS_WITHOUT_OPENING =
       Set.of(
           "awaitCollection",
+          "declareComplete",
           "dropCollection",
           "evictCollection",
           "dropCollectionEverywhere",
@@ -57,6 +58,7 @@ final class DatabaseCalls {
         Map.entry("evictCollection", this::evictCollection),
         Map.entry("dropCollectionEverywhere", this::dropCollectionEverywhere),
         Map.entry("eraseCollection", this::eraseCollection),
+        Map.entry("declareComplete", this::declareComplete),
         Map.entry("databaseName", in -> CallResults.stringOrNull(database(in).name())),
         Map.entry("namedDatabase", this::openNamed),
         Map.entry("publicDatabase", in -> describe(pleach.publicDatabase(in.string("name")))),
@@ -194,6 +196,13 @@ final class DatabaseCalls {
 
   private Value eraseCollection(Arguments in) {
     database(in).eraseCollection(in.string("collection"));
+    return CallHandler.noResult();
+  }
+
+  private Value declareComplete(Arguments in) {
+    Database database = database(in);
+    in.optionalString("collection")
+        .ifPresentOrElse(database::declareComplete, database::declareComplete);
     return CallHandler.noResult();
   }
 

@@ -40,7 +40,9 @@ final class CollectionApi {
         "database/keep", this::syncedCollections,
         "collection/list", this::list,
         "collection/status", (in, out) -> out.send(status(in)),
-        "collection/drop", this::drop);
+        "collection/drop", this::drop,
+        "collection/declare-complete", this::declareCollectionComplete,
+        "database/declare-complete", this::declareDatabaseComplete);
   }
 
   /**
@@ -96,6 +98,26 @@ final class CollectionApi {
       database.setSyncedCollections(AdminApi.stringList(in, "patterns"));
     }
     out.send(Json.node("kept", database.syncedCollections()));
+  }
+
+  private void declareCollectionComplete(JsonNode in, AdminServer.ResponseWriter out)
+      throws IOException {
+    Database database = databases.apply(in);
+    String name = AdminApi.requiredString(in, "collection");
+    database.declareComplete(name);
+    out.send(toJson(name, database.collectionState(name)));
+  }
+
+  private void declareDatabaseComplete(JsonNode in, AdminServer.ResponseWriter out)
+      throws IOException {
+    // The declaration cannot be undone, so it must not cover more than the caller intended.
+    if (in.has("collection")) {
+      throw new Failures.BadInputException(
+          "this route declares the whole database complete: for one collection, use"
+              + " collection/declare-complete");
+    }
+    databases.apply(in).declareComplete();
+    out.send(Json.node("complete", true));
   }
 
   private void list(JsonNode in, AdminServer.ResponseWriter out) throws IOException {

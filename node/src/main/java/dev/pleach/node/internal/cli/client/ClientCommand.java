@@ -5,6 +5,7 @@ import dev.pleach.inspector.internal.http.SyncApi;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.Subcommands;
+import dev.pleach.node.internal.cli.console.Confirmation;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.cli.options.ReportFormat;
 import dev.pleach.node.internal.text.StandardOutput;
@@ -204,6 +205,19 @@ public final class ClientCommand extends CommandGroup {
                 + " of them. 'doc count' counts only the documents that queries find.")
     void status(@Parameters(paramLabel = "COLLECTION") String name) {
       call("collection/status", "collection", name);
+    }
+
+    @Command(
+        name = "declare-complete",
+        description = {
+          "Declares this node's copy of a collection complete, when every complete copy is lost.",
+          "Sync the remaining devices first."
+        })
+    void declareComplete(
+        @Parameters(paramLabel = "COLLECTION") String name, @Mixin Confirmation confirmation) {
+      confirmation.require(
+          "This node will stop waiting for the missing documents of the collection.");
+      call("collection/declare-complete", "collection", name);
     }
 
     @Command(

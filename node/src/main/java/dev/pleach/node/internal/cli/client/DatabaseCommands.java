@@ -160,6 +160,18 @@ final class DatabaseCommands extends CommandGroup {
   }
 
   @Command(
+      name = "declare-complete",
+      description = {
+        "Declares this node's copy of a database complete, when every complete copy is lost.",
+        "Covers the list of collections, the members and all arriving collections. Sync the"
+            + " remaining devices first."
+      })
+  void declareComplete(@Mixin Confirmation confirmation) {
+    confirmation.require("This node will stop waiting for the missing data of the database.");
+    call("database/declare-complete");
+  }
+
+  @Command(
       name = "share",
       description = {
         "Prints an invite for 'pleach join' on another device. On a terminal, also"
