@@ -2,14 +2,17 @@
 
 import posixpath
 import re
+from html import escape
 from pathlib import Path
 
 from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import Files
 from mkdocs.structure.pages import Page
 from mkdocs.utils import get_relative_url
 
 RELATIVE_LINK = re.compile(r"\[([^\]]+)\]\((?![a-z]+:)([\w./-]+)(?:#[^)]*)?\)")
+PAGE_PATH = re.compile(r"(?<![/\w])(docs/[\w/-]+)\.md(?:#([\w-]+))?")
 
 
 def on_config(config: MkDocsConfig) -> None:
@@ -41,3 +44,30 @@ def on_page_content(html: str, page: Page, **_: object) -> str:
         return html
     url = get_relative_url("mermaid/dist/mermaid.min.js", page.url)
     return f'{html}<script src="{url}"></script>'
+
+
+def on_post_build(config: MkDocsConfig) -> None:
+    """Links the guides in the Javadoc, whose sources name a guide by its path."""
+    for file in Path(config.site_dir, "apidocs").rglob("*.html"):
+        link_guides(file, config)
+
+
+def link_guides(file: Path, config: MkDocsConfig) -> None:
+    """Replaces each path with the linked title, and fails if the target is missing."""
+    url = file.relative_to(config.site_dir).as_posix()
+
+    def replace(path: re.Match[str]) -> str:
+        page, heading = path.groups()
+        target = Path(config.site_dir, f"{page}.html")
+        if not target.exists() or (
+            heading and f'id="{heading}"' not in target.read_text(encoding="utf-8")
+        ):
+            raise PluginError(f"{url} names {path[0]}, which the site lacks")
+        text = Path(config.docs_dir, f"{page}.md").read_text(encoding="utf-8")
+        title = text.partition("\n")[0].removeprefix("# ").replace("`", "")
+        link = get_relative_url(f"{page}.html", url)
+        fragment = f"#{heading}" if heading else ""
+        return f'<a href="{link}{fragment}">{escape(title)}</a>'
+
+    html = PAGE_PATH.sub(replace, file.read_text(encoding="utf-8"))
+    file.write_text(html, encoding="utf-8")

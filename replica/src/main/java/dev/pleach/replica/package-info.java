@@ -53,5 +53,7 @@
  *   <li>{@code state} and {@code diagnosis} report whether the device is saved and complete.
  *   <li>{@code engine} creates and connects the components, and joins and leaves scopes.
  * </ul>
+ *
+ * @serial exclude
  */
 package dev.pleach.replica;
