@@ -28,7 +28,7 @@
       <!-- Only Stages logs, and each module that uses Stages has its own dependency on SLF4J. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-      <optional>true</optional>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -3,6 +3,7 @@ package dev.pleach.simulator;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.support.Stages;
 import dev.pleach.simulator.internal.hostile.HostileConnection;
 import dev.pleach.simulator.internal.runtime.Incarnation;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class HostilePeer {
 
   private void dial() {
     if (steps < MAX_STEPS) {
-      world.hosts().forEach(host -> transport.dial(host.address()));
+      world.hosts().forEach(host -> Stages.ignore(transport.dial(host.address())));
       world.timeline().after(REDIAL_INTERVAL, this::dial);
     }
   }

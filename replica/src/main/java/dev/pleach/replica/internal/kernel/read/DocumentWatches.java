@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.support.Stages;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Subscription;
@@ -85,7 +86,7 @@ public final class DocumentWatches {
   public Subscription subscribe(ScopeId scope, DocumentListener listener) {
     scopes.require(scope);
     documentListeners.scopeListeners().add(scope, listener);
-    return () -> executor.call(() -> unsubscribe(scope, listener));
+    return () -> Stages.ignore(executor.call(() -> unsubscribe(scope, listener)));
   }
 
   /** Calls a watcher with a document's current value, and again after each change. */
@@ -98,7 +99,7 @@ public final class DocumentWatches {
             local.tombstones(),
             name,
             () -> watcher.accept(reader.visible(name, type)));
-    return () -> executor.call(watch::stop);
+    return () -> Stages.ignore(executor.call(watch::stop));
   }
 
   /**
