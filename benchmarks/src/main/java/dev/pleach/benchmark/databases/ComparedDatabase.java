@@ -13,6 +13,10 @@ enum ComparedDatabase {
           + "(dag-core|crdt|ports|replica|docdb|re2j|transport|libp2p|sqlite|file)"
           + "|sqlite-jdbc-without-natives|bcprov-.*|guava|failureaccess|jackson-.*|netty-.*"
           + "|jspecify|slf4j-api"),
+  FLOOR(
+      "Floor",
+      "does only the unavoidable work of a private database; its sync has no network",
+      "(pleach-)?dag-core|sqlite-jdbc|bcprov-.*|guava|failureaccess|jackson-(core|dataformat-cbor)"),
   SQLITE(
       "SQLite",
       "forces each commit to the disk; returns JSON text instead of parsed documents",
@@ -21,7 +25,9 @@ enum ComparedDatabase {
       "Nitrite",
       "the benchmark forces the file to the disk after each commit",
       "nitrite.*|h2|jasypt|commons-codec|slf4j-api"),
-  POUCHDB("PouchDB", "does not force commits to the disk; syncs over HTTP without TLS", "");
+  POUCHDB("PouchDB", "does not force commits to the disk; syncs over HTTP without TLS", ""),
+  POUCHDB_FORCED(
+      "PouchDB, forced", "the benchmark makes LevelDB force each commit to the disk", "");
 
   private final String title;
   private final String remarks;
@@ -35,7 +41,7 @@ enum ComparedDatabase {
 
   /** Returns the name on the command line. */
   String id() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   String title() {
@@ -47,8 +53,20 @@ enum ComparedDatabase {
     return remarks;
   }
 
+  boolean isPouchDb() {
+    return this == POUCHDB || this == POUCHDB_FORCED;
+  }
+
   boolean syncs() {
-    return this == PLEACH || this == POUCHDB;
+    return hasLiveEdits() || this == FLOOR;
+  }
+
+  boolean hasLiveEdits() {
+    return this == PLEACH || isPouchDb();
+  }
+
+  boolean hasIndexes() {
+    return this != FLOOR;
   }
 
   /**

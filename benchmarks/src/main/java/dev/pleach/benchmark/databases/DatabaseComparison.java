@@ -30,14 +30,20 @@ public final class DatabaseComparison {
                   + " is skipped if it is missing")
           .option("--documents N", "20000", "the number of documents, each about 200 bytes of JSON")
           .option("--turns N", "1", "the number of repetitions; the table shows the medians")
-          .option("--databases A,B", "pleach,sqlite,nitrite,pouchdb", "the databases")
-          .flag("--cold-only", "omits the warm round")
+          .option(
+              "--databases A,B",
+              "pleach,floor,sqlite,nitrite,pouchdb,pouchdb-forced",
+              "the databases")
+          .flag("--cold-only", "omits the later rounds")
           .option("--plot FILE", "", "draws the results as SVG")
           .details(
               """
         In each turn, each database runs in a new process with default options. The process does
-        the same work twice in new stores: the first round is cold, and the second round is warm.
-        A turn takes about four minutes on two cores. The exit status is 1 if a result is wrong.
+        the same work four times in new stores. The table shows the cold round, the second round,
+        and the steady round, which follows a round with 30,000 updates. The floor does only the
+        work that a private database cannot avoid, and pouchdb-forced forces each commit to the
+        disk. A turn takes about ten minutes on two cores. The exit status is 1 if a result is
+        wrong.
 
           start         a new process opens the filled store, and reads one document; three
                         starts per turn. The resident memory is measured only on Linux.
@@ -108,11 +114,11 @@ public final class DatabaseComparison {
             arguments.commaSeparated("--databases"),
             ComparedDatabase.values(),
             ComparedDatabase::id));
-    if (databases.contains(ComparedDatabase.POUCHDB)) {
+    if (databases.stream().anyMatch(ComparedDatabase::isPouchDb)) {
       Optional<String> obstacle = DriverLauncher.preparePouchDb(arguments.has("--install"));
       if (obstacle.isPresent()) {
         System.err.println("PouchDB is skipped because " + obstacle.get());
-        databases.remove(ComparedDatabase.POUCHDB);
+        databases.removeIf(ComparedDatabase::isPouchDb);
       }
     }
     if (databases.isEmpty()) {

@@ -19,35 +19,43 @@ interface Driver {
   void update(String id) throws Exception;
 
   /** Creates an index of the ages. */
-  void createIndex() throws Exception;
+  default void createIndex() throws Exception {
+    throw new UnsupportedOperationException("this database has no indexes");
+  }
 
   /** Reads at most {@code limit} whole documents of an age, and returns the sum of the ages. */
-  int page(int age, int limit) throws Exception;
+  default int page(int age, int limit) throws Exception {
+    throw new UnsupportedOperationException("this database has no indexes");
+  }
 
   /** Passes each document as one line of JSON. */
   void export(Consumer<String> lines) throws Exception;
 
   /** Opens an empty second peer in this process. Only databases that sync support this method. */
-  default Copy openCopy(Path folder) {
+  default Copy openCopy(Path folder) throws Exception {
     throw new UnsupportedOperationException("this database does not sync");
   }
 
   void close() throws Exception;
 
-  /** A second peer, which receives the documents over loopback. */
+  /** A second peer, which receives the documents. */
   interface Copy {
     /** Connects, waits for all documents, and returns their number. */
-    long sync();
+    long sync() throws Exception;
 
     /** Starts the listener that {@link #edit} waits for. */
-    void watch();
+    default void watch() {
+      throw new UnsupportedOperationException("this database has no listeners");
+    }
 
     /** Updates a document on the first peer, and returns the age that arrives at this peer. */
-    int edit(String id) throws InterruptedException;
+    default int edit(String id) throws InterruptedException {
+      throw new UnsupportedOperationException("this database has no listeners");
+    }
 
     /** Passes each document as one line of JSON. */
-    void export(Consumer<String> lines);
+    void export(Consumer<String> lines) throws Exception;
 
-    void close();
+    void close() throws Exception;
   }
 }

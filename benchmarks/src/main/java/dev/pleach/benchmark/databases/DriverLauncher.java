@@ -25,6 +25,8 @@ final class DriverLauncher {
           Driver.class,
           Person.class,
           PleachDriver.class,
+          FloorDriver.class,
+          FloorStore.class,
           SqliteDriver.class,
           NitriteDriver.class);
 
@@ -64,8 +66,8 @@ final class DriverLauncher {
 
   /** Returns a command without options for the JVM or for Node. */
   List<String> command(ComparedDatabase database) {
-    if (database == ComparedDatabase.POUCHDB) {
-      return List.of("node", pouchDbHome().resolve(PeerInstaller.SCRIPT).toString());
+    if (database.isPouchDb()) {
+      return List.of("node", pouchDbHome().resolve(PeerInstaller.SCRIPT).toString(), database.id());
     }
     String entries =
         Stream.concat(classPath.stream().filter(database::uses), Stream.of(classes))

@@ -88,6 +88,7 @@ public final class DriverProcess {
   private Driver open(Path folder) throws Exception {
     return switch (database) {
       case "pleach" -> new PleachDriver(folder);
+      case "floor" -> new FloorDriver(folder);
       case "sqlite" -> new SqliteDriver(folder);
       case "nitrite" -> new NitriteDriver(folder);
       default -> throw new IllegalArgumentException("unknown database: " + database);

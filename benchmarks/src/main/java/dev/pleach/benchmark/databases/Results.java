@@ -23,8 +23,11 @@ final class Results {
     this.databases = List.copyOf(databases);
   }
 
-  /** Adds a sample in nanoseconds, or in bytes for {@link Row#MEMORY}. */
+  /** Adds a sample in nanoseconds, or in bytes for {@link Row#MEMORY}. Ignores the warm-up. */
   void add(Row row, ComparedDatabase database, Round round, double amount) {
+    if (round == Round.WARM_UP) {
+      return;
+    }
     samples
         .computeIfAbsent(new Key(row, database, round), any -> new ArrayList<>())
         .add(row.toUnit(amount));
@@ -52,7 +55,10 @@ final class Results {
         .toList();
   }
 
-  /** Returns the medians as "cold / warm", or a dash if the database does not have the row. */
+  /**
+   * Returns the medians as "cold / second / steady", or a dash if the database does not have the
+   * row.
+   */
   String cell(Row row, ComparedDatabase database) {
     List<Double> medians = medians(row, database);
     return medians.isEmpty()
@@ -61,13 +67,16 @@ final class Results {
   }
 
   String toMarkdown() {
-    boolean hasWarm = samples.keySet().stream().anyMatch(key -> key.round() == Round.WARM);
+    String rounds =
+        samples.keySet().stream()
+            .map(Key::round)
+            .distinct()
+            .sorted()
+            .map(Round::id)
+            .collect(Collectors.joining(" / "));
     TextTable table = new TextTable();
     table.add(
-        Stream.concat(
-                Stream.of(hasWarm ? "cold / warm" : "cold"),
-                databases.stream().map(ComparedDatabase::title))
-            .toList());
+        Stream.concat(Stream.of(rounds), databases.stream().map(ComparedDatabase::title)).toList());
     for (Row row : rows()) {
       table.add(
           Stream.concat(Stream.of(row.label()), databases.stream().map(one -> cell(row, one)))

@@ -14,9 +14,10 @@ final class ResultsPlot {
   private static final int TOP = 62;
   private static final int TITLE_HEIGHT = 38;
   private static final int LINE_HEIGHT = 22;
-  private static final int BAR_LEFT = 80;
-  private static final int BAR_WIDTH_MAX = 240;
-  private static final int BARS_HEIGHT = 16;
+  private static final int BAR_LEFT = 120;
+  private static final int BAR_WIDTH_MAX = 170;
+  private static final int BARS_HEIGHT = 18;
+  private static final List<String> BAR_OPACITIES = List.of("1", "0.6", "0.3");
 
   private final Results results;
   private final StringBuilder svg = new StringBuilder();
@@ -44,8 +45,8 @@ final class ResultsPlot {
         documents);
     line(
         "<text x=\"12\" y=\"46\" fill=\"#444\">%s %s</text>",
-        "Times are CPU times unless marked as elapsed. Dark bars are cold, and light bars are warm.",
-        "Only Pleach signs and encrypts.");
+        "Times are CPU times unless marked as elapsed. The bars show the cold, the second and the",
+        "steady round.");
     for (int i = 0; i < rows.size(); i++) {
       chart(rows.get(i), CHART_WIDTH * (i % COLUMNS), TOP + chartHeight * (i / COLUMNS));
     }
@@ -76,7 +77,7 @@ final class ResultsPlot {
             width(medians.get(i), largest),
             barHeight,
             database == ComparedDatabase.PLEACH ? "#0072b2" : "#555555",
-            i == 0 ? "1" : "0.45");
+            BAR_OPACITIES.get(i));
       }
       line(
           "<text x=\"%d\" y=\"%d\">%s</text>",

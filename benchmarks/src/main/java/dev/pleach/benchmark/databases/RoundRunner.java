@@ -58,7 +58,9 @@ final class RoundRunner {
     progress.accept("insert");
     process.run("open " + round.id());
     process.run("prepare ../" + INPUT);
-    measure(Row.INSERT, "insert " + people.size() + " " + BATCH_SIZE, people.size(), 0);
+    double elapsed =
+        measure(Row.INSERT, "insert " + people.size() + " " + BATCH_SIZE, people.size(), 0);
+    results.add(Row.INSERT_ELAPSED, database, round, elapsed);
     if (database.syncs()) {
       progress.accept("sync");
       syncAndEdit();
@@ -68,14 +70,17 @@ final class RoundRunner {
     int[] reads = sendKeys(randomNumbers(20_000));
     measure(Row.READ, "read", reads.length, expected.read(reads));
 
-    int[] updates = sendKeys(randomNumbers(1_000));
-    measure(Row.UPDATE, "update", updates.length, 0);
+    int[] updates = sendKeys(randomNumbers(round.updates()));
+    results.add(
+        Row.UPDATE_ELAPSED, database, round, measure(Row.UPDATE, "update", updates.length, 0));
     expected.update(updates);
 
-    progress.accept("index and pages");
-    process.run("createIndex");
-    int[] ages = sendKeys(randomNumbers(1_000).map(number -> people.get(number).age()));
-    measure(Row.PAGE, "page " + PAGE_SIZE, ages.length, expected.page(PAGE_SIZE, ages));
+    if (database.hasIndexes()) {
+      progress.accept("index and pages");
+      process.run("createIndex");
+      int[] ages = sendKeys(randomNumbers(1_000).map(number -> people.get(number).age()));
+      measure(Row.PAGE, "page " + PAGE_SIZE, ages.length, expected.page(PAGE_SIZE, ages));
+    }
 
     checkContent("export");
     process.run("close");
@@ -85,10 +90,12 @@ final class RoundRunner {
   private void syncAndEdit() throws IOException {
     process.run("openCopy " + round.id() + "-copy");
     measure(Row.SYNC, "sync", people.size(), people.size());
-    process.run("watch");
-    int[] edits = sendKeys(randomNumbers(300));
-    double elapsed = measure(Row.EDIT, "edit", edits.length, expected.update(edits));
-    results.add(Row.EDIT_ELAPSED, database, round, elapsed);
+    if (database.hasLiveEdits()) {
+      process.run("watch");
+      int[] edits = sendKeys(randomNumbers(300));
+      double elapsed = measure(Row.EDIT, "edit", edits.length, expected.update(edits));
+      results.add(Row.EDIT_ELAPSED, database, round, elapsed);
+    }
     checkContent("exportCopy");
     process.run("closeCopy");
   }

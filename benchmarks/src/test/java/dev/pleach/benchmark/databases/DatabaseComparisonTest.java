@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.databases;
 
+import static dev.pleach.benchmark.databases.ComparedDatabase.FLOOR;
 import static dev.pleach.benchmark.databases.ComparedDatabase.NITRITE;
 import static dev.pleach.benchmark.databases.ComparedDatabase.PLEACH;
 import static dev.pleach.benchmark.databases.ComparedDatabase.SQLITE;
@@ -96,10 +97,12 @@ class DatabaseComparisonTest {
     for (double nanos : List.of(9_000_000.0, 1_234_567.0, 1_000_000.0)) {
       results.add(Row.SYNC, PLEACH, Round.COLD, nanos);
     }
-    results.add(Row.SYNC, PLEACH, Round.WARM, 5_500);
+    results.add(Row.SYNC, PLEACH, Round.WARM_UP, 7_000);
+    results.add(Row.SYNC, PLEACH, Round.STEADY, 5_500);
     results.add(Row.READ, SQLITE, Round.COLD, 0);
 
     assertThat(results.toMarkdown().replaceAll(" +", " "))
+        .contains("| cold / steady |")
         .contains("| first sync, per document, us | 1,230 / 5.5 | - |")
         .contains("| read by id, us | - | 0.0 |");
     String svg = ResultsPlot.toSvg(results, 100);
@@ -115,6 +118,24 @@ class DatabaseComparisonTest {
 
   @Test
   @Tag("long")
+  void run_floorWithRepeatedUpdates_storesAndCopiesTheRightDocuments(@TempDir Path folder)
+      throws Exception {
+    Files.write(folder.resolve(RoundRunner.INPUT), PEOPLE.stream().map(Person::toLine).toList());
+    List<String> command = new DriverLauncher(folder.resolve("classes")).command(FLOOR);
+    Path home = Files.createDirectory(folder.resolve("floor"));
+
+    try (MeasuredProcess process = new MeasuredProcess(FLOOR, command, home)) {
+      // This round has more updates than documents, and checks the content of both stores.
+      ExpectedContent content =
+          new RoundRunner(FLOOR, Round.WARM_UP, process, home, PEOPLE, new Results(List.of(FLOOR)))
+              .run(phase -> {});
+
+      assertThat(content.read(0, 1, 2)).isGreaterThan(30 + 31 + 31 + PEOPLE.size());
+    }
+  }
+
+  @Test
+  @Tag("long")
   void run_roundInSqlite_acceptsOnlyTheRightResults(@TempDir Path folder) throws Exception {
     Files.write(folder.resolve(RoundRunner.INPUT), PEOPLE.stream().map(Person::toLine).toList());
     List<String> command = new DriverLauncher(folder.resolve("classes")).command(SQLITE);
@@ -123,7 +144,9 @@ class DatabaseComparisonTest {
 
     try (MeasuredProcess process = new MeasuredProcess(SQLITE, command, home)) {
       new RoundRunner(SQLITE, Round.COLD, process, home, PEOPLE, results).run(phase -> {});
-      assertThat(results.rows()).containsExactly(Row.INSERT, Row.UPDATE, Row.READ, Row.PAGE);
+      assertThat(results.rows())
+          .containsExactly(
+              Row.INSERT, Row.INSERT_ELAPSED, Row.UPDATE, Row.UPDATE_ELAPSED, Row.READ, Row.PAGE);
 
       process.run("open cold");
       process.run("keys 0");

@@ -8,6 +8,13 @@ import readline from 'node:readline'
 const require = createRequire(import.meta.url)
 const PouchDB = require('pouchdb-node')
 
+// PouchDB has no option that forces commits to the disk, and writes each commit as one batch of LevelDB.
+if (process.argv[2] === 'pouchdb-forced') {
+  const { prototype } = createRequire(require.resolve('pouchdb-node'))('leveldown')
+  const batch = prototype._batch
+  prototype._batch = function (operations, options, done) { return batch.call(this, operations, { ...options, sync: true }, done) }
+}
+
 const NAME = 'people'
 const SYNC_BATCH_SIZE = 1000
 let Local, database, people, keys, server, remote, copy, replication, changes
