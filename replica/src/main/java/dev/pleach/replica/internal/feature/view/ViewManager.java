@@ -243,7 +243,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
   public void close(ScopeId scope, String view) {
     viewsByScope.clear();
     Optional.ofNullable(views.remove(ViewRecord.name(scope, view)))
-        .ifPresent(open -> open.close(new IllegalStateException("view '" + view + "' was closed")));
+        .ifPresent(open -> open.close(new ViewClosedException("view '" + view + "' was closed")));
   }
 
   /**
@@ -255,7 +255,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
     OpenView open = views.remove(name);
     viewsByScope.clear();
     if (open != null) {
-      open.close(new IllegalStateException("view '" + view + "' was dropped"));
+      open.close(new ViewClosedException("view '" + view + "' was dropped"));
     }
     return ViewRecord.find(store.states(), name).isPresent()
         ? drop(name)
@@ -338,7 +338,7 @@ public final class ViewManager implements IndexMaintainer, CommitListener {
   private Optional<Step> clearNextRows(
       String name, ViewRecord record, Optional<IndexRow> last, Step afterwards) {
     if (ViewRecord.find(store.states(), name).filter(record::equals).isEmpty()) {
-      throw new IllegalStateException(name + " was opened or dropped in the meantime");
+      throw new ViewClosedException(name + " was opened or dropped in the meantime");
     }
     List<IndexRow> rows = rowsToClear(name, record, last);
     if (rows.isEmpty()) {

@@ -215,6 +215,18 @@ class ViewTest {
   }
 
   @Test
+  void dropView_supersededByAnOpening_endsWithAnExpectedFailure() {
+    DOCUMENTS.forEach(name -> device.set(name, "title", name));
+    open(1);
+
+    var dropping = device.replica().dropView(StandaloneReplica.ID, "titles").toCompletableFuture();
+    View reopened = open(1);
+
+    assertThat(rows(reopened)).isEqualTo(expected());
+    assertThatThrownBy(dropping::join).hasCauseInstanceOf(ViewClosedException.class);
+  }
+
+  @Test
   void dropView_interruptedByCrash_isCompletedAtNextStart() {
     DOCUMENTS.forEach(name -> device.set(name, "title", name));
     open(1);
