@@ -22,11 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Finds the data that a one-time sync has not received or delivered. Must be used only on the
@@ -51,7 +49,6 @@ public final class GapFinder {
   private final AttachmentDelivery attachments;
   private final MemberLogStatus logs;
   private final SharedDatabases databases;
-  private final Supplier<Set<ScopeId>> waitingScopes;
   private final ScopeStatus status;
 
   public GapFinder(
@@ -65,7 +62,6 @@ public final class GapFinder {
       AttachmentDelivery attachments,
       MemberLogStatus logs,
       SharedDatabases databases,
-      Supplier<Set<ScopeId>> waitingScopes,
       ScopeStatus status) {
     this.scopes = scopes;
     this.stored = stored;
@@ -77,7 +73,6 @@ public final class GapFinder {
     this.attachments = attachments;
     this.logs = logs;
     this.databases = databases;
-    this.waitingScopes = waitingScopes;
     this.status = status;
   }
 
@@ -203,7 +198,7 @@ public final class GapFinder {
                 gaps.put(scope, "the coverage of the subscriptions is " + coverage);
               }
             });
-    waitingScopes.get().stream()
+    status.waitingScopes().stream()
         .filter(scope -> status.isActive(scope) && logs.isAdmin(scope))
         .forEach(scope -> gaps.putIfAbsent(scope, ABSENT_PART));
     // After a sign-out, this device receives nothing, but must still send its changes.

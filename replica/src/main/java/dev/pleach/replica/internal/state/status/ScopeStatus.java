@@ -77,6 +77,11 @@ public final class ScopeStatus {
                     && membershipReason(scope).isEmpty());
   }
 
+  /** Returns the scopes in which documents wait for the rest of a transaction. */
+  public Set<ScopeId> waitingScopes() {
+    return waitingScopes.get();
+  }
+
   /** An inactive scope has to deliver its data, but need not be complete or current. */
   public boolean isActive(ScopeId scope) {
     return !inactive.contains(scope);
