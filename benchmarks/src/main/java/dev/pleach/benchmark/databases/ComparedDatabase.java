@@ -15,7 +15,7 @@ enum ComparedDatabase {
           + "|jspecify|slf4j-api"),
   FLOOR(
       "Floor",
-      "does only the unavoidable work of a private database; its sync has no network",
+      "does only the work that Pleach's cryptography and rows need; its sync has no network",
       "(pleach-)?dag-core|sqlite-jdbc|bcprov-.*|guava|failureaccess|jackson-(core|dataformat-cbor)"),
   SQLITE(
       "SQLite",

@@ -41,8 +41,8 @@ public final class DatabaseComparison {
         In each turn, each database runs in a new process with default options. The process does
         the same work four times in new stores. The table shows the cold round, the second round,
         and the steady round, which follows a round with 30,000 updates. The floor does only the
-        work that a private database cannot avoid, and pouchdb-forced forces each commit to the
-        disk. A turn takes about ten minutes on two cores. The exit status is 1 if a result is
+        work that Pleach's cryptography and rows need, and pouchdb-forced forces each commit to
+        the disk. A turn takes about ten minutes on two cores. The exit status is 1 if a result is
         wrong.
 
           start         a new process opens the filled store, and reads one document; three

@@ -25,10 +25,11 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Does only the work that no implementation of a private database can avoid, which gives a lower
- * bound for Pleach. A write is encoded, encrypted, hashed and signed, and is forced to the disk in
- * rows with about the sizes of Pleach's rows. The driver merges nothing, and has no index, no
- * listener and no network. Its keys are constants, so the driver protects no data.
+ * Does only the work that is unavoidable with the cryptography and the storage layout of a private
+ * database, which gives a lower bound for Pleach. A write is encoded, encrypted, hashed and signed,
+ * and is forced to the disk in rows with about the sizes of Pleach's rows. The driver merges
+ * nothing, and has no index, no listener and no network. Its keys are constants, so the driver
+ * protects no data.
  *
  * <p>A block consists of a signature (64 bytes), the MAC of the plaintext (32), and the ciphertext.
  */

@@ -57,7 +57,8 @@ final class FloorStore {
       statement.executeUpdate(
           """
           PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
-          PRAGMA secure_delete = ON; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000;
+          PRAGMA fullfsync = ON; PRAGMA secure_delete = ON; PRAGMA cache_size = -16384;
+          PRAGMA wal_autocheckpoint = 4000;
           CREATE TABLE IF NOT EXISTS store AS SELECT randomblob(8) AS mark;
           CREATE TABLE IF NOT EXISTS t (k BLOB PRIMARY KEY, v) WITHOUT ROWID
           """);

@@ -45,8 +45,8 @@ final class ResultsPlot {
         documents);
     line(
         "<text x=\"12\" y=\"46\" fill=\"#444\">%s %s</text>",
-        "Times are CPU times unless marked as elapsed. The bars show the cold, the second and the",
-        "steady round.");
+        "CPU times unless marked as elapsed; cold, second and steady round.",
+        "Only Pleach and its floor sign and encrypt.");
     for (int i = 0; i < rows.size(); i++) {
       chart(rows.get(i), CHART_WIDTH * (i % COLUMNS), TOP + chartHeight * (i / COLUMNS));
     }

@@ -29,7 +29,8 @@ final class SqliteDriver implements Driver {
     connection = DriverManager.getConnection(url, properties);
     execute(
         """
-        PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA cache_size = -16384;
+        PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;
+        PRAGMA cache_size = -16384;
         CREATE TABLE IF NOT EXISTS people (id TEXT PRIMARY KEY, body TEXT) WITHOUT ROWID
         """);
     read = connection.prepareStatement("SELECT body FROM people WHERE id = ?");

@@ -9,10 +9,15 @@ const require = createRequire(import.meta.url)
 const PouchDB = require('pouchdb-node')
 
 // PouchDB has no option that forces commits to the disk, and writes each commit as one batch of LevelDB.
-if (process.argv[2] === 'pouchdb-forced') {
+const isForced = process.argv[2] === 'pouchdb-forced'
+let forcedBatches = 0
+if (isForced) {
   const { prototype } = createRequire(require.resolve('pouchdb-node'))('leveldown')
   const batch = prototype._batch
-  prototype._batch = function (operations, options, done) { return batch.call(this, operations, { ...options, sync: true }, done) }
+  prototype._batch = function (operations, options, done) {
+    forcedBatches++
+    return batch.call(this, operations, { ...options, sync: true }, done)
+  }
 }
 
 const NAME = 'people'
@@ -81,7 +86,11 @@ const steps = {
     for (let from = 0; from < Number(count); from += size) await database.bulkDocs(people.slice(from, from + size))
   },
   read: () => sumOverKeys(key => readAge(database, key)),
-  update: () => sumOverKeys(update),
+  async update () {
+    forcedBatches = 0
+    await sumOverKeys(update)
+    if (isForced && forcedBatches < keys.length) throw new Error(`only ${forcedBatches} of ${keys.length} updates were forced`)
+  },
   async createIndex () {
     await database.createIndex({ index: { fields: ['age'] } })
     await findPage(0, 1) // This query waits until the index is complete.
