@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * first, then by unsigned UTF-8 bytes).
  *
  * <p>{@link #toJsonValue} returns the Extended JSON with which a document writes the value. {@code
- * toString} returns a text unchanged and a number as its digits, so that an {@code _id} can be
- * printed. Other values have a form for people, which may change and cannot be parsed.
+ * toString} returns a text unchanged and a number as its digits, and the usual form of a UUID or an
+ * ObjectId, so that an {@code _id} can be printed. Other values have a form for people, which may
+ * change and cannot be parsed.
  *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
@@ -385,6 +386,11 @@ public sealed interface Value extends JsonConvertible {
 
     @Override
     public String toString() {
+      Map<String, Value> fields = JsonForm.fields(this);
+      if (!fields.equals(entries)) {
+        // A UUID, an ObjectId, a date or a decimal has one field with its usual text.
+        return fields.values().iterator().next().toString();
+      }
       return entries.entrySet().stream()
           .map(entry -> entry.getKey() + "=" + describeElement(entry.getValue()))
           .collect(joining(", ", "{", "}"));

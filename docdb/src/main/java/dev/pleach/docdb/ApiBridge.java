@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
@@ -377,6 +378,11 @@ public final class ApiBridge {
   public static CompletionStage<Supplier<RevocationResult>> startRemoveDevice(
       Members members, PeerId device, Duration syncTimeout) {
     return members.precedingSync().start(() -> members.prepareRemoveDevice(device), syncTimeout);
+  }
+
+  /** Returns a short hash that identifies a database, but gives no access to the database. */
+  public static String keyOf(DatabaseId database) {
+    return Digest.sha256(database.bytes()).hex().substring(0, 16);
   }
 
   public static Database createRecoverableDatabase(

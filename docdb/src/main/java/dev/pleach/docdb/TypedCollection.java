@@ -491,4 +491,10 @@ public final class TypedCollection<T> {
             new TypedChangeEvent<>(
                 ChangeEvents.kind(before, after), event.id(), before, after, event.isLocal()));
   }
+
+  /** Returns a description such as {@code TypedCollection[name=tasks]}, without blocking. */
+  @Override
+  public String toString() {
+    return "TypedCollection[name=" + documents.name() + "]";
+  }
 }

@@ -1,7 +1,7 @@
 package dev.pleach.browser.engine;
 
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
@@ -14,8 +14,6 @@ import java.util.Map;
 
 /** Handles the call that returns the facts that the inspector needs and the public API lacks. */
 final class InspectorCalls {
-  private static final int KEY_CHARS = 16;
-
   private final Pleach pleach;
 
   InspectorCalls(Pleach pleach) {
@@ -49,7 +47,7 @@ final class InspectorCalls {
   private static Document toDocument(Database database) {
     return Document.of(
         "address", database.address(),
-        "key", Digest.sha256(database.id().bytes()).hex().substring(0, KEY_CHARS),
+        "key", ApiBridge.keyOf(database.id()),
         "name", database.name().orElse(""),
         "isClosed", database.isPrivate(),
         "syncedCollections", database.syncedCollections(),

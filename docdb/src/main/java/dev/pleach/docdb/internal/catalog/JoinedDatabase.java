@@ -273,8 +273,8 @@ public final class JoinedDatabase {
         .flatMap(handle -> executor.callAndWait(handle::joinRefusalOnEngineThread))
         .map(reason -> reason.remedy() + " Until then, this device cannot read the database.")
         .orElse(
-            "this device cannot read the database: it is not a member yet, or it is a relay. An"
-                + " invited device becomes a member when it connects to another member: wait for"
+            "this device cannot read the database: it is not a member yet, or it is a relay. A"
+                + " relay or a host never has the keys, so read on a member's device. An invited device becomes a member when it connects to another member: wait for"
                 + " that (awaitCollection), or check why joining fails (joinFailure, or the status"
                 + " of a node)");
   }

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Conflict;
@@ -62,7 +62,6 @@ final class PageApi {
   private static final int HOSTED_DATABASES_MAX = 64;
 
   private static final int FOUND_DATABASES_MAX = 20;
-  private static final int KEY_CHARS = 16;
 
   /** The status omits WebRTC addresses, because a room name gives access to the room. */
   private static final String ROOM_ADDRESS_PREFIX = "/pleach-room/";
@@ -134,7 +133,7 @@ final class PageApi {
   }
 
   private ObjectNode describe(Database database, DocumentCounter counter) {
-    ObjectNode one = Json.node("key", key(database.id()));
+    ObjectNode one = Json.node("key", ApiBridge.keyOf(database.id()));
     database.name().ifPresent(name -> one.put("databaseName", name));
     if (database.isPrivate()) {
       one.setAll(MembersApi.membership(replica, database));
@@ -161,7 +160,7 @@ final class PageApi {
     List<Map.Entry<String, Database>> found = new ArrayList<>();
     for (Database database : node.pleach().databases()) {
       String name = RequestDatabases.track(database).name().orElse("").toLowerCase(Locale.ROOT);
-      if (name.contains(text) || key(database.id()).startsWith(text)) {
+      if (name.contains(text) || ApiBridge.keyOf(database.id()).startsWith(text)) {
         found.add(Map.entry(name, database));
       }
     }
@@ -249,16 +248,12 @@ final class PageApi {
     return MembersApi.inviteTerms(in);
   }
 
-  static String key(DatabaseId database) {
-    return Digest.sha256(database.bytes()).hex().substring(0, KEY_CHARS);
-  }
-
   private Database database(JsonNode in) {
     String key = AdminApi.requiredString(in, "database");
     List<Database> all = node.pleach().databases();
     all.forEach(RequestDatabases::track);
     return all.stream()
-        .filter(database -> key(database.id()).equals(key))
+        .filter(database -> ApiBridge.keyOf(database.id()).equals(key))
         .findFirst()
         .orElseThrow(() -> new Failures.BadInputException("the node has left this database"));
   }

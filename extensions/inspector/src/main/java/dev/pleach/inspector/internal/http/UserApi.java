@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.UserSettings;
@@ -62,7 +63,9 @@ final class UserApi {
   }
 
   private static String label(DatabaseId database) {
-    return database.isPrivate() ? database.address() : "public database " + PageApi.key(database);
+    return database.isPrivate()
+        ? database.address()
+        : "public database " + ApiBridge.keyOf(database);
   }
 
   private void list(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
