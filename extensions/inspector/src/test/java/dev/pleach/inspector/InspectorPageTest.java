@@ -9,6 +9,7 @@ import dev.pleach.build.browser.Chromium;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InviteTerms;
@@ -87,7 +88,8 @@ class InspectorPageTest {
         Pleach bob = InspectorTest.open(network);
         Chromium browser = Chromium.start(folder);
         BrowserTab tab = browser.open("about:blank")) {
-      Database garden = ann.privateDatabase("garden");
+      Database garden =
+          ann.privateDatabase("garden", DatabaseOptions.defaults().withMemberName("Ann"));
       garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
       garden.createCollection("todos").insertOne(Document.of("_id", "lawn"));
       Database joined =
@@ -99,8 +101,10 @@ class InspectorPageTest {
       navigate(tab, Inspector.start(bob));
 
       awaitText(tab, "#collections", "1 document · subscribed documents only");
-      awaitText(tab, "#collections", "This device syncs no collection automatically.");
+      awaitText(tab, "#collections", "This device downloads no further collections automatically.");
       awaitText(tab, "#collections", "This device cannot read the database.");
+      ann.setOnline(false);
+      awaitText(tab, "#pending", "Ann\\nnot connected, which is normal");
       tab.evaluateToString("document.querySelector('#collections li a').click()");
       awaitText(tab, "#collection-state", "only the documents of its subscriptions");
     }

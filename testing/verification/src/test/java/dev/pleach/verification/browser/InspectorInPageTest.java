@@ -185,7 +185,8 @@ class InspectorInPageTest {
     tab.await("texts('#error')", "the collection 'todos' is not on this device");
 
     click("#path a");
-    tab.await("texts('.database li')", "This device syncs no collection automatically.");
+    tab.await(
+        "texts('.database li')", "This device downloads no further collections automatically.");
     assertThat(tab.run("return names()")).isEqualTo("todos");
   }
 

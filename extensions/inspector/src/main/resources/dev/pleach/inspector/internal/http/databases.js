@@ -43,8 +43,8 @@ function describeDetails(sync) {
 // Returns the reason why the list lacks collections, or an empty string.
 function describeOtherCollections({ closed, role, collections, syncedCollections }) {
   if (!collections.length && closed && (!role || role === 'relay')) return 'This device cannot read the database.';
-  if (!syncedCollections.length) return 'This device syncs no collection automatically.';
-  if (!syncedCollections.includes('*')) return `This device automatically syncs only: ${syncedCollections.join(', ')}.`;
+  if (!syncedCollections.length) return 'This device downloads no further collections automatically.';
+  if (!syncedCollections.includes('*')) return `This device automatically downloads only: ${syncedCollections.join(', ')}.`;
   return collections.length ? '' : 'This device stores no collection.';
 }
 

@@ -34,7 +34,14 @@ function pendingOf(node) {
   if (node.queue) found.push([many(node.queue, 'edit'), 'waiting to be written to the disk']);
   if (node.writesRefused) found.push(['Read-only', 'when a full disk has free space again, the node resumes automatically: ' + node.writesRefused]);
   if (node.damaged.length) found.push([many(node.damaged.length, 'document'), 'cannot be read from the disk; any peer that has the documents can repair them']);
+  const absent = new Map();
   for (const one of node.replicators) {
+    // An invite has several addresses of one member's device, and each address fails while the device is offline.
+    const peer = one.address.split('/p2p/').pop();
+    if (peerNames(node, { peer }) && !one.paused && !one.connected) {
+      if (!node.peers.some((other) => other.peer === peer)) absent.set(peer, one.lastError);
+      continue;
+    }
     const words = [];
     if (one.collections.length) words.push('only ' + one.collections.join(', '));
     if (one.paused) words.push('paused');
@@ -42,6 +49,9 @@ function pendingOf(node) {
     if (one.behind) words.push(many(one.behind, 'document') + ' behind');
     if (one.lastError && !one.paused) words.push((one.lastErrorAt ? time(one.lastErrorAt) + ': ' : '') + (one.connected ? 'the peer shares no collection with this node yet' : one.lastError));
     if (one.paused || !one.connected || one.behind || one.lastError) found.push([one.address, words.join(' · ')]);
+  }
+  for (const [peer, error] of absent) {
+    found.push([peerNames(node, { peer }), 'not connected, which is normal while the device is offline' + (error ? ' · ' + error : '')]);
   }
   for (const pool of node.pools) {
     if (pool.unreachable) found.push(['a topic', 'peers cannot be found: ' + pool.unreachable]);
