@@ -27,7 +27,9 @@ final class PageLibraries {
     requireBuilt(webJars, "the editor");
     for (Path file : listOldestFirst(npmPackage)) {
       String name = file.getFileName().toString();
-      if (name.endsWith(".js") || name.endsWith(".wasm")) {
+      // The inspector's subfolder has scripts with the same names as those of the package.
+      boolean isTopLevel = npmPackage.relativize(file).getNameCount() == 1;
+      if (isTopLevel && (name.endsWith(".js") || name.endsWith(".wasm"))) {
         files.put("pleach/" + name, file);
       }
     }
