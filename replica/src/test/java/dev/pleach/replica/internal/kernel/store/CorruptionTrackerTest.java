@@ -105,7 +105,7 @@ class CorruptionTrackerTest {
 
     long count(String document) {
       Value value = scheduler.await(replica.read(id(document))).orElseThrow().toValue();
-      return Long.parseLong(value.toString().replaceAll("(?s).*big=(\\d+).*", "$1"));
+      return ((Value.Int) ((Value.MapValue) value).entries().get("n")).int64();
     }
 
     List<Cid> blocks(String document) {
