@@ -42,8 +42,8 @@ public final class DatabaseComparison {
         the same work four times in new stores. The table shows the cold round, the second round,
         and the steady round, which follows a round with 30,000 updates. The floor does only the
         work that Pleach's cryptography and rows need, and pouchdb-forced forces each commit to
-        the disk. A turn takes about ten minutes on two cores. The exit status is 1 if a result is
-        wrong.
+        the disk. A turn takes about twelve minutes on two cores. The exit status is 1 if a
+        result is wrong.
 
           start         a new process opens the filled store, and reads one document; three
                         starts per turn. The resident memory is measured only on Linux.
