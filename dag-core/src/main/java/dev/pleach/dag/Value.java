@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * first, then by unsigned UTF-8 bytes).
  *
  * <p>{@link #toJsonValue} returns the Extended JSON with which a document writes the value. {@code
- * toString} returns a text unchanged and a number as its digits, and the usual form of a UUID or an
- * ObjectId, so that an {@code _id} can be printed. Other values have a form for people, which may
- * change and cannot be parsed.
+ * toString} returns a text unchanged and an integer as its digits, and the usual form of a UUID, an
+ * ObjectId, a date or a decimal, so that an {@code _id} can be printed. The text of any other
+ * value, and of each element of a list or a map, names the type.
  *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
@@ -117,11 +117,6 @@ public sealed interface Value extends JsonConvertible {
     public @Nullable Object toJsonValue() {
       return null;
     }
-
-    @Override
-    public String toString() {
-      return "null";
-    }
   }
 
   /** A boolean value. */
@@ -134,11 +129,6 @@ public sealed interface Value extends JsonConvertible {
     @Override
     public Object toJsonValue() {
       return value;
-    }
-
-    @Override
-    public String toString() {
-      return Boolean.toString(value);
     }
   }
 
@@ -213,11 +203,6 @@ public sealed interface Value extends JsonConvertible {
     @Override
     public Object toJsonValue() {
       return value;
-    }
-
-    @Override
-    public String toString() {
-      return Double.toString(value);
     }
   }
 
@@ -299,11 +284,6 @@ public sealed interface Value extends JsonConvertible {
     public Object toJsonValue() {
       return Map.of("$link", cid.toString());
     }
-
-    @Override
-    public String toString() {
-      return cid.toString();
-    }
   }
 
   /** An immutable list of values. */
@@ -325,7 +305,9 @@ public sealed interface Value extends JsonConvertible {
 
     @Override
     public String toString() {
-      return values.stream().map(Value::describeElement).collect(joining(", ", "[", "]"));
+      return values.stream()
+          .map(Value::describeElement)
+          .collect(joining(", ", "ListValue[values=[", "]]"));
     }
   }
 
@@ -391,14 +373,20 @@ public sealed interface Value extends JsonConvertible {
         // A UUID, an ObjectId, a date or a decimal has one field with its usual text.
         return fields.values().iterator().next().toString();
       }
-      return entries.entrySet().stream()
-          .map(entry -> entry.getKey() + "=" + describeElement(entry.getValue()))
-          .collect(joining(", ", "{", "}"));
+      return describeElement(this);
     }
   }
 
-  /** Quotes a text, so that the text "1" differs from the number 1 in a list or a map. */
+  /** Names the type of an element, so that the text "1" differs from the integer 1. */
   private static String describeElement(Value element) {
-    return element instanceof Text text ? '"' + text.value() + '"' : element.toString();
+    if (element instanceof MapValue map) {
+      return map.entries().entrySet().stream()
+          .map(entry -> entry.getKey() + "=" + describeElement(entry.getValue()))
+          .collect(joining(", ", "{", "}"));
+    }
+    if (element instanceof Int) {
+      return "Int[big=" + element + "]";
+    }
+    return element instanceof Text ? "Text[value=" + element + "]" : element.toString();
   }
 }

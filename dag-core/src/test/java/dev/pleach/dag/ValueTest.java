@@ -56,24 +56,21 @@ class ValueTest {
             Value.of(
                 Map.of("aa", Value.of(1), "b", Value.of(2), "", Value.of(3), "a", Value.of(4)));
     assertThat(map.entries().keySet()).containsExactly("", "a", "b", "aa");
-    assertThat(map).hasToString("{=3, a=4, b=2, aa=1}");
+    assertThat(map).hasToString("{=Int[big=3], a=Int[big=4], b=Int[big=2], aa=Int[big=1]}");
   }
 
   @Example
-  void toString_scalar_isTheContent() {
+  void toString_textOrInteger_isTheContent() {
     assertThat(Value.of("hedge")).hasToString("hedge");
     assertThat(Value.of(-7)).hasToString("-7");
-    assertThat(Value.of(7.0)).hasToString("7.0");
-    assertThat(Value.of(true)).hasToString("true");
-    assertThat(Value.NULL).hasToString("null");
   }
 
   @Example
-  void toString_listOrMap_quotesTexts() {
+  void toString_listOrMap_namesTheTypesOfElements() {
     Value list = Value.of(List.of(Value.of(1), Value.of("1")));
 
     assertThat(Value.of(Map.of("a", list, "b", Value.of("x"))))
-        .hasToString("{a=[1, \"1\"], b=\"x\"}");
+        .hasToString("{a=ListValue[values=[Int[big=1], Text[value=1]]], b=Text[value=x]}");
   }
 
   @Example

@@ -91,7 +91,7 @@ class ReplicaTest {
   }
 
   private static String format(DocumentSnapshot state) {
-    return state.toValue().toString();
+    return state.toValue().toString().replaceAll("Int.big=(\\d+).", "$1");
   }
 
   private void assertStoreIsValid() {
