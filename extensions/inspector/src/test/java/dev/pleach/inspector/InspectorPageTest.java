@@ -73,6 +73,11 @@ class InspectorPageTest {
 
       tab.evaluateToString("document.querySelector('#commits li:last-child button').click()");
       awaitText(tab, "#when", "After edit 1");
+      todos.updateOne(HEDGE, Update.set("title", "Cut"));
+      tab.awaitValue("document.querySelectorAll('#commits button').length", "6");
+      awaitText(tab, "#text", "Trim the hedge");
+      todos.purgeHistory(HEDGE);
+      tab.awaitValue(text("#document") + ".includes('Trim the hedge')", "false");
       todos.erase(HEDGE);
       awaitText(tab, "#text", "The document is deleted");
 

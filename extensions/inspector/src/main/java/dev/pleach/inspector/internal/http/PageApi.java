@@ -312,12 +312,13 @@ final class PageApi {
     Value id = id(in);
     Collection collection = collection(in);
     List<Cid> heads = collection.heads(id);
-    // The end of a wait changes the document, but not its heads.
+    // A purge and the end of a wait change the document, but not its heads.
+    int purged = AdminApi.await(replica.purgers(collection.documentId(id))).size();
     String wait =
         AdminApi.await(replica.missingData(collection.documentId(id)))
             .map(Object::toString)
             .orElse("");
-    String state = Digest.sha256((heads + wait).getBytes(UTF_8)).hex();
+    String state = Digest.sha256((heads + wait + purged).getBytes(UTF_8)).hex();
     ObjectNode answer = Json.node("state", state);
     if (!in.path("state").asText().equals(state)) {
       List<Revision> revisions = collection.history(id);
