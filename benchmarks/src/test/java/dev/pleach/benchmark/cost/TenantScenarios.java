@@ -120,7 +120,8 @@ final class TenantScenarios {
     measure("sign-up", () -> signedUp.add(signUp()));
     MeteredDevice phone = signedUp.get(0);
     measure("write", INSTANT, () -> write(phone));
-    measure("pause after the write", () -> {});
+    // The phase of a periodic timer decides in which of two minutes the write's last work happens.
+    measure("pause after the write", MeteredNetwork.SETTLING_TIME.multipliedBy(2), () -> {});
     measure("idle minute", () -> {});
     measure("purge", () -> purge(phone));
     measure("erasure", () -> erase(phone));
