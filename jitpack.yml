@@ -1,4 +1,4 @@
 jdk:
-  - openjdk17
+  - openjdk25
 install:
   - ./mvnw -B -ntp -Dmaven.test.skip install

@@ -36,7 +36,7 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: '17'
+          java-version: '25'
           cache: maven
       # Without the quotes, PowerShell would split the last argument at its first dot.
       - name: Build and run the default tests
@@ -55,7 +55,7 @@ jobs:
     # The script fails if a test is skipped. The tests need Debian's package of Chromium, and the network
     # tests need root with the right to create namespaces. The image is Debian 12 with Git and Node.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -70,8 +70,8 @@ jobs:
         with:
           distribution: temurin
           java-version: |
-            25
             17
+            25
       # .ci/interop-setup builds the peer of go-libp2p with Go.
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
@@ -82,7 +82,7 @@ jobs:
         with:
           init-shell: none
       - name: Run all checks
-        run: JAVA25_HOME="$JAVA_HOME_25_X64" .ci/run
+        run: JAVA17_HOME="$JAVA_HOME_17_X64" .ci/run
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

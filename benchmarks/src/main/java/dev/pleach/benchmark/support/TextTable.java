@@ -43,6 +43,7 @@ public final class TextTable {
   }
 
   /** Returns the table in Markdown. The first row is the header. */
+  @SuppressWarnings("ReferenceEquality") // Another row may equal the header.
   public String toMarkdown() {
     StringBuilder text = new StringBuilder();
     for (List<String> line : lines) {

@@ -48,8 +48,8 @@ class CostCountersTest {
     runJava(CostScenarios.class.getName(), "costs.txt");
     Costs measured = read(folder.resolve("costs.txt"));
     countLoadedClasses(measured);
-    if (Runtime.version().feature() != 17 || !OS.LINUX.isCurrentOs()) {
-      System.out.println("Allocation and loaded classes are checked only with JDK 17 on Linux.");
+    if (Runtime.version().feature() != 25 || !OS.LINUX.isCurrentOs()) {
+      System.out.println("Allocation and loaded classes are checked only with JDK 25 on Linux.");
       measured.copyPlatformValues(read(FILE));
     }
     if (IS_UPDATING) {

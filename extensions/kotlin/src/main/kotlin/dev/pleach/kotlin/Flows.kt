@@ -90,27 +90,26 @@ public fun <T : Any> TypedCollection<T>.changes(
 }
 
 /** The unread events stay in the watch, which is therefore closed only after the last event. */
-private fun changeFlow(open: (ChangeListener) -> Watch): Flow<ChangeEvent> =
-    channelFlow {
-          val signals = Channel<Supplier<Optional<ChangeEvent>>>(Channel.CONFLATED)
-          val reading = launch {
-            for (events in signals) {
-              while (true) {
-                send(events.get().orElse(null) ?: break)
-              }
-            }
-          }
-          try {
-            open(listenerOf(signals)).use { watch ->
-              watch.onSourceClosed { signals.close() }
-              reading.join()
-            }
-          } catch (_: ReplicaClosedException) {
-            signals.close()
-          }
-        }
-        .buffer(PREFETCHED_EVENTS_MAX)
-        .flowOn(Dispatchers.IO)
+private fun changeFlow(open: (ChangeListener) -> Watch): Flow<ChangeEvent> = channelFlow {
+  val signals = Channel<Supplier<Optional<ChangeEvent>>>(Channel.CONFLATED)
+  val reading = launch {
+    for (events in signals) {
+      while (true) {
+        send(events.get().orElse(null) ?: break)
+      }
+    }
+  }
+  try {
+    open(listenerOf(signals)).use { watch ->
+      watch.onSourceClosed { signals.close() }
+      reading.join()
+    }
+  } catch (_: ReplicaClosedException) {
+    signals.close()
+  }
+}
+    .buffer(PREFETCHED_EVENTS_MAX)
+    .flowOn(Dispatchers.IO)
 
 private fun listenerOf(signals: SendChannel<Supplier<Optional<ChangeEvent>>>): ChangeListener =
     object : PullListener {
@@ -137,22 +136,21 @@ public fun Database.syncStates(): Flow<SyncState> =
 public fun Pleach.syncStatus(interval: Duration = 1.seconds): Flow<ReplicaStatus> {
   require(interval.isPositive()) { "the interval must be positive, got $interval" }
   return flow {
-        val closed = CompletableDeferred<Unit>()
-        attachWatch {}
-            .use { watch ->
-              watch.onSourceClosed { closed.complete(Unit) }
-              while (!closed.isCompleted) {
-                val status = replica().status().toCompletableFuture()
-                // A closed engine may never answer.
-                val handle =
-                    closed.invokeOnCompletion {
-                      status.completeExceptionally(ReplicaClosedException())
-                    }
-                emit(status.await().also { handle.dispose() })
-                withTimeoutOrNull(interval) { closed.await() }
-              }
+    val closed = CompletableDeferred<Unit>()
+    attachWatch {}
+        .use { watch ->
+          watch.onSourceClosed { closed.complete(Unit) }
+          while (!closed.isCompleted) {
+            val status = replica().status().toCompletableFuture()
+            // A closed engine may never answer.
+            val handle = closed.invokeOnCompletion {
+              status.completeExceptionally(ReplicaClosedException())
             }
-      }
+            emit(status.await().also { handle.dispose() })
+            withTimeoutOrNull(interval) { closed.await() }
+          }
+        }
+  }
       .catch { if (it !is ReplicaClosedException) throw it }
       .distinctUntilChanged()
 }
@@ -165,17 +163,16 @@ private fun SendChannel<*>.closeWith(failure: RuntimeException) {
 /**
  * Opening a watch is not interrupted, because the watch could otherwise stay open without an owner.
  */
-internal fun <T> watchFlow(capacity: Int, open: (SendChannel<T>) -> Watch): Flow<T> =
-    callbackFlow {
-          val watch =
-              try {
-                open(channel)
-              } catch (_: ReplicaClosedException) {
-                channel.close()
-                return@callbackFlow
-              }
-          watch.onSourceClosed { channel.close() }
-          awaitClose(watch::close)
-        }
-        .buffer(capacity)
-        .flowOn(Dispatchers.IO)
+internal fun <T> watchFlow(capacity: Int, open: (SendChannel<T>) -> Watch): Flow<T> = callbackFlow {
+  val watch =
+      try {
+        open(channel)
+      } catch (_: ReplicaClosedException) {
+        channel.close()
+        return@callbackFlow
+      }
+  watch.onSourceClosed { channel.close() }
+  awaitClose(watch::close)
+}
+    .buffer(capacity)
+    .flowOn(Dispatchers.IO)

@@ -86,9 +86,8 @@ class DeploymentRecipesTest {
 
   @Test
   void aotCache_printedCommands_loadPleachFromTheCache() throws Exception {
-    String home = System.getenv("JAVA25_HOME");
-    assumeTrue(home != null, "JAVA25_HOME does not name a JDK");
-    assertCommandsArchivePleach(home, "app-1.0.aot");
+    assumeTrue(Runtime.version().feature() >= 25, "the ahead-of-time cache needs JDK 25");
+    assertCommandsArchivePleach(System.getProperty("java.home"), "app-1.0.aot");
   }
 
   @Test

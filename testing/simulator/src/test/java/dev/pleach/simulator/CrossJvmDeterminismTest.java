@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * runs of a JVM (the iteration order of its immutable sets, identity hashes) or between JDK
  * versions must not affect the bytes on the wire.
  *
- * <p>The comparison between JDK versions needs a JDK 25 in JAVA25_HOME.
+ * <p>The comparison between JDK versions needs a JDK 17 in JAVA17_HOME.
  */
 @Tag("long")
 @Tag("extended")
@@ -78,9 +78,9 @@ class CrossJvmDeterminismTest {
   }
 
   @Test
-  void java25_hasTheSameTrace() throws IOException {
-    Path java = Path.of(System.getenv().getOrDefault("JAVA25_HOME", "none"), "bin", "java");
-    assumeTrue(Files.isExecutable(java), "JAVA25_HOME does not name a JDK");
+  void java17_hasTheSameTrace() throws IOException {
+    Path java = Path.of(System.getenv().getOrDefault("JAVA17_HOME", "none"), "bin", "java");
+    assumeTrue(Files.isExecutable(java), "JAVA17_HOME does not name a JDK");
     assertThat(hashesOf(java)).isEqualTo(LocalHashes.HASHES);
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Generates clients from the published OpenAPI file, and uses the clients against real nodes.
  *
- * <p>The tests need Node 22 and Python 3.11 with venv, and the generators that .ci/interop-setup
+ * <p>The tests need Node 26 and Python 3.15 with venv, and the generators that .ci/interop-setup
  * installs.
  */
 @Tag("interop")

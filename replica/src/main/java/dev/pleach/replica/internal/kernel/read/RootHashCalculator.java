@@ -197,6 +197,7 @@ public final class RootHashCalculator implements CommitListener {
       Backports.writeBytes(contents, content.bytes());
     }
 
+    @SuppressWarnings("ReferenceEquality") // Tests whether the cache was replaced.
     ReplicaRoots finish() {
       if (cachedHashes == previousHashes) { // Otherwise some hashes are stale.
         cachedHashes = newHashes;

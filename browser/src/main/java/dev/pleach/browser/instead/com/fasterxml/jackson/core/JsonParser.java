@@ -73,6 +73,7 @@ public final class JsonParser {
   }
 
   /** Returns the next token, or null at the end of the input. */
+  @SuppressWarnings("ReferenceEquality") // ARRAY is a marker object.
   public JsonToken nextToken() throws IOException {
     skipSpace();
     boolean isInObject = !open.isEmpty() && open.peek() != ARRAY;
