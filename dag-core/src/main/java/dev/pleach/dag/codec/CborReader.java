@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class CborReader {
   private static final int LINK_TAG = 42;
 
+  /** Begins the library's message for a tag of 2^31 or above, which is valid CBOR. */
+  private static final String LARGE_TAG_PREFIX = "Illegal Tag value: ";
+
   private final byte[] input;
   private final CBORParser parser;
   private @Nullable JsonToken token;
@@ -434,8 +437,8 @@ public final class CborReader {
   }
 
   /**
-   * Rejects an unsupported tag as soon as it is read. The library reports tags of 2^31 and above as
-   * negative numbers.
+   * Rejects an unsupported tag as soon as it is read. Before version 2.23, the library reports tags
+   * of 2^31 and above as negative numbers.
    */
   private void checkTags() {
     CBORParser.TagList tags = parser.getCurrentTags();
@@ -443,9 +446,8 @@ public final class CborReader {
       return;
     }
     if (tags.size() > 1 || tags.getFirstTag() != LINK_TAG) {
-      throw new MalformedException(
-          (tags.size() > 1 ? "nested tags" : "tag " + Integer.toUnsignedLong(tags.getFirstTag()))
-              + "; only tag 42 before a link is allowed");
+      throw unsupportedTag(
+          tags.size() > 1 ? "nested tags" : "tag " + Integer.toUnsignedLong(tags.getFirstTag()));
     }
     if (token != JsonToken.VALUE_EMBEDDED_OBJECT) {
       throw new MalformedException(
@@ -453,9 +455,16 @@ public final class CborReader {
     }
   }
 
+  private static MalformedException unsupportedTag(String found) {
+    return new MalformedException(found + "; only tag 42 before a link is allowed");
+  }
+
   private static MalformedException unreadable(IOException e) {
     String message = String.valueOf(e.getMessage());
     int line = message.indexOf('\n');
-    return new MalformedException("not CBOR: " + (line < 0 ? message : message.substring(0, line)));
+    String reason = line < 0 ? message : message.substring(0, line);
+    return reason.startsWith(LARGE_TAG_PREFIX)
+        ? unsupportedTag("tag " + reason.substring(LARGE_TAG_PREFIX.length()))
+        : new MalformedException("not CBOR: " + reason);
   }
 }
