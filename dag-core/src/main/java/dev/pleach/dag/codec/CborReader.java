@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class CborReader {
   private static final int LINK_TAG = 42;
 
-  /** Begins the library's message for a tag of 2^31 or above, which is valid CBOR. */
+  /** Begins the library's message for a tag of 2^31 or above. */
   private static final String LARGE_TAG_PREFIX = "Illegal Tag value: ";
+
+  private static final String MAX_32_BIT_TAG = "4294967295";
 
   private final byte[] input;
   private final CBORParser parser;
@@ -463,8 +465,13 @@ public final class CborReader {
     String message = String.valueOf(e.getMessage());
     int line = message.indexOf('\n');
     String reason = line < 0 ? message : message.substring(0, line);
-    return reason.startsWith(LARGE_TAG_PREFIX)
-        ? unsupportedTag("tag " + reason.substring(LARGE_TAG_PREFIX.length()))
-        : new MalformedException("not CBOR: " + reason);
+    if (reason.startsWith(LARGE_TAG_PREFIX)) {
+      // A tag of 32 bits gets the same reason with every version of the library.
+      String tag = reason.substring(LARGE_TAG_PREFIX.length());
+      if (tag.length() == MAX_32_BIT_TAG.length() && tag.compareTo(MAX_32_BIT_TAG) <= 0) {
+        return unsupportedTag("tag " + tag);
+      }
+    }
+    return new MalformedException("not CBOR: " + reason);
   }
 }
