@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,15 +28,15 @@ class JlinkTest {
 
   @Test
   void linkedImage_runRepeatedly_keepsItsDocumentsAndUsesAClassArchive() throws Exception {
-    Path starter = Repository.root().resolve("packaging/starter/target");
-    Path dependencies = starter.resolve("runtime-classpath");
-    assumeTrue(Files.exists(dependencies), "the package phase has not run");
-    String modulePath =
-        String.join(
-            File.pathSeparator,
-            folder.resolve("classes").toString(),
-            starter.resolve("classes").toString(),
-            Files.readString(dependencies).strip());
+    Set<String> modules = new LinkedHashSet<>(List.of(folder.resolve("classes").toString()));
+    for (String artifact : List.of("packaging/starter", "extensions/inspector")) {
+      Path target = Repository.root().resolve(artifact).resolve("target");
+      Path dependencies = target.resolve("runtime-classpath");
+      assumeTrue(Files.exists(dependencies), "the package phase has not run");
+      modules.add(target.resolve("classes").toString());
+      modules.addAll(List.of(Files.readString(dependencies).strip().split(File.pathSeparator)));
+    }
+    String modulePath = String.join(File.pathSeparator, modules);
     Path sources = Repository.root().resolve("examples/first/src/main/java");
 
     run(

@@ -39,6 +39,7 @@ class ClientStreamTest {
         exchange -> {
           exchange.sendResponseHeaders(200, declaredLength);
           exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
+          exchange.getResponseBody().flush(); // JDK 25 discards the buffer of an incomplete body.
           exchange.close();
         });
     node.start();
