@@ -45,16 +45,18 @@ final class ImageBase {
   /** Returns the files, by their paths in the image. */
   static SortedMap<String, Path> files(SourceTree sources, Installation installation)
       throws IOException {
-    Set<Path> required = new TreeSet<>(linkedBy(programs(sources, installation)));
+    Path libc =
+        linkedBy(List.of(SHELL), "").stream()
+            .filter(library -> library.endsWith("libc.so.6"))
+            .findFirst()
+            .orElseThrow(() -> new IOException(SHELL + " does not use glibc"));
+    // The image has no cache of the linker, so it would not find a library outside the folder of
+    // libc,
+    // such as the libstdc++ of a separately installed compiler.
+    String systemFolder = libc.resolveSibling("").toString();
+    Set<Path> required = new TreeSet<>(linkedBy(programs(sources, installation), systemFolder));
     required.removeIf(library -> library.startsWith(installation.folder()));
-    for (Path library : List.copyOf(required)) {
-      if (library.endsWith("libc.so.6")) {
-        RESOLVERS.stream()
-            .map(library::resolveSibling)
-            .filter(Files::exists)
-            .forEach(required::add);
-      }
-    }
+    RESOLVERS.stream().map(libc::resolveSibling).filter(Files::exists).forEach(required::add);
     required.add(SHELL);
     try (Stream<Path> locales = Files.walk(LOCALES)) {
       locales
@@ -123,8 +125,10 @@ final class ImageBase {
     return programs;
   }
 
-  private static List<Path> linkedBy(List<Path> programs) throws IOException {
-    List<String> command = new ArrayList<>(List.of("ldd"));
+  private static List<Path> linkedBy(List<Path> programs, String preferredFolder)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("env", "LD_LIBRARY_PATH=" + preferredFolder, "ldd"));
     programs.forEach(program -> command.add(program.toString()));
     return LINKED
         .matcher(Programs.output(command))
