@@ -152,12 +152,13 @@ class LicensesTest {
 
   @Test
   void runtimeSource_jdkFromDebian_namesTheSourcePackageAndItsVersion() throws IOException {
+    // Debian 12 has no JDK 25, so CI provides Debian's JDK 17.
+    String home = System.getenv().getOrDefault("JAVA17_HOME", Jdk.CURRENT_HOME.toString());
     BuildOutput.skipUnless(
-        Dpkg.isAvailable()
-            && Jdk.CURRENT_HOME.toString().matches("/usr/lib/jvm/java-\\d+-openjdk-.*"),
+        Dpkg.isAvailable() && home.matches("/usr/lib/jvm/java-\\d+-openjdk-.*"),
         "the JDK is not Debian's");
 
-    RuntimeSource.write(new Jdk(Jdk.CURRENT_HOME, BuildOutput.currentPlatform()), folder);
+    RuntimeSource.write(new Jdk(Path.of(home), BuildOutput.currentPlatform()), folder);
 
     assertThat(folder.resolve("SOURCE.txt"))
         .content(UTF_8)
