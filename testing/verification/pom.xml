@@ -16,7 +16,6 @@
   <description>Project-wide tests: module dependencies, contracts, simulation, golden files, interoperability.</description>
 
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
     <!-- This module contains only tests, so there is nothing to install. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -67,7 +67,7 @@ class Block:
         require(self.op_count <= 65_535, "a block has too many ops")
         require(len(self.payload) <= 262_144, "a payload is too long")
 
-    def validate_structure(self, known: dict[bytes, "Block"]) -> None:
+    def validate_structure(self, known: dict[bytes, Block]) -> None:
         require(all(link in known for link in self.links), "a linked block is missing")
         if self.back:
             back = known[self.back]

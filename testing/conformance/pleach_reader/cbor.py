@@ -3,7 +3,7 @@
 import math
 import struct
 from dataclasses import dataclass
-from typing import TypeAlias, TypeGuard
+from typing import TypeGuard
 
 from .binary import FormatError, Input, require, utf8
 
@@ -18,7 +18,7 @@ class Link:
     cid: bytes
 
 
-Value: TypeAlias = "bool | int | float | str | bytes | Link | list[Value] | dict[str, Value] | None"
+type Value = "bool | int | float | str | bytes | Link | list[Value] | dict[str, Value] | None"
 
 
 def is_integer(value: Value) -> TypeGuard[int]:

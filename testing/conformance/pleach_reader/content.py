@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from enum import IntEnum
-from typing import TypeAlias
 
 from .cbor import Value
 from .history import Op, OrderKey
@@ -38,10 +37,10 @@ class Content:
 
 
 # The visible containers under one key or in one element. The first container is returned.
-Slot: TypeAlias = list[Content]
+type Slot = list[Content]
 
 # Reads the slots below a container by their keys. Containers with children receive this function.
-SlotReader: TypeAlias = Callable[[Version, Path, "str | Op"], Slot]
+type SlotReader = Callable[[Version, Path, "str | Op"], Slot]
 
 
 def slot_state(slot: Slot) -> Value:

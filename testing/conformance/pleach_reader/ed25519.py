@@ -2,14 +2,13 @@
 
 import hashlib
 from functools import cache
-from typing import TypeAlias
 
 PRIME = 2**255 - 19
 ORDER = 2**252 + 27742317777372353535851937790883648493
 D = -121665 * pow(121666, -1, PRIME) % PRIME
 
 # The extended coordinates X, Y, Z and T.
-Point: TypeAlias = tuple[int, int, int, int]
+type Point = tuple[int, int, int, int]
 IDENTITY: Point = (0, 1, 1, 0)
 BASE_X = 15112221349535400772501151409588531511454012693041857206046113283949847762202
 BASE_Y = 4 * pow(5, -1, PRIME) % PRIME

@@ -6,14 +6,13 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
-from typing import TypeAlias
 
 from . import payload
 from .block import CID_PREFIX, Block
 from .cbor import Link, Value, is_integer
 from .ops import HAS_TEXT, Kind, OpId, Path, Run, Step, is_run, op_count
 
-OrderKey: TypeAlias = tuple[int, int, bytes, bytes, int]
+type OrderKey = tuple[int, int, bytes, bytes, int]
 
 
 @dataclass(eq=False)

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from .cbor import Value
 
@@ -62,7 +62,7 @@ class OpId(NamedTuple):
 
 
 # A key of bytes is the DAG-CBOR of a scalar other than a string. Such a key is only preserved.
-Key: TypeAlias = str | OpId | bytes
+type Key = str | OpId | bytes
 
 
 class Step(NamedTuple):
@@ -73,7 +73,7 @@ class Step(NamedTuple):
 
 
 # The empty path addresses the root.
-Path: TypeAlias = tuple[Step, ...]
+type Path = tuple[Step, ...]
 
 
 @dataclass(frozen=True)

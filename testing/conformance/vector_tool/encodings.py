@@ -3,7 +3,7 @@
 import zlib
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from pleach_reader import cbor, ed25519
 from pleach_reader.binary import sized, uvarint, zigzag
@@ -24,7 +24,7 @@ from .writer import (
     with_header,
 )
 
-Encoding: TypeAlias = Callable[[list[Entry]], bytes]
+type Encoding = Callable[[list[Entry]], bytes]
 
 
 def _with_deflated(change: Callable[[bytes], bytes]) -> Encoding:
