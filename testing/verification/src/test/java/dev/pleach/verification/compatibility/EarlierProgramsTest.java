@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the quick tests of {@link Build#RECENT}, as they were compiled then, with today's jars. */
+/**
+ * Runs the quick tests of {@link Build#RECENT}, as they were compiled then, with today's jars on
+ * JDK 17.
+ */
 @Tag("integration")
 @Tag("long")
 class EarlierProgramsTest {
@@ -46,13 +49,15 @@ class EarlierProgramsTest {
   void quickTests_todaysJars_passUnlessTheirResultWasCorrected(String module, int passedMin)
       throws Exception {
     assumeTrue(Files.isDirectory(SOURCES), "the earlier build is missing: run .ci/earlier-build");
+    String jdk = System.getenv("JAVA17_HOME");
+    assumeTrue(jdk != null, "JAVA17_HOME does not name a JDK");
     Path classes = folder.resolve("test-classes");
     new MovedPackages().copy(SOURCES.resolve(module).resolve("target/test-classes"), classes);
     Path results = folder.resolve("results");
     Path log = folder.resolve("log");
     Process process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Path.of(jdk, "bin", "java").toString(),
                 "-ea",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
