@@ -18,7 +18,7 @@ class Link:
     cid: bytes
 
 
-type Value = "bool | int | float | str | bytes | Link | list[Value] | dict[str, Value] | None"
+type Value = bool | int | float | str | bytes | Link | list[Value] | dict[str, Value] | None
 
 
 def is_integer(value: Value) -> TypeGuard[int]:

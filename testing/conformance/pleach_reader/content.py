@@ -40,7 +40,7 @@ class Content:
 type Slot = list[Content]
 
 # Reads the slots below a container by their keys. Containers with children receive this function.
-type SlotReader = Callable[[Version, Path, "str | Op"], Slot]
+type SlotReader = Callable[[Version, Path, str | Op], Slot]
 
 
 def slot_state(slot: Slot) -> Value:

@@ -51,8 +51,7 @@ final class ImageBase {
             .findFirst()
             .orElseThrow(() -> new IOException(SHELL + " does not use glibc"));
     // The image has no cache of the linker, so it would not find a library outside the folder of
-    // libc,
-    // such as the libstdc++ of a separately installed compiler.
+    // libc, such as the libstdc++ of a separately installed compiler.
     String systemFolder = libc.resolveSibling("").toString();
     Set<Path> required = new TreeSet<>(linkedBy(programs(sources, installation), systemFolder));
     required.removeIf(library -> library.startsWith(installation.folder()));
