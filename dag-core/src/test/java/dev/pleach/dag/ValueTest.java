@@ -66,6 +66,13 @@ class ValueTest {
   }
 
   @Example
+  void toString_otherScalar_namesTheType() {
+    assertThat(Value.of(7.0)).hasToString("Float64[value=7.0]");
+    assertThat(Value.of(true)).hasToString("Bool[value=true]");
+    assertThat(Value.NULL).hasToString("Null[]");
+  }
+
+  @Example
   void toString_listOrMap_namesTheTypesOfElements() {
     Value list = Value.of(List.of(Value.of(1), Value.of("1")));
 
