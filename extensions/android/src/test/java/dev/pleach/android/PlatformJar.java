@@ -74,6 +74,18 @@ final class PlatformJar {
     ClassVisitor filter =
         new ClassVisitor(Opcodes.ASM9, writer) {
           @Override
+          public void visit(
+              int version,
+              int access,
+              String name,
+              String signature,
+              String parent,
+              String[] interfaces) {
+            // R8 rejects the class files of newer JDKs, and the declarations need no newer feature.
+            super.visit(Opcodes.V17, access, name, signature, parent, interfaces);
+          }
+
+          @Override
           public FieldVisitor visitField(
               int access, String name, String descriptor, String signature, Object value) {
             return isResolvable(descriptor)
