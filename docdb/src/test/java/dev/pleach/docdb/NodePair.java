@@ -60,9 +60,9 @@ public final class NodePair implements AutoCloseable {
   public void sync() {
     network.mend(alice.peerId(), bob.peerId());
     connect();
-    awaitEqualHistories();
+    RootPair roots = awaitEqualHistories();
     disconnect();
-    assertThat(roots(alice).contentHash()).isEqualTo(roots(bob).contentHash());
+    assertThat(roots.alice().contentHash()).isEqualTo(roots.bob().contentHash());
     assertThat(bobCollection.find().toList()).isEqualTo(aliceCollection.find().toList());
   }
 
@@ -94,7 +94,13 @@ public final class NodePair implements AutoCloseable {
     }
   }
 
-  private void awaitEqualHistories() {
+  private record RootPair(ReplicaRoots alice, ReplicaRoots bob) {}
+
+  /**
+   * Returns the roots that have shown equal histories. Later roots can differ again for a moment,
+   * for example while one node stores and deletes the purge record of an erased document.
+   */
+  private RootPair awaitEqualHistories() {
     // Computing the roots reads every document, so the roots are compared only after both nodes
     // report that they are in sync.
     await("both nodes are in sync")
@@ -106,8 +112,10 @@ public final class NodePair implements AutoCloseable {
               }
               assertThat(areInSync).as(() -> status(alice) + "; " + status(bob)).isTrue();
             });
-    await("the state roots are equal")
-        .until(() -> roots(alice).stateRoot().equals(roots(bob).stateRoot()));
+    return await("the state roots are equal")
+        .until(
+            () -> new RootPair(roots(alice), roots(bob)),
+            roots -> roots.alice().stateRoot().equals(roots.bob().stateRoot()));
   }
 
   private static ReplicaStatus status(Node node) {
