@@ -1,6 +1,7 @@
 package dev.pleach.dist;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,12 +66,37 @@ final class ImageBase {
     }
     SortedMap<String, Path> files = new TreeMap<>();
     for (Path file : required) {
-      files.put(file.toString(), file.toRealPath());
+      files.put(file.toString(), packagedFile(file));
     }
     addPackageRecords(sources, files);
     putIfExists(files, "/etc/os-release");
     putIfExists(files, "/etc/debian_version");
     return files;
+  }
+
+  /**
+   * Returns the real path of a file, or of the distribution's version of a library. {@code
+   * ldconfig} points the link of a library at the newest version in its folder, and that version
+   * has no licence record if a separately installed compiler has added the version.
+   */
+  private static Path packagedFile(Path file) throws IOException {
+    Path target = file.toRealPath();
+    if (!Files.isSymbolicLink(file) || isPackaged(target)) {
+      return target;
+    }
+    try (DirectoryStream<Path> versions =
+        Files.newDirectoryStream(file.resolveSibling(""), file.getFileName() + ".*")) {
+      for (Path version : versions) {
+        if (isPackaged(version.toRealPath())) {
+          return version.toRealPath();
+        }
+      }
+    }
+    return target;
+  }
+
+  private static boolean isPackaged(Path file) throws IOException {
+    return !Dpkg.packagesOf(List.of(file)).isEmpty();
   }
 
   /**

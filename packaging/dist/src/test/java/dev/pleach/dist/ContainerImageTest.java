@@ -69,7 +69,7 @@ class ContainerImageTest {
     assertThat(programs).anyMatch(file -> file.endsWith("libc.so.6"));
     List<String> sources = Files.readAllLines(root.resolve("usr/share/doc/SOURCES.txt"));
     for (Path program : programs) {
-      Set<String> packages = Dpkg.packagesOf(List.of(program.toRealPath()));
+      Set<String> packages = Dpkg.packagesOf(originalsOf(program));
       assertThat(packages).as("the package of %s", program).isNotEmpty();
       for (String name : packages) {
         assertThat(Path.of(root + Dpkg.copyright(name).toString())).isNotEmptyFile();
@@ -77,6 +77,20 @@ class ContainerImageTest {
       }
     }
     assertThat(root.resolve("usr/share/common-licenses/LGPL-2.1")).isNotEmptyFile();
+  }
+
+  /** Returns the files in the same folder of this machine that equal a file of the image. */
+  private List<Path> originalsOf(Path program) throws IOException {
+    List<Path> originals = new ArrayList<>();
+    try (Stream<Path> siblings = Files.list(program.resolveSibling(""))) {
+      for (Path sibling : siblings.filter(Files::isRegularFile).toList()) {
+        if (Files.mismatch(sibling, Path.of(root + program.toString())) == -1) {
+          originals.add(sibling.toRealPath());
+        }
+      }
+    }
+    assertThat(originals).as("the originals of %s", program).isNotEmpty();
+    return originals;
   }
 
   @Test
