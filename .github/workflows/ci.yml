@@ -77,7 +77,7 @@ jobs:
         with:
           go-version-file: adapters-libp2p/src/test/go/go.mod
           cache-dependency-path: adapters-libp2p/src/test/go/go.sum
-      # .ci/interop-setup installs MongoDB, Kubo and further JDKs with micromamba.
+      # .ci/interop-setup installs MongoDB, Kubo, Python and further JDKs with micromamba.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
