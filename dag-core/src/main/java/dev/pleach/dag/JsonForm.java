@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class JsonForm {
   private static final String ID = "_id";
   private static final long DAY_MILLIS = 86_400_000;
+
+  /** The start of the year 1, in milliseconds since the epoch. */
+  private static final long YEAR_1_MILLIS = -62_135_596_800_000L;
 
   /** The start of the year 10000, in milliseconds since the epoch. */
   private static final long YEAR_10000_MILLIS = 253_402_300_800_000L;
@@ -64,21 +68,40 @@ public final class JsonForm {
     return value.entries();
   }
 
+  /** Returns the usual text of a UUID, an ObjectId, a decimal, or a date of the years 1 to 9999. */
+  static Optional<String> typedText(Value.MapValue value) {
+    Map<String, Value> fields = fields(value);
+    if (fields.equals(value.entries())) {
+      return Optional.empty();
+    }
+    if (value.entries().get("$date") instanceof Value.Int date) {
+      return Optional.of(date.int64())
+          .filter(millis -> millis >= YEAR_1_MILLIS && millis < YEAR_10000_MILLIS)
+          .map(JsonForm::formatDate);
+    }
+    return Optional.of(fields.values().iterator().next().toString());
+  }
+
   /** Returns the form of a date. Extended JSON allows a string only for the years 1970 to 9999. */
   private static Value date(long millis) {
     if (millis < 0 || millis >= YEAR_10000_MILLIS) {
       return Value.of(Map.of("$numberLong", Value.of(Long.toString(millis))));
     }
-    long seconds = millis % DAY_MILLIS / 1000;
+    return Value.of(formatDate(millis));
+  }
+
+  private static String formatDate(long millis) {
+    long millisOfDay = Math.floorMod(millis, DAY_MILLIS);
+    long seconds = millisOfDay / 1000;
     String time =
         pad(seconds / 3600, 2) + ":" + pad(seconds / 60 % 60, 2) + ":" + pad(seconds % 60, 2);
-    String fraction = millis % 1000 == 0 ? "" : "." + pad(millis % 1000, 3);
-    return Value.of(formatDay(millis / DAY_MILLIS) + "T" + time + fraction + "Z");
+    String fraction = millisOfDay % 1000 == 0 ? "" : "." + pad(millisOfDay % 1000, 3);
+    return formatDay(Math.floorDiv(millis, DAY_MILLIS)) + "T" + time + fraction + "Z";
   }
 
   /** Formats a day since 1970 as ISO 8601. The core may not use java.time, which has clocks. */
   private static String formatDay(long epochDay) {
-    long year = 1970 + epochDay / 366;
+    long year = epochDay < 0 ? 1969 + epochDay / 365 : 1970 + epochDay / 366;
     while (firstDayOf(year + 1) <= epochDay) {
       year++;
     }
@@ -89,7 +112,7 @@ public final class JsonForm {
     while (day >= monthDays[month]) {
       day -= monthDays[month++];
     }
-    return year + "-" + pad(month + 1L, 2) + "-" + pad(day + 1, 2);
+    return pad(year, 4) + "-" + pad(month + 1L, 2) + "-" + pad(day + 1, 2);
   }
 
   private static long firstDayOf(long year) {
@@ -101,6 +124,6 @@ public final class JsonForm {
   }
 
   private static String pad(long number, int digits) {
-    return Long.toString(1000 + number).substring(4 - digits);
+    return Long.toString(10_000 + number).substring(5 - digits);
   }
 }

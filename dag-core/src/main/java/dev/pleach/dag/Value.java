@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #toJsonValue} returns the Extended JSON with which a document writes the value. {@code
  * toString} returns a text unchanged and an integer as its digits, and the usual form of a UUID, an
- * ObjectId, a date or a decimal, so that an {@code _id} can be printed. The text of any other
- * value, and of each element of a list or a map, names the type.
+ * ObjectId, a decimal, or a date of the years 1 to 9999, so that an {@code _id} can be printed. The
+ * text of any other value, and of each element of a list or a map, names the type.
  *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
@@ -368,12 +368,7 @@ public sealed interface Value extends JsonConvertible {
 
     @Override
     public String toString() {
-      Map<String, Value> fields = JsonForm.fields(this);
-      if (!fields.equals(entries)) {
-        // A UUID, an ObjectId, a date or a decimal has one field with its usual text.
-        return fields.values().iterator().next().toString();
-      }
-      return describeElement(this);
+      return JsonForm.typedText(this).orElseGet(() -> describeElement(this));
     }
   }
 

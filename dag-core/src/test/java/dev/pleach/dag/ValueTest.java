@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.LongRange;
 
 /** Tests the construction, validation, key order and immutability of {@link Value}. */
 class ValueTest {
@@ -63,6 +65,19 @@ class ValueTest {
   void toString_textOrInteger_isTheContent() {
     assertThat(Value.of("hedge")).hasToString("hedge");
     assertThat(Value.of(-7)).hasToString("-7");
+  }
+
+  @Property
+  void toString_dateOfTheYears1To9999_isTheTextOfTheInstant(
+      @ForAll @LongRange(min = -62_135_596_800_000L, max = 253_402_300_799_999L) long millis) {
+    assertThat(Value.of(Map.of("$date", Value.of(millis))))
+        .hasToString(Instant.ofEpochMilli(millis).toString());
+  }
+
+  @Example
+  void toString_dateOfAnotherYear_showsTheMilliseconds() {
+    assertThat(Value.of(Map.of("$date", Value.of(Long.MIN_VALUE))))
+        .hasToString("{$date=Int[big=-9223372036854775808]}");
   }
 
   @Example
