@@ -48,9 +48,10 @@ public final class Main {
 
       // Bob joins in the first run, and reconnects automatically in later runs.
       Database copy =
-          bob.databases().isEmpty()
-              ? bob.join(database.members().invite(InviteTerms.of(Role.READ)))
-              : bob.database(database.id());
+          bob.databases().stream()
+              .filter(joined -> joined.id().equals(database.id()))
+              .findFirst()
+              .orElseGet(() -> bob.join(database.members().invite(InviteTerms.of(Role.READ))));
       Collection notes = copy.awaitCollection("notes", Duration.ofSeconds(30));
       CountDownLatch arrived = new CountDownLatch(1);
       notes.watch(Filter.eq("text", note), WatchStart.EXISTING, event -> arrived.countDown());
