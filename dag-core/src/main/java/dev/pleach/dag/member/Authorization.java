@@ -73,18 +73,20 @@ record Authorization(
       prerequisites.clear(); // The recovery key gives the role, so no earlier grant is needed.
     }
     prerequisites.add(device.effectiveChange().node());
-    EntryNode roleSince =
-        role.mayInvite() ? member.since(role).orElse(member.origin()) : member.origin();
     return new Authorization(
         device.key(),
         device.member(),
         role,
         required.orElse(Role.RELAY),
-        roleSince,
+        findRoleSince(member, role),
         device.effectiveChange().node(),
         invite,
         List.copyOf(prerequisites),
         rank);
+  }
+
+  private static EntryNode findRoleSince(MemberRecord member, Role role) {
+    return role.mayInvite() ? member.since(role).orElse(member.origin()) : member.origin();
   }
 
   /** Returns the authorization of a device for an entry that needs a role, if it has the role. */
@@ -98,6 +100,29 @@ record Authorization(
 
   boolean isSeniorTo(Authorization other) {
     return BY_DEVICE_SENIORITY.compare(this, other) < 0;
+  }
+
+  /** Returns true if this authorization is senior to each device that could use an invite. */
+  boolean isSeniorToUsersOf(MemberState state, DeviceRecord invite) {
+    MemberRecord invited = Objects.requireNonNull(state.memberRecords().get(invite.member()));
+    // A device can join directly after the invite, however late the device really uses the invite.
+    EntryNode created = invite.effectiveChange().invite().orElseThrow();
+    return invited
+        .role()
+        .map(
+            given ->
+                new Authorization(
+                    invite.key(),
+                    invite.member(),
+                    given,
+                    Role.RELAY,
+                    findRoleSince(invited, given),
+                    created,
+                    Optional.of(created),
+                    List.of(),
+                    0))
+        .map(this::isSeniorTo)
+        .orElse(true);
   }
 
   /**

@@ -108,7 +108,8 @@ public final class Finality {
 
   /**
    * Returns the invites with which a removed device could still add a device that writes effective
-   * entries. A removal alone deactivates such a device, but does not void its entries.
+   * entries. A removal alone deactivates such a device, but does not void its entries. Neither does
+   * the revocation of the invite by a junior admin.
    */
   private List<DeviceRecord> findUsableInvites(DeviceRecord device) {
     Set<EntryNode> removals = device.removals();
@@ -119,13 +120,18 @@ public final class Finality {
               if (device.knowsSecretOf(invite)
                   && !invite.isSpent()
                   && !isVoid(invite)
-                  && invite.revocations().findAny().isEmpty()
-                  && !Collections.disjoint(invite.removals(), removals)
+                  && (isOnlyDeactivated(invite, removals)
+                      || LogBranches.hasOnlyJuniorRevocations(now, invite))
                   && !isVoidedByOtherEntry(invite, device)) {
                 found.add(invite);
               }
             });
     return found;
+  }
+
+  private static boolean isOnlyDeactivated(DeviceRecord invite, Set<EntryNode> deviceRemovals) {
+    return invite.revocations().findAny().isEmpty()
+        && !Collections.disjoint(invite.removals(), deviceRemovals);
   }
 
   /**

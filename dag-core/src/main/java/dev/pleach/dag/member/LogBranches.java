@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -49,12 +50,21 @@ public final class LogBranches {
    * @param atStart the heads at the start of the call; the removal is concurrent with later entries
    */
   public Optional<Removal> forRemoval(PublicKey device, List<Cid> atStart) {
+    // The recovery of an earlier build precedes a removal, but follows its revocations of invites.
+    return findPlace(device, atStart, LogBranches::findEntriesToRepeat)
+        .or(() -> findPlace(device, atStart, LogBranches::findRemovals));
+  }
+
+  private Optional<Removal> findPlace(
+      PublicKey device,
+      List<Cid> atStart,
+      BiFunction<MemberState, PublicKey, Set<EntryNode>> findExcluded) {
     List<Cid> known = withReplacement(device, atStart);
     Set<EntryNode> earlier = log.withAncestors(known);
     Set<EntryNode> removals = new HashSet<>();
     List<Cid> links = known;
     // Without one removal, another removal can take effect that the first removal has voided.
-    while (removals.addAll(findRemovals(log.at(links), device))) {
+    while (removals.addAll(findExcluded.apply(log.at(links), device))) {
       earlier.removeAll(log.withDescendants(removals));
       links = headsOf(earlier);
     }
@@ -66,7 +76,7 @@ public final class LogBranches {
         || !mayWrite(state, new Entry.RemoveDevice(device, RevocationCutoff.NONE))
         || isRevoked(own.get(), log.withAncestors(atStart), earlier)
         || !(removals.stream().allMatch(one -> isWeakerThan(own.get(), one))
-            || hasUnrevokedInvite(state, seen, device))) {
+            || hasUnrevokedInvite(state, seen, device, own.get()))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -124,8 +134,44 @@ public final class LogBranches {
     return node.entry() instanceof Entry.RemoveDevice removal && removal.device().equals(device);
   }
 
+  /**
+   * Returns the entries that a final removal of a device must not follow: the removals of the
+   * device, and the revocations that leave its invites usable.
+   */
+  static Set<EntryNode> findEntriesToRepeat(MemberState state, PublicKey device) {
+    Set<EntryNode> found = findRemovals(state, device);
+    if (!found.isEmpty()) {
+      DeviceRecord row = Objects.requireNonNull(state.devices().get(device));
+      state
+          .invites()
+          .forEach(
+              invite -> {
+                if (row.knowsSecretOf(invite) && hasOnlyJuniorRevocations(state, invite)) {
+                  invite.revocations().forEach(found::add);
+                }
+              });
+    }
+    return found;
+  }
+
+  /**
+   * Returns true if only the removals by junior admins have revoked an invite. These revocations do
+   * not void the entries of a device that uses the invite concurrently. The invites of an earlier
+   * sign-in do not count, because a branch before their revocations would void the later sign-in.
+   */
+  static boolean hasOnlyJuniorRevocations(MemberState state, DeviceRecord invite) {
+    List<EntryNode> revocations = invite.revocations().toList();
+    return !revocations.isEmpty()
+        && !new Accounts(state).isRetired(invite.effectiveChange().invite().orElseThrow().author())
+        && revocations.stream()
+            .allMatch(
+                one ->
+                    ((Entry.RevokeInvite) one.entry()).cutoff().has(CutoffMarker.REVOKES_USERS)
+                        && !one.authorization().orElseThrow().isSeniorToUsersOf(state, invite));
+  }
+
   /** Returns the entries because of which a device is not active. */
-  static Set<EntryNode> findRemovals(MemberState state, PublicKey device) {
+  private static Set<EntryNode> findRemovals(MemberState state, PublicKey device) {
     Set<EntryNode> found = new HashSet<>();
     DeviceRecord row = state.devices().get(device);
     for (EntryNode node : row == null ? Set.<EntryNode>of() : row.removals()) {
@@ -162,12 +208,20 @@ public final class LogBranches {
             .isPresent();
   }
 
-  /** Earlier releases have removed a device without revoking its invites explicitly. */
-  private boolean hasUnrevokedInvite(MemberState state, MemberState seen, PublicKey device) {
+  /**
+   * Earlier builds have removed a device without revoking its invites explicitly, or have relied on
+   * the revocations of a junior admin.
+   */
+  private boolean hasUnrevokedInvite(
+      MemberState state, MemberState seen, PublicKey device, Authorization admin) {
     return RevocationEntries.findUnusedInvites(state, device, state.role(self).orElseThrow())
         .stream()
         .map(id -> Objects.requireNonNull(seen.invites().get(id)))
-        .anyMatch(invite -> invite.revocations().findAny().isEmpty());
+        .anyMatch(
+            invite ->
+                invite.revocations().findAny().isEmpty()
+                    || (hasOnlyJuniorRevocations(seen, invite)
+                        && admin.isSeniorToUsersOf(seen, invite)));
   }
 
   private List<PublicKey> withAddedDevices(

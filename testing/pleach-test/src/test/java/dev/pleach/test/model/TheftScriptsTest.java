@@ -77,6 +77,27 @@ class TheftScriptsTest {
 
   @Tag("extended")
   @Test
+  void repeatedRemoval_olderInviteIsSeniorToTheOtherPhone_isFinal() {
+    Outcome outcome =
+        assertNoViolation(
+            new Victim(Role.OWNER, Phone.FIRST_BESIDE_ADDED),
+            (script, theft) -> {
+              TheftActions.leaveInvite(script.run, theft);
+              script.meet(theft.lostPhone, theft.otherPhone);
+              theft.losePhone();
+              Peer added = ThiefActions.join(script.run, theft, theft.openInvites.remove(0));
+              script.meet(added, theft.lostPhone);
+              removeAsMemberAndAsOwner(script, theft);
+              AccountActions.removeDevice(script.run, added, theft.otherPhone);
+              script.meet(added, script.writer);
+            });
+
+    assertThat(outcome.milestones())
+        .contains(Milestone.REPEATED_REMOVAL, Milestone.THIEF_REMOVAL_IGNORED);
+  }
+
+  @Tag("extended")
+  @Test
   void removal_byAJuniorAdmin_isReportedAsNotFinal() {
     Outcome outcome =
         assertNoViolation(
