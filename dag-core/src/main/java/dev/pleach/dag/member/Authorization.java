@@ -102,11 +102,11 @@ record Authorization(
     return BY_DEVICE_SENIORITY.compare(this, other) < 0;
   }
 
-  /** Returns true if this authorization is senior to each device that could use an invite. */
+  /** Returns true if this authorization is senior to each user of an invite in a state. */
   boolean isSeniorToUsersOf(MemberState state, DeviceRecord invite) {
     MemberRecord invited = Objects.requireNonNull(state.memberRecords().get(invite.member()));
     // A device can join directly after the invite, however late the device really uses the invite.
-    EntryNode created = invite.effectiveChange().invite().orElseThrow();
+    EntryNode created = JuniorRevocations.entryOf(invite);
     return invited
         .role()
         .map(

@@ -113,6 +113,10 @@ public final class Finality {
    */
   private List<DeviceRecord> findUsableInvites(DeviceRecord device) {
     Set<EntryNode> removals = device.removals();
+    List<EntryNode> revokedByJuniors =
+        JuniorRevocations.findInvites(log, now, device.key()).stream()
+            .map(JuniorRevocations::entryOf)
+            .toList();
     List<DeviceRecord> found = new ArrayList<>();
     now.invites()
         .forEach(
@@ -121,7 +125,7 @@ public final class Finality {
                   && !invite.isSpent()
                   && !isVoid(invite)
                   && (isOnlyDeactivated(invite, removals)
-                      || LogBranches.hasOnlyJuniorRevocations(now, invite))
+                      || revokedByJuniors.contains(JuniorRevocations.entryOf(invite)))
                   && !isVoidedByOtherEntry(invite, device)) {
                 found.add(invite);
               }

@@ -51,7 +51,7 @@ public final class LogBranches {
    */
   public Optional<Removal> forRemoval(PublicKey device, List<Cid> atStart) {
     // The recovery of an earlier build precedes a removal, but follows its revocations of invites.
-    return findPlace(device, atStart, LogBranches::findEntriesToRepeat)
+    return findPlace(device, atStart, (state, key) -> findEntriesToRepeat(log, state, key))
         .or(() -> findPlace(device, atStart, LogBranches::findRemovals));
   }
 
@@ -76,11 +76,43 @@ public final class LogBranches {
         || !mayWrite(state, new Entry.RemoveDevice(device, RevocationCutoff.NONE))
         || isRevoked(own.get(), log.withAncestors(atStart), earlier)
         || !(removals.stream().allMatch(one -> isWeakerThan(own.get(), one))
-            || hasUnrevokedInvite(state, seen, device, own.get()))) {
+            || hasUnrevokedInvite(state, seen, device))) {
       return Optional.empty();
     }
     return Optional.of(
         new Removal(links, withAddedDevices(device, state, seen, removals, earlier)));
+  }
+
+  /** The place at which an invite is revoked again. */
+  public record Revocation(List<Cid> links, Cid invite) {}
+
+  /**
+   * Returns the places at which this device revokes the unused invites of a device again, because
+   * their revocations leave the invites usable. Each invite needs its own branch, because a removal
+   * before an old revocation would void the later entries of the device.
+   */
+  public List<Revocation> forRevocations(PublicKey device) {
+    if (log.now().role(self).filter(Role::mayInvite).isEmpty()) {
+      return List.of();
+    }
+    return JuniorRevocations.findInvites(log, log.now(), device).stream()
+        .filter(invite -> invite.joins().isEmpty())
+        .flatMap(invite -> findPlaceOfRevocation(invite).stream())
+        .toList();
+  }
+
+  private Optional<Revocation> findPlaceOfRevocation(DeviceRecord invite) {
+    Cid id = JuniorRevocations.entryOf(invite).cid();
+    Set<EntryNode> all = log.withAncestors(log.heads());
+    Set<EntryNode> earlier = new HashSet<>(all);
+    earlier.removeAll(log.withDescendants(invite.removals()));
+    List<Cid> links = headsOf(earlier);
+    MemberState state = log.at(links);
+    return Authorization.find(state, self, Role.ADMIN)
+        .filter(own -> JuniorRevocations.voidsUsers(log, own, invite))
+        .filter(own -> !isRevoked(own, all, earlier))
+        .filter(own -> mayWrite(state, new Entry.RevokeInvite(id, RevocationCutoff.NONE)))
+        .map(own -> new Revocation(links, id));
   }
 
   /**
@@ -136,38 +168,20 @@ public final class LogBranches {
 
   /**
    * Returns the entries that a final removal of a device must not follow: the removals of the
-   * device, and the revocations that leave its invites usable.
+   * device, and their revocations that leave an invite usable. The invites of an earlier sign-in do
+   * not count, because a branch before their revocations would void the later sign-in.
    */
-  static Set<EntryNode> findEntriesToRepeat(MemberState state, PublicKey device) {
+  static Set<EntryNode> findEntriesToRepeat(MemberLog log, MemberState state, PublicKey device) {
     Set<EntryNode> found = findRemovals(state, device);
     if (!found.isEmpty()) {
-      DeviceRecord row = Objects.requireNonNull(state.devices().get(device));
-      state
-          .invites()
-          .forEach(
-              invite -> {
-                if (row.knowsSecretOf(invite) && hasOnlyJuniorRevocations(state, invite)) {
-                  invite.revocations().forEach(found::add);
-                }
-              });
+      JuniorRevocations.findInvites(log, state, device).stream()
+          .filter(one -> !new Accounts(state).isRetired(JuniorRevocations.entryOf(one).author()))
+          .flatMap(DeviceRecord::revocations)
+          .filter(
+              one -> ((Entry.RevokeInvite) one.entry()).cutoff().has(CutoffMarker.REVOKES_USERS))
+          .forEach(found::add);
     }
     return found;
-  }
-
-  /**
-   * Returns true if only the removals by junior admins have revoked an invite. These revocations do
-   * not void the entries of a device that uses the invite concurrently. The invites of an earlier
-   * sign-in do not count, because a branch before their revocations would void the later sign-in.
-   */
-  static boolean hasOnlyJuniorRevocations(MemberState state, DeviceRecord invite) {
-    List<EntryNode> revocations = invite.revocations().toList();
-    return !revocations.isEmpty()
-        && !new Accounts(state).isRetired(invite.effectiveChange().invite().orElseThrow().author())
-        && revocations.stream()
-            .allMatch(
-                one ->
-                    ((Entry.RevokeInvite) one.entry()).cutoff().has(CutoffMarker.REVOKES_USERS)
-                        && !one.authorization().orElseThrow().isSeniorToUsersOf(state, invite));
   }
 
   /** Returns the entries because of which a device is not active. */
@@ -208,20 +222,12 @@ public final class LogBranches {
             .isPresent();
   }
 
-  /**
-   * Earlier builds have removed a device without revoking its invites explicitly, or have relied on
-   * the revocations of a junior admin.
-   */
-  private boolean hasUnrevokedInvite(
-      MemberState state, MemberState seen, PublicKey device, Authorization admin) {
+  /** Earlier releases have removed a device without revoking its invites explicitly. */
+  private boolean hasUnrevokedInvite(MemberState state, MemberState seen, PublicKey device) {
     return RevocationEntries.findUnusedInvites(state, device, state.role(self).orElseThrow())
         .stream()
         .map(id -> Objects.requireNonNull(seen.invites().get(id)))
-        .anyMatch(
-            invite ->
-                invite.revocations().findAny().isEmpty()
-                    || (hasOnlyJuniorRevocations(seen, invite)
-                        && admin.isSeniorToUsersOf(seen, invite)));
+        .anyMatch(invite -> invite.revocations().findAny().isEmpty());
   }
 
   private List<PublicKey> withAddedDevices(

@@ -34,7 +34,7 @@ public final class RecoveryBranch {
     now.devices()
         .forEach(
             row -> {
-              Set<EntryNode> ends = LogBranches.findEntriesToRepeat(now, row.key());
+              Set<EntryNode> ends = LogBranches.findEntriesToRepeat(log, now, row.key());
               if (isOrWasAdmin(log, row, ends)
                   || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
                 ends.stream()

@@ -148,17 +148,20 @@ public final class RevocationEntries {
    */
   public List<byte[]> removeDeviceAndInvites(PublicKey device, ReceivedBlocks received) {
     List<byte[]> removal = removeDevice(device, received);
+    Role own = state.role(author).orElseThrow();
+    List<byte[]> all = new ArrayList<>();
+    findUnusedInvites(state, device, own).forEach(invite -> all.add(revokeWithUsers(invite)));
+    all.addAll(removal);
+    return all;
+  }
+
+  /** Creates the entry that revokes an invite, and all writes of the devices that use it. */
+  public byte[] revokeWithUsers(Cid invite) {
     RevocationCutoff noBlock =
         CutoffEncoder.encode(new ReceivedBlocks(Map.of(), Optional.of(Set.of())), scope -> false)
             .get(0)
             .with(CutoffMarker.REVOKES_USERS);
-    Role own = state.role(author).orElseThrow();
-    List<byte[]> all = new ArrayList<>();
-    for (Cid invite : findUnusedInvites(state, device, own)) {
-      all.add(entries.validateAndEncode(state, new Entry.RevokeInvite(invite, noBlock)));
-    }
-    all.addAll(removal);
-    return all;
+    return entries.validateAndEncode(state, new Entry.RevokeInvite(invite, noBlock));
   }
 
   /** Returns the unused invites of a device that an admin with a role may revoke, in log order. */

@@ -47,16 +47,21 @@ class JuniorRevocationTest {
   @Test
   void forRemoval_juniorAdminRepeatsTheCall_isEmpty() {
     assertThat(linksOfRemoval(junior)).isEmpty();
+    assertThat(revocationsOf(junior)).isEmpty();
   }
 
   @Test
-  void forRemoval_earlierBuildHasFollowedTheRevocation_isFinalOnlyAfterARepetition() {
+  void forRevocations_earlierBuildHasFollowedTheRevocation_isFinalOnlyAfterARepetition() {
     removeAt(ann, afterRevocation);
     assertThat(finality()).isPresent();
 
-    removeAt(ann, linksOfRemoval(ann).orElseThrow());
+    for (LogBranches.Revocation place : revocationsOf(ann)) {
+      RevocationEntries entries = ann.entries.revocations(ann.log.at(place.links()));
+      ann.write(place.links(), entries.revokeWithUsers(place.invite()));
+    }
 
     assertThat(finality()).isEmpty();
+    assertThat(revocationsOf(ann)).isEmpty();
   }
 
   @Test
@@ -78,6 +83,10 @@ class JuniorRevocationTest {
 
   private Optional<FinalityLimit> finality() {
     return new Finality(ann.log, ann.peerKey.publicKey()).ofDevice(lostKey);
+  }
+
+  private List<LogBranches.Revocation> revocationsOf(TestDevice caller) {
+    return new LogBranches(caller.log, caller.peerKey.publicKey()).forRevocations(lostKey);
   }
 
   private Optional<List<Cid>> linksOfRemoval(TestDevice caller) {

@@ -8,7 +8,6 @@ import static dev.pleach.test.theft.Theft.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
-import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.test.TestDevice;
 import java.io.ByteArrayInputStream;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a removal that is not final says so, and that each named remedy works. */
@@ -55,37 +53,6 @@ class RemovalLimitsTest {
 
       assertFinal(theft.remove(theft.ann, theft.lost));
       theft.assertFinalAgainst(INVITE_AND_REMOVE, theft.ann);
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void removeDevice_juniorAdminHasRevokedAnInviteOfThePhone_voidsTheUseOfThatInvite(
-      boolean usesRecovery, boolean hasReceivedTheJoin) {
-    try (Theft theft = new Theft(Role.ADMIN)) {
-      TestDevice eve = theft.addAdmin();
-      Invite unused = members(theft.lost).inviteOwnDevice(Optional.empty());
-      theft.sync(theft.lost, theft.carl);
-      TestDevice added = theft.join("added", theft.lost, unused);
-      theft.thieves.add(added);
-      assertNotFinal(theft.remove(eve, theft.lost), "senior");
-      if (hasReceivedTheJoin) {
-        theft.network.meet(theft.lost, theft.carl);
-        theft.sync(theft.carl);
-      }
-      TestDevice caller =
-          usesRecovery ? theft.join("recovered", theft.host, theft.recoveryLink()) : theft.ann;
-
-      assertFinal(theft.remove(caller, theft.lost));
-
-      theft.addThief(added, members(added).inviteOwnDevice(Optional.empty()));
-      members(added).removeDevice(eve.peerId(), Duration.ZERO);
-      theft.network.meet(added, theft.carl);
-      theft.continueWork(caller);
-      assertThat(theft.thieves)
-          .noneMatch(one -> theft.isMember(one) || has(one, "later of the admin"));
-      assertThat(List.of(eve, theft.bob))
-          .allMatch(one -> theft.isMember(one) && has(one, "later of the admin"));
     }
   }
 

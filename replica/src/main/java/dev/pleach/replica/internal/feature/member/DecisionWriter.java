@@ -67,7 +67,22 @@ public final class DecisionWriter {
   public CompletionStage<Optional<FinalityLimit>> removeDevice(
       PublicKey device, Set<ScopeId> incomplete, List<Cid> known) {
     return decide(
-        log -> startRemoval(log, device, incomplete, known), finality -> finality.ofDevice(device));
+        log -> startRemoval(log, device, incomplete, known),
+        log -> {
+          repeatRevocations(log, device);
+          return new Finality(log.log(), log.self()).ofDevice(device);
+        });
+  }
+
+  private void repeatRevocations(LocalMemberLog log, PublicKey device) {
+    for (LogBranches.Revocation place :
+        new LogBranches(log.log(), log.self()).forRevocations(device)) {
+      writeBranch(
+          log,
+          place.links(),
+          (entries, state) -> List.of(entries.revocations(state).revokeWithUsers(place.invite())),
+          MemberLogEdits.appendEntries(log, any -> List.of()));
+    }
   }
 
   private CompletionStage<?> startRemoval(
@@ -167,7 +182,7 @@ public final class DecisionWriter {
                       assign.apply(log.entries().revocations(log.state()), missed(log, account))));
           return CompletableFuture.completedFuture(true);
         },
-        finality -> finality.ofAccount(account, role));
+        log -> new Finality(log.log(), log.self()).ofAccount(account, role));
   }
 
   /** Returns the linked members of an account that an assignment on a branch has missed. */
@@ -179,17 +194,11 @@ public final class DecisionWriter {
 
   private CompletionStage<Optional<FinalityLimit>> decide(
       Function<LocalMemberLog, CompletionStage<?>> write,
-      Function<Finality, Optional<FinalityLimit>> check) {
+      Function<LocalMemberLog, Optional<FinalityLimit>> finish) {
     return executor
         .call(() -> write.apply(logs.log(database)))
         .thenCompose(written -> written)
-        .thenCompose(
-            done ->
-                executor.call(
-                    () -> {
-                      LocalMemberLog log = logs.log(database);
-                      return check.apply(new Finality(log.log(), log.self()));
-                    }));
+        .thenCompose(done -> executor.call(() -> finish.apply(logs.log(database))));
   }
 
   private void writeBranch(
