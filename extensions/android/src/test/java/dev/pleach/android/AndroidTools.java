@@ -56,8 +56,9 @@ final class AndroidTools {
 
   /** Returns the shell command that starts a JVM, and accepts further options. */
   static String jvmCommand(List<?> classPath) {
-    return "%s -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -cp %s"
-        .formatted(Art.quote(CURRENT_JDK.resolve("bin/java")), Art.quote(join(classPath)));
+    return Art.quote(CURRENT_JDK.resolve("bin/java"))
+        + " --enable-native-access=ALL-UNNAMED -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -cp "
+        + Art.quote(join(classPath));
   }
 
   /** Returns the options for API level 26 with core library desugaring. */
