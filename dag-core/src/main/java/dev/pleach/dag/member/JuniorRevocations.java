@@ -30,7 +30,7 @@ final class JuniorRevocations {
                   && invite
                       .revocations()
                       .map(one -> one.authorization().orElseThrow())
-                      // The first test saves a search of the log for each extension.
+                      // A device is senior to the users of its own invites, so that case is quick.
                       .noneMatch(by -> by.device().equals(device) || voidsUsers(log, by, invite))) {
                 found.add(invite);
               }
