@@ -7,6 +7,7 @@ import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.Problem;
 import dev.pleach.test.year.ChatApp.Chat;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -116,6 +117,38 @@ class ChatChecksTest {
       statuses.compareAfterSync(owner()).forEach(findings::add);
     }
 
+    /** The owner creates a second chat offline, and calls {@code sync} after the given days. */
+    void syncUnhostedChat(int days) {
+      work.write(owner(), members.create(owner(), List.of(guest().user)));
+      sleep(days);
+      connect(List.of(owner()));
+      statuses.syncDevice(owner());
+      goOffline(List.of(owner()));
+    }
+
+    /** The ledger expects an open invite, which the owner's phone has cancelled. */
+    void deliverUnhostedChat() {
+      ChatRoom unhosted = members.create(owner(), List.of(guest().user));
+      work.write(owner(), unhosted);
+      chat(owner(), unhosted).remove(guest().user);
+      connect(List.of(owner()));
+      statuses.syncDevice(owner());
+    }
+
+    /** The invite expires while the timers stand still, and the phone records the expiry later. */
+    void recordExpiryAfterSync() {
+      members.create(owner(), List.of(guest().user));
+      sync(List.of(owner()));
+      sleep(8);
+      sync(List.of(owner()));
+      devices.pass(Duration.ofHours(1));
+      goOffline(List.of(owner()));
+    }
+
+    private void sleep(int days) {
+      devices.suspendUntil(days * 24 + 12);
+    }
+
     void reportRevokedWrite() {
       onProblem(owner(), Problem.of(Problem.Kind.MEMBER_WRITES_REVOKED, "without a removal"));
     }
@@ -135,6 +168,7 @@ class ChatChecksTest {
         fault("lost message", Symptom.DOCUMENT_MISSING, TwoMembers::loseMessage),
         fault("saved offline", Symptom.FALSE_SAVED, TwoMembers::showOfflineMessageAsSaved),
         fault("saved too early", Symptom.FALSE_COMPLETE, TwoMembers::showInterruptedMessageAsSaved),
+        fault("delivered without a host", Symptom.FALSE_SAVED, TwoMembers::deliverUnhostedChat),
         fault("unrecorded removal", Symptom.SYNC_INCOMPLETE, TwoMembers::removeGuest),
         fault("not saved", Symptom.NOT_SAVED, TwoMembers::deleteChatOnHost),
         fault("problem", Symptom.NEEDLESS_PROBLEM, TwoMembers::reportRevokedWrite));
@@ -154,5 +188,21 @@ class ChatChecksTest {
   @Test
   void run_phoneIsLostBeforeItLearnsOfARemoval_findsNothing() {
     assertThat(symptomsOf(TwoMembers::recoverAfterUnseenRemoval)).isEmpty();
+  }
+
+  @Test
+  void run_unhostedChatWithOpenInvite_findsNothing() {
+    assertThat(symptomsOf(year -> year.syncUnhostedChat(1))).isEmpty();
+  }
+
+  @Test
+  void run_unhostedChatWithExpiredInvite_findsNothing() {
+    assertThat(symptomsOf(year -> year.syncUnhostedChat(8))).isEmpty();
+  }
+
+  @Test
+  void run_expiryIsRecordedAfterSync_findsOnlyExpectedSymptom() {
+    assertThat(symptomsOf(TwoMembers::recordExpiryAfterSync))
+        .containsExactly(Symptom.EXPIRY_UNSENT);
   }
 }

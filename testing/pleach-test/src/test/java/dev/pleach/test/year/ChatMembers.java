@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -30,6 +31,9 @@ final class ChatMembers {
     int dueDay = Integer.MAX_VALUE;
 
     boolean isOpened;
+
+    /** The application that ran on the owner's phone during its first sync after the expiry. */
+    Optional<ChatApp> appAfterExpiry = Optional.empty();
 
     /** The reasons for which the join must fail. */
     final Set<SyncReason> obstacles = EnumSet.noneOf(SyncReason.class);
@@ -180,6 +184,13 @@ final class ChatMembers {
     return peersWithExpiredInvite.contains(peerId);
   }
 
+  /** Returns true if a chat has a host, or an invite that has certainly not expired. */
+  boolean mustBeShared(ChatRoom room) {
+    return room.isHosted
+        || openAtOwner.stream()
+            .anyMatch(one -> one.room.equals(room) && timeLeft(one).compareTo(CLOCK_MARGIN) >= 0);
+  }
+
   /** An admin's phone records the expiry of an unused invite in the member log, also offline. */
   boolean mayHaveUnsentExpiry(Device<ChatApp> phone, ChatRoom room) {
     return room.owner.equals(phone.user)
@@ -192,8 +203,11 @@ final class ChatMembers {
     openAtOwner.removeIf(
         one ->
             one.room.owner.equals(phone.user)
-                && (one.room.members.contains(one.guest)
-                    || timeLeft(one).plus(CLOCK_MARGIN).isNegative()));
+                && (one.room.members.contains(one.guest) || hasRestartedSinceExpiry(phone, one)));
+    openAtOwner.stream()
+        .filter(one -> one.room.owner.equals(phone.user))
+        .filter(one -> timeLeft(one).plus(CLOCK_MARGIN).isNegative())
+        .forEach(one -> one.appAfterExpiry = Optional.of(phone.app));
     for (Invitation invitation : List.copyOf(invitations)) {
       if (invitation.guest.equals(phone.user)
           && invitation.isOpened
@@ -203,6 +217,14 @@ final class ChatMembers {
         world.findings.countEvent("joins", phone + " " + invitation.room);
       }
     }
+  }
+
+  /**
+   * A phone looks for expired invites at its start, and once in an hour in which the phone is
+   * awake. A suspended phone can therefore record an expiry days after a sync.
+   */
+  private static boolean hasRestartedSinceExpiry(Device<ChatApp> owner, Invitation invitation) {
+    return invitation.appAfterExpiry.filter(app -> !app.equals(owner.app)).isPresent();
   }
 
   /** Returns the chats that a phone shows without access, with the reasons that are true. */

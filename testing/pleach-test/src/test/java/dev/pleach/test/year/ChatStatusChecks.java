@@ -167,7 +167,8 @@ final class ChatStatusChecks {
 
   /**
    * Calls {@code Pleach.sync} beside the host. A chat without access or without a host makes the
-   * result partial, but the call must not wait for such a chat.
+   * result partial, but the call must not wait for such a chat. The result omits a chat that has no
+   * host and only expired invites, because such a chat is a local database.
    */
   void syncDevice(Device<ChatApp> phone) {
     SyncResult result = callPleachSync(phone);
@@ -178,7 +179,7 @@ final class ChatStatusChecks {
     } else if (phone.hasSynced && result.outcome() != Outcome.PARTIAL && !result.isComplete()) {
       findings.add(Symptom.SYNC_INCOMPLETE, phone, "beside " + dead + ": " + result);
     }
-    acceptResult(phone, rooms, result);
+    acceptResult(phone, rooms.stream().filter(year.members::mustBeShared).toList(), result);
   }
 
   /** Calls {@code Pleach.sync} while the host is down. */
