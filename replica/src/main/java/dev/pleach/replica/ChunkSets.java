@@ -162,6 +162,17 @@ public final class ChunkSets {
   }
 
   /**
+   * Completes when the chunk sets of the imported archives are indexed. Only an indexed set counts
+   * as unsent.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> indexRestored() {
+    return executor.call(collector::indexRestoredChunks).thenCompose(done -> done);
+  }
+
+  /**
    * Deletes a chunk set from this device and from all remote storages, even if documents still
    * refer to the set. This device never stores the set again. Reads the inner chunks of the tree on
    * the caller's thread.

@@ -8,12 +8,16 @@ import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Retention;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.simulator.CrashPoint;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +51,23 @@ class SavedAttachmentsTest extends HostFixture {
     hostAt(database(owner), host);
 
     assertThat(database(owner).syncState().isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void syncState_directlyAfterARestore_countsTheRestoredAttachments(boolean isPrivate)
+      throws IOException {
+    Pleach lost = network.device("lost").pleach();
+    Database diary = isPrivate ? lost.privateDatabase("diary") : lost.publicDatabase("diary");
+    Attachment photo = lost.attachments().put(new ByteArrayInputStream(new byte[5_000]), "a/b");
+    diary.createCollection("days").insertOne(Document.of("photo", photo));
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    diary.backup(archive);
+
+    Pleach replacement = network.device("replacement").pleach();
+    RestoreResult result = replacement.restore(new ByteArrayInputStream(archive.toByteArray()));
+
+    assertThat(result.databases().get(0).syncState().unsentAttachments()).isOne();
   }
 
   @ParameterizedTest

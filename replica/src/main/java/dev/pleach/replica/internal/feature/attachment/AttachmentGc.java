@@ -98,6 +98,7 @@ public final class AttachmentGc
   private boolean isSweepScheduled = true;
   private boolean isUpdateScheduled;
   private boolean hasNewErasures;
+  private boolean hasRestoredChunks;
   private boolean isClosed;
   private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
 
@@ -201,6 +202,7 @@ public final class AttachmentGc
 
   @Override
   public void chunksRestored() {
+    hasRestoredChunks = true;
     referrers.rescanAll();
     scheduleUpdate();
   }
@@ -351,6 +353,18 @@ public final class AttachmentGc
     } catch (CorruptDataException e) {
       return false; // The caller can still examine the chunks.
     }
+  }
+
+  /**
+   * Completes when the chunks of the preceding imports are indexed. Never fails, because the work
+   * is retried in the background.
+   */
+  public CompletableFuture<Void> indexRestoredChunks() {
+    if (!hasRestoredChunks) {
+      return CompletableFuture.completedFuture(null);
+    }
+    hasRestoredChunks = false;
+    return submit(() -> false).exceptionally(failure -> null);
   }
 
   /** Deletes the garbage, and applies the size limit. */
