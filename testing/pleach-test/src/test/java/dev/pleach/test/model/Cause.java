@@ -85,7 +85,12 @@ enum Cause {
    * An admin device that lacked the removal of a lost phone has executed that phone's request to
    * remove the member's other phone, or to lower the member's role.
    */
-  EXECUTED_REQUEST;
+  EXECUTED_REQUEST,
+  /**
+   * A subscriber beside a member reports a complete coverage, although a host whose quota has ended
+   * its first sync has a further matching document.
+   */
+  UNSCANNED_HOST;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -236,7 +236,7 @@ final class HostScanActions {
     }
   }
 
-  private static void checkQuietConnection(Run run, Peer peer, boolean hasMember) {
+  static void checkQuietConnection(Run run, Peer peer, boolean hasMember) {
     run.network.settle();
     for (String name : HostScanChecks.partialCollections(peer)) {
       if (!peer.database().subscriptions(name).coverage().isComplete()) {

@@ -89,14 +89,24 @@ final class HostScanChecks {
     count(hasMember ? Milestone.COMPARED_AT_HOST_AND_MEMBER : Milestone.COMPARED_AT_HOST);
     for (Document expected : full.collections().get(name).documents()) {
       DocumentId id = collection.documentId(expected.id().orElseThrow());
-      run.check(
-          !filter.matches(expected)
-              || shown.contains(expected)
-              || local.contains(id)
-              || Exemption.WAITING.covers(full.waiting().contains(id)),
-          Invariant.SCAN_FINDS_ALL,
-          () -> peer + " shows " + withId(shown, expected) + " instead of " + expected);
+      if (filter.matches(expected)
+          && !shown.contains(expected)
+          && !local.contains(id)
+          && !Exemption.WAITING.covers(full.waiting().contains(id))) {
+        run.fail(
+            Invariant.SCAN_FINDS_ALL,
+            Cause.UNSCANNED_HOST.when(hasMember && isHostFull() && isHostLoading()),
+            peer + " shows " + withId(shown, expected) + " instead of " + expected);
+      }
     }
+  }
+
+  private boolean isHostFull() {
+    return run.host().pleach().hostedUsers().stream().anyMatch(HostedUser::isFull);
+  }
+
+  private boolean isHostLoading() {
+    return run.host().pleach().databases().stream().anyMatch(one -> one.syncState().isLoading());
   }
 
   private void checkNoOther(Peer peer, String name) {
@@ -173,7 +183,7 @@ final class HostScanChecks {
         || peer.isDiskFull
         || peer.database().subscriptions(name).list().isEmpty()
         || !AccountActions.isActive(peer, peer)
-        || run.host().pleach().hostedUsers().stream().anyMatch(HostedUser::isFull)
+        || isHostFull()
         || fullMemberWith(peer, name).isEmpty()) {
       return;
     }

@@ -1,7 +1,9 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Watch;
+import dev.pleach.test.NetworkInspector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ final class KnownFailureScripts {
       case UNRECEIVED_ERASURE -> eraseDuringSignedOutFirstSync(script);
       case REVOKED_BASE -> replaceTagBesideDemotion(script);
       case EXECUTED_REQUEST -> requestRemovalOfOtherPhone(script);
+      case UNSCANNED_HOST -> subscribeBesideFullHost(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
@@ -79,6 +82,18 @@ final class KnownFailureScripts {
     TheftActions.remove(run, theft, script.owner, theft.lostPhone);
     AccountActions.removeDevice(run, theft.lostPhone, theft.otherPhone);
     script.meet(theft.lostPhone, script.admin);
+  }
+
+  private static void subscribeBesideFullHost(Script script) {
+    Run run = script.run;
+    Peer subscriber = script.writer;
+    subscriber.database().subscriptions(DocumentLocation.JOBS).subscribe("a", Filter.eq("rank", 0));
+    script.write(script.admin);
+    script.meet(script.admin, subscriber);
+    NetworkInspector.connect(run.network, subscriber.device, script.admin.device);
+    NetworkInspector.connect(run.network, subscriber.device, run.host());
+    HostScanActions.checkQuietConnection(run, subscriber, true);
+    run.resetLinks();
   }
 
   private static void removeMemberBesideSignOut(Script script) {
