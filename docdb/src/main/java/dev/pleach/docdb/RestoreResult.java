@@ -10,7 +10,8 @@ import java.util.List;
  * @param blocks the number of commits of those documents
  * @param added the number of commits that this node did not have before
  * @param warnings what was not restored, with the reason: the membership in a private database, the
- *     name of a database, collections that the archive lacks, and erased documents
+ *     name of a database, collections that the archive lacks, erased documents, and the index of
+ *     the attachments
  */
 public record RestoreResult(
     List<Database> databases, long documents, long blocks, long added, List<String> warnings) {

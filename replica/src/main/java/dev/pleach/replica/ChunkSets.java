@@ -162,13 +162,13 @@ public final class ChunkSets {
   }
 
   /**
-   * Completes when the chunk sets of the imported archives are indexed. Only an indexed set counts
-   * as unsent.
+   * Completes with true when the chunk sets of the imported archives are indexed, or with false if
+   * the store has failed. Only an indexed set counts as unsent.
    *
    * @hidden
    */
   @InternalApi
-  public CompletionStage<Void> indexRestored() {
+  public CompletionStage<Boolean> indexRestored() {
     return executor.call(collector::indexRestoredChunks).thenCompose(done -> done);
   }
 

@@ -15,10 +15,12 @@ import dev.pleach.docdb.Update;
 import dev.pleach.replica.Retention;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.TransferProgress;
 import dev.pleach.simulator.CrashPoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -57,17 +59,42 @@ class SavedAttachmentsTest extends HostFixture {
   @ValueSource(booleans = {false, true})
   void syncState_directlyAfterARestore_countsTheRestoredAttachments(boolean isPrivate)
       throws IOException {
+    InputStream archive = backUpPhoto(isPrivate);
+
+    RestoreResult result = network.device("replacement").pleach().restore(archive);
+
+    assertThat(result.databases().get(0).syncState().unsentAttachments()).isOne();
+    assertThat(result.warnings()).noneMatch(one -> one.contains("indexed"));
+  }
+
+  @Test
+  void restore_diskIsFullBeforeTheAttachmentsAreIndexed_warns() throws IOException {
+    InputStream archive = backUpPhoto(false);
+    TestDevice replacement = network.device("replacement");
+    TransferProgress fillsDisk =
+        new TransferProgress() {
+          @Override
+          public void at(long blocks, long of) {}
+
+          @Override
+          public void onDatabasesDone(long done, long of) {
+            replacement.fillDisk();
+          }
+        };
+
+    RestoreResult result = replacement.pleach().restore(archive, fillsDisk);
+
+    assertThat(result.warnings()).anyMatch(one -> one.contains("could not be indexed"));
+  }
+
+  private InputStream backUpPhoto(boolean isPrivate) throws IOException {
     Pleach lost = network.device("lost").pleach();
     Database diary = isPrivate ? lost.privateDatabase("diary") : lost.publicDatabase("diary");
     Attachment photo = lost.attachments().put(new ByteArrayInputStream(new byte[5_000]), "a/b");
     diary.createCollection("days").insertOne(Document.of("photo", photo));
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     diary.backup(archive);
-
-    Pleach replacement = network.device("replacement").pleach();
-    RestoreResult result = replacement.restore(new ByteArrayInputStream(archive.toByteArray()));
-
-    assertThat(result.databases().get(0).syncState().unsentAttachments()).isOne();
+    return new ByteArrayInputStream(archive.toByteArray());
   }
 
   @ParameterizedTest

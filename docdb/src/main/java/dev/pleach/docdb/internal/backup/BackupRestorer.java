@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.store.UserRecord;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
+import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.TransferProgress;
@@ -39,6 +40,7 @@ public final class BackupRestorer {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Replica replica;
+  private final ChunkSets chunkSets;
   private final EngineInvoker executor;
   private final DatabaseRegistry registry;
   private final BiFunction<DatabaseId, Optional<InviteSecret>, Database> join;
@@ -67,6 +69,7 @@ public final class BackupRestorer {
    */
   public BackupRestorer(
       Replica replica,
+      ChunkSets chunkSets,
       EngineInvoker executor,
       DatabaseRegistry registry,
       BiFunction<DatabaseId, Optional<InviteSecret>, Database> join,
@@ -74,6 +77,7 @@ public final class BackupRestorer {
       TransferProgress progress) {
     executor.requireNotOnEngineThread();
     this.replica = replica;
+    this.chunkSets = chunkSets;
     this.executor = executor;
     this.registry = registry;
     this.join = join;
@@ -98,6 +102,11 @@ public final class BackupRestorer {
       restoreArchive(in, total);
     } while (first.isPresent() && hasMore(in));
     first.ifPresent(this::requireAllArchives);
+    if (!executor.await(chunkSets::indexRestored)) {
+      warnings.add(
+          "the restored attachments could not be indexed, so the sync state does not count them as"
+              + " unsent yet; free disk space, and keep the backup");
+    }
     progress.onDatabasesDone(databases.size(), databases.size());
     if (omittedChunks > 0) {
       warnings.add(

@@ -356,15 +356,15 @@ public final class AttachmentGc
   }
 
   /**
-   * Completes when the chunks of the preceding imports are indexed. Never fails, because the work
-   * is retried in the background.
+   * Completes with true when the chunks of the preceding imports are indexed, or with false if the
+   * work has failed. The work is then retried in the background.
    */
-  public CompletableFuture<Void> indexRestoredChunks() {
+  public CompletableFuture<Boolean> indexRestoredChunks() {
     if (!hasRestoredChunks) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(true);
     }
     hasRestoredChunks = false;
-    return submit(() -> false).exceptionally(failure -> null);
+    return submit(() -> false).handle((done, failure) -> failure == null);
   }
 
   /** Deletes the garbage, and applies the size limit. */
