@@ -40,11 +40,18 @@ final class SyncStateChecks {
     return run.ledger.editsOn(peer.device).stream()
         .filter(edit -> run.copies.mustExistOn(peer.device, edit))
         .filter(edit -> !mayFollowRevokedErasure(run, edit))
+        .filter(edit -> !mayBeErasedUnseen(run, peer, edit))
         .filter(
             edit ->
                 run.recorder.devicesOf(edit.cid).stream().allMatch(peer.name()::equals)
                     && !run.copies.hasReachedFolder(edit))
         .toList();
+  }
+
+  /** A device that is out receives no erasure, and a peer with the erasure confirms the edit. */
+  private static boolean mayBeErasedUnseen(Run run, Peer peer, Edit edit) {
+    return Exemption.ERASED.covers(
+        run.hasAccounts() && run.erasures.wasErased(edit.document) && run.rights.mayBeOut(peer));
   }
 
   /** A device stops syncing a new collection if the erasure of the former one is revoked. */

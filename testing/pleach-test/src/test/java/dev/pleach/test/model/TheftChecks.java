@@ -152,7 +152,21 @@ final class TheftChecks {
         && !removal.decision().isUndecided(edit)
         && (!isOwnDevice || run.recorder.positionOf(edit.cid) >= ownRemovalDecidedAt)
         && !run.rights.isListedByRemoval(edit)
+        && !isAcceptedByConcurrentRemoval(edit, removal)
         && !run.rights.isAccepted(edit);
+  }
+
+  /**
+   * A removal accepts the received writes of a device whose join has arrived during its sync. Like
+   * a listing, that acceptance adds to a final removal that the caller lacked.
+   */
+  private boolean isAcceptedByConcurrentRemoval(Edit edit, TheftRemoval removal) {
+    SignIn author = run.signIns.of(edit.cid);
+    return removals.stream()
+        .filter(other -> !other.log().containsAll(removal.log()))
+        .filter(other -> run.signIns.isAmong(author, other.log()))
+        .filter(other -> !run.signIns.isAmong(author, other.decision().received()))
+        .anyMatch(other -> other.decision().received().contains(edit.cid));
   }
 
   private void checkOtherPhone(Peer peer, List<DocumentView> views) {
