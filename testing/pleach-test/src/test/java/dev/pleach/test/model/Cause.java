@@ -87,8 +87,8 @@ enum Cause {
    */
   EXECUTED_REQUEST,
   /**
-   * A subscriber beside a member reports a complete coverage, although a host whose quota has ended
-   * its first sync has a further matching document.
+   * A subscriber beside a member reports a complete coverage, although a host has a further
+   * matching document. An exhausted quota has interrupted the first sync of that host.
    */
   UNSCANNED_HOST;
 
