@@ -31,6 +31,11 @@ final class RevocationWarnings {
                   + " a device that was an admin device before"
                   + (state.hasRecoveryKey() ? ", or " + recovery : "")
                   + "; otherwise revoke the member, and grant its role again, which leaves only the writes of a device that uses an older invite of the removed device";
+          case CANCELLED_INVITE ->
+              "an admin has cancelled an invite of the device, but a user of that invite would be"
+                  + " senior to that admin; repeat the call on an owner's device that was an admin"
+                  + " device before the cancellation, or revoke the member of the invite, and grant"
+                  + " its role again";
           case RESTORED_BACKUP ->
               "the device has made or used a backup that was restored, and that backup can still"
                   + " add devices; if the device was stolen, let an admin of another member revoke"

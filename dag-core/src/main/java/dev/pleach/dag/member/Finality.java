@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,32 @@ public final class Finality {
 
   /** Returns the reason why the removal of a device is not final, or empty. */
   public Optional<FinalityLimit> ofDevice(PublicKey device) {
+    return ofDeviceAndUsers(device, new HashSet<>(Set.of(device)));
+  }
+
+  /** A device that is out because of a junior admin's revocation can still write, too. */
+  private Optional<FinalityLimit> ofDeviceAndUsers(PublicKey device, Set<PublicKey> examined) {
+    Optional<FinalityLimit> limit = ofSingleDevice(device);
+    for (DeviceRecord invite : JuniorRevocations.findInvites(log, now, device)) {
+      for (PublicKey user : JuniorRevocations.usersOf(now, invite)) {
+        if (limit.isEmpty() && examined.add(user)) {
+          limit =
+              ofDeviceAndUsers(user, examined)
+                  .map(one -> one == FinalityLimit.LATER_CALLER ? limitOf(invite) : one);
+        }
+      }
+    }
+    return limit;
+  }
+
+  /** Returns the limit of a caller that cannot repeat the entries that have closed an invite. */
+  private static FinalityLimit limitOf(DeviceRecord invite) {
+    return invite.revocations().anyMatch(one -> !JuniorRevocations.isPartOfRemoval(one))
+        ? FinalityLimit.CANCELLED_INVITE
+        : FinalityLimit.LATER_CALLER;
+  }
+
+  private Optional<FinalityLimit> ofSingleDevice(PublicKey device) {
     DeviceRecord row = Objects.requireNonNull(now.devices().get(device));
     List<Authorization> open = findOpenAuthorizations(device, Role.RELAY);
     List<DeviceRecord> invites = findUsableInvites(row);
@@ -53,10 +80,15 @@ public final class Finality {
     if (open.stream().anyMatch(one -> one.isSeniorTo(own.get()))) {
       return Optional.of(FinalityLimit.SENIOR_TARGET);
     }
-    return Optional.of(
-        open.isEmpty() && invites.stream().noneMatch(invite -> invite.joins().isEmpty())
-            ? FinalityLimit.RESTORED_BACKUP
-            : row.isActive() ? FinalityLimit.VOIDED : FinalityLimit.LATER_CALLER);
+    Optional<DeviceRecord> unused =
+        invites.stream().filter(invite -> invite.joins().isEmpty()).findFirst();
+    if (open.isEmpty() && unused.isEmpty()) {
+      return Optional.of(FinalityLimit.RESTORED_BACKUP);
+    }
+    if (row.isActive()) {
+      return Optional.of(FinalityLimit.VOIDED);
+    }
+    return open.isEmpty() ? unused.map(Finality::limitOf) : Optional.of(FinalityLimit.LATER_CALLER);
   }
 
   /** Returns the reason why the assignment of a role to an account is not final, or empty. */

@@ -18,5 +18,7 @@ public enum FinalityLimit {
   /** The device has the secret of a used reusable invite, which no entry can revoke any more. */
   RESTORED_BACKUP,
   /** A concurrent decision about the caller has voided the entry. */
-  VOIDED
+  VOIDED,
+  /** A junior admin has cancelled an invite of the device, and the caller cannot repeat that. */
+  CANCELLED_INVITE
 }

@@ -4,6 +4,7 @@ import dev.pleach.dag.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -48,6 +49,22 @@ final class JuniorRevocations {
     whileOpen.removeAll(log.withDescendants(invite.removals()));
     return whileOpen.stream()
         .allMatch(node -> authorization.isSeniorToUsersOf(log.at(List.of(node.cid())), invite));
+  }
+
+  /** Returns the devices that have joined with an invite, and have not signed in again since. */
+  static List<PublicKey> usersOf(MemberState state, DeviceRecord invite) {
+    return invite.usedBy().stream()
+        .filter(
+            key ->
+                Optional.ofNullable(state.devices().get(key))
+                    .flatMap(row -> row.effectiveChange().invite())
+                    .equals(Optional.of(entryOf(invite))))
+        .toList();
+  }
+
+  /** Returns true if a revocation belongs to the removal of the device that created the invite. */
+  static boolean isPartOfRemoval(EntryNode revocation) {
+    return ((Entry.RevokeInvite) revocation.entry()).cutoff().has(CutoffMarker.REVOKES_USERS);
   }
 
   static EntryNode entryOf(DeviceRecord invite) {

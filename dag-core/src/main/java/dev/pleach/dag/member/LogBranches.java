@@ -6,6 +6,7 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -50,21 +50,12 @@ public final class LogBranches {
    * @param atStart the heads at the start of the call; the removal is concurrent with later entries
    */
   public Optional<Removal> forRemoval(PublicKey device, List<Cid> atStart) {
-    // The recovery of an earlier build precedes a removal, but follows its revocations of invites.
-    return findPlace(device, atStart, (state, key) -> findEntriesToRepeat(log, state, key))
-        .or(() -> findPlace(device, atStart, LogBranches::findRemovals));
-  }
-
-  private Optional<Removal> findPlace(
-      PublicKey device,
-      List<Cid> atStart,
-      BiFunction<MemberState, PublicKey, Set<EntryNode>> findExcluded) {
     List<Cid> known = withReplacement(device, atStart);
     Set<EntryNode> earlier = log.withAncestors(known);
     Set<EntryNode> removals = new HashSet<>();
     List<Cid> links = known;
     // Without one removal, another removal can take effect that the first removal has voided.
-    while (removals.addAll(findExcluded.apply(log.at(links), device))) {
+    while (removals.addAll(findRemovals(log.at(links), device))) {
       earlier.removeAll(log.withDescendants(removals));
       links = headsOf(earlier);
     }
@@ -90,14 +81,27 @@ public final class LogBranches {
    * Returns the places at which this device revokes the unused invites of a device again, because
    * their revocations leave the invites usable. Each invite needs its own branch, because a removal
    * before an old revocation would void the later entries of the device.
+   *
+   * @param atStart the heads at the start of the call; a later join does not count as a use
    */
-  public List<Revocation> forRevocations(PublicKey device) {
+  public List<Revocation> forRevocations(PublicKey device, List<Cid> atStart) {
     if (log.now().role(self).filter(Role::mayInvite).isEmpty()) {
       return List.of();
     }
+    Set<EntryNode> known = log.withAncestors(atStart);
     return JuniorRevocations.findInvites(log, log.now(), device).stream()
-        .filter(invite -> invite.joins().isEmpty())
+        .filter(invite -> Collections.disjoint(invite.joins(), known))
         .flatMap(invite -> findPlaceOfRevocation(invite).stream())
+        .toList();
+  }
+
+  /**
+   * Returns the devices that the removal of a device must remove too. These devices have used its
+   * invites, and are out because of revocations that do not void their entries.
+   */
+  public List<PublicKey> findUsersOfRevokedInvites(PublicKey device) {
+    return JuniorRevocations.findInvites(log, log.now(), device).stream()
+        .flatMap(invite -> JuniorRevocations.usersOf(log.now(), invite).stream())
         .toList();
   }
 
@@ -106,6 +110,7 @@ public final class LogBranches {
     Set<EntryNode> all = log.withAncestors(log.heads());
     Set<EntryNode> earlier = new HashSet<>(all);
     earlier.removeAll(log.withDescendants(invite.removals()));
+    earlier.removeAll(log.withDescendants(Set.copyOf(invite.joins())));
     List<Cid> links = headsOf(earlier);
     MemberState state = log.at(links);
     return Authorization.find(state, self, Role.ADMIN)
@@ -166,26 +171,8 @@ public final class LogBranches {
     return node.entry() instanceof Entry.RemoveDevice removal && removal.device().equals(device);
   }
 
-  /**
-   * Returns the entries that a final removal of a device must not follow: the removals of the
-   * device, and their revocations that leave an invite usable. The invites of an earlier sign-in do
-   * not count, because a branch before their revocations would void the later sign-in.
-   */
-  static Set<EntryNode> findEntriesToRepeat(MemberLog log, MemberState state, PublicKey device) {
-    Set<EntryNode> found = findRemovals(state, device);
-    if (!found.isEmpty()) {
-      JuniorRevocations.findInvites(log, state, device).stream()
-          .filter(one -> !new Accounts(state).isRetired(JuniorRevocations.entryOf(one).author()))
-          .flatMap(DeviceRecord::revocations)
-          .filter(
-              one -> ((Entry.RevokeInvite) one.entry()).cutoff().has(CutoffMarker.REVOKES_USERS))
-          .forEach(found::add);
-    }
-    return found;
-  }
-
   /** Returns the entries because of which a device is not active. */
-  private static Set<EntryNode> findRemovals(MemberState state, PublicKey device) {
+  static Set<EntryNode> findRemovals(MemberState state, PublicKey device) {
     Set<EntryNode> found = new HashSet<>();
     DeviceRecord row = state.devices().get(device);
     for (EntryNode node : row == null ? Set.<EntryNode>of() : row.removals()) {

@@ -34,7 +34,7 @@ public final class RecoveryBranch {
     now.devices()
         .forEach(
             row -> {
-              Set<EntryNode> ends = LogBranches.findEntriesToRepeat(log, now, row.key());
+              Set<EntryNode> ends = findEntriesToRepeat(log, now, row.key());
               if (isOrWasAdmin(log, row, ends)
                   || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
                 ends.stream()
@@ -62,6 +62,23 @@ public final class RecoveryBranch {
             && (own == null || member.isPresent())
             && recovery.memberFor(state, self).equals(member);
     return isUseful ? Optional.of(links) : Optional.empty();
+  }
+
+  /**
+   * Returns the removals of a device, and their revocations that leave an invite usable. The
+   * invites of an earlier sign-in do not count.
+   */
+  private static Set<EntryNode> findEntriesToRepeat(
+      MemberLog log, MemberState state, PublicKey device) {
+    Set<EntryNode> found = LogBranches.findRemovals(state, device);
+    if (!found.isEmpty()) {
+      JuniorRevocations.findInvites(log, state, device).stream()
+          .filter(one -> !new Accounts(state).isRetired(JuniorRevocations.entryOf(one).author()))
+          .flatMap(DeviceRecord::revocations)
+          .filter(JuniorRevocations::isPartOfRemoval)
+          .forEach(found::add);
+    }
+    return found;
   }
 
   /** An admin who has left since the removal of a device was still senior with that device. */

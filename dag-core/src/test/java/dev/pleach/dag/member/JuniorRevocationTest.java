@@ -21,7 +21,6 @@ class JuniorRevocationTest {
   private final TestDevice junior = ann.invite("junior", Role.ADMIN);
   private final TestDevice carl = ann.invite("carl", Role.WRITE);
   private final PublicKey lostKey = lost.peerKey.publicKey();
-  private List<Cid> beforeRevocation;
   private List<Cid> afterRevocation;
 
   @BeforeEach
@@ -29,19 +28,8 @@ class JuniorRevocationTest {
     lost.receiveFrom(ann);
     lost.write(lost.entries.inviteOwnDevice(lost.state(), OptionalLong.empty(), digest("unused")));
     junior.receiveFrom(lost);
-    beforeRevocation = junior.log.heads();
-    afterRevocation = List.of(removeAt(junior, beforeRevocation).get(0));
+    afterRevocation = List.of(removeAt(junior, junior.log.heads()).get(0));
     ann.receiveFrom(junior);
-  }
-
-  @Test
-  void forRemoval_seniorAdmin_precedesTheRevocationAndIsFinal() {
-    assertThat(linksOfRemoval(ann)).contains(beforeRevocation);
-
-    removeAt(ann, beforeRevocation);
-
-    assertThat(finality()).isEmpty();
-    assertThat(linksOfRemoval(ann)).isEmpty();
   }
 
   @Test
@@ -51,7 +39,8 @@ class JuniorRevocationTest {
   }
 
   @Test
-  void forRevocations_earlierBuildHasFollowedTheRevocation_isFinalOnlyAfterARepetition() {
+  void forRevocations_seniorAdmin_isFinalOnlyAfterARepetition() {
+    assertThat(linksOfRemoval(ann)).contains(afterRevocation);
     removeAt(ann, afterRevocation);
     assertThat(finality()).isPresent();
 
@@ -62,6 +51,7 @@ class JuniorRevocationTest {
 
     assertThat(finality()).isEmpty();
     assertThat(revocationsOf(ann)).isEmpty();
+    assertThat(linksOfRemoval(ann)).isEmpty();
   }
 
   @Test
@@ -86,7 +76,8 @@ class JuniorRevocationTest {
   }
 
   private List<LogBranches.Revocation> revocationsOf(TestDevice caller) {
-    return new LogBranches(caller.log, caller.peerKey.publicKey()).forRevocations(lostKey);
+    return new LogBranches(caller.log, caller.peerKey.publicKey())
+        .forRevocations(lostKey, caller.log.heads());
   }
 
   private Optional<List<Cid>> linksOfRemoval(TestDevice caller) {

@@ -39,18 +39,7 @@ class EntriesDuringSyncTest {
   }
 
   private Members open(TestDevice device) {
-    return open(device, theft.host);
-  }
-
-  /** Starts a device that can reach one peer, and returns its members before the first sync. */
-  private Members open(TestDevice device, TestDevice peer) {
-    device.stop();
-    theft.network.heal();
-    theft.network.devices().stream()
-        .filter(one -> !one.equals(device) && !one.equals(peer))
-        .forEach(theft.network::partition);
-    device.start();
-    return members(device);
+    return theft.open(device, theft.host);
   }
 
   private void connectAll() {
@@ -133,7 +122,7 @@ class EntriesDuringSyncTest {
       theft.network.await(ann.pleach().replica().addReplicator(guest.address()));
     }
 
-    Members members = open(ann, isAdmitted ? theft.host : guest);
+    Members members = theft.open(ann, isAdmitted ? theft.host : guest);
     RevocationResult result =
         demotes
             ? members.grant("bob", Role.READ, List.of(), Members.SYNC_TIMEOUT)
@@ -161,9 +150,9 @@ class EntriesDuringSyncTest {
     theft.network.await(ann.pleach().replica().addReplicator(waiting.address()));
 
     if (removesMember) {
-      open(ann, waiting).revoke("bob");
+      theft.open(ann, waiting).revoke("bob");
     } else {
-      open(ann, waiting).removeDevice(lost.peerId());
+      theft.open(ann, waiting).removeDevice(lost.peerId());
     }
     theft.network.pass(Duration.ofMinutes(1));
 

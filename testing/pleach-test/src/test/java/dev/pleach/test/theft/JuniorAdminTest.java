@@ -2,11 +2,14 @@ package dev.pleach.test.theft;
 
 import static dev.pleach.test.theft.Theft.has;
 import static dev.pleach.test.theft.Theft.members;
+import static dev.pleach.test.theft.Theft.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Members;
+import dev.pleach.docdb.RevocationResult;
 import dev.pleach.test.TestDevice;
 import java.time.Duration;
 import java.util.List;
@@ -98,6 +101,72 @@ class JuniorAdminTest {
       assertFinalAgainst(theft, theft.addThief(theft.lost, unused), eve, theft.ann);
       assertThat(theft.isMember(dan)).isTrue();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removeDevice_cancelledInviteWasUsed_voidsTheLaterEntriesOfItsUser(boolean arrivesInTheCall) {
+    try (Theft theft = new Theft(Role.ADMIN)) {
+      TestDevice eve = theft.addAdmin();
+      TestDevice added = useInviteThatEveCancels(theft, eve);
+      added.stop();
+      theft.sync(theft.ann, theft.lost);
+      if (!arrivesInTheCall) {
+        theft.sync(theft.ann);
+      }
+
+      RevocationResult result =
+          theft.open(theft.ann, theft.host).removeDevice(theft.lost.peerId(), Members.SYNC_TIMEOUT);
+
+      assertThat(result.wasSynced()).isTrue();
+      assertThat(result.isFinal()).isTrue();
+      theft.sync(theft.ann);
+      long writes = theft.ann.writeCount();
+      members(theft.ann).removeDevice(theft.lost.peerId(), Duration.ZERO);
+      assertThat(theft.ann.writeCount()).as("the writes of a repeated call").isEqualTo(writes);
+      theft.network.disconnectAll();
+      added.start();
+      assertFinalAgainst(theft, added, eve, theft.ann);
+      assertThat(has(theft.ann, "of the added device")).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removeDevice_callerIsNewerThanTheCancellation_namesTheRemedy(boolean hasReceivedTheJoin) {
+    try (Theft theft = new Theft(Role.ADMIN)) {
+      TestDevice eve = theft.addAdmin();
+      TestDevice added = useInviteThatEveCancels(theft, eve);
+      if (hasReceivedTheJoin) {
+        theft.sync(theft.lost);
+      }
+      theft.sync(theft.ann);
+      TestDevice caller = theft.addOwnDevice("newPhone", theft.ann);
+      theft.sync(theft.ann, caller);
+
+      RevocationResult result = theft.remove(caller, theft.lost);
+
+      assertThat(result.isFinal()).isFalse();
+      assertThat(result.warnings()).anyMatch(one -> one.contains("before the cancellation"));
+      members(caller).revoke("bob", Duration.ZERO);
+      members(caller).grant("bob", Role.ADMIN, List.of(), Duration.ZERO);
+      assertThat(theft.remove(caller, theft.lost).isFinal()).isTrue();
+      assertFinalAgainst(theft, added, eve, caller);
+    }
+  }
+
+  /** Only the stolen phone has the join and the write of the returned device. */
+  private static TestDevice useInviteThatEveCancels(Theft theft, TestDevice eve) {
+    Invite invite = leaveInvite(theft);
+    String id = members(theft.lost).self().orElseThrow().invites().get(0);
+    theft.sync(eve);
+    TestDevice added = theft.join("added", theft.lost, invite);
+    theft.thieves.add(added);
+    write(added, "of the added device");
+    theft.network.meet(added, theft.lost);
+    members(eve).revoke(id, Duration.ZERO);
+    theft.sync(eve);
+    return added;
   }
 
   @Test

@@ -136,6 +136,17 @@ final class Theft implements AutoCloseable {
     }
   }
 
+  /** Starts a device that can reach one peer, and returns its members before the first sync. */
+  Members open(TestDevice device, TestDevice peer) {
+    device.stop();
+    network.heal();
+    network.devices().stream()
+        .filter(one -> !one.equals(device) && !one.equals(peer))
+        .forEach(network::partition);
+    device.start();
+    return members(device);
+  }
+
   /** Removes a device between two meetings with the host. */
   RevocationResult remove(TestDevice caller, TestDevice removed) {
     sync(caller);

@@ -69,28 +69,42 @@ public final class DecisionWriter {
     return decide(
         log -> startRemoval(log, device, incomplete, known),
         log -> {
-          repeatRevocations(log, device);
+          repeatRevocations(log, device, incomplete, known);
           return new Finality(log.log(), log.self()).ofDevice(device);
         });
   }
 
-  private void repeatRevocations(LocalMemberLog log, PublicKey device) {
-    for (LogBranches.Revocation place :
-        new LogBranches(log.log(), log.self()).forRevocations(device)) {
-      writeBranch(
-          log,
-          place.links(),
-          (entries, state) -> List.of(entries.revocations(state).revokeWithUsers(place.invite())),
-          MemberLogEdits.appendEntries(log, any -> List.of()));
+  /** Revokes again the invites that a junior admin has revoked, or removes their users. */
+  private void repeatRevocations(
+      LocalMemberLog log, PublicKey device, Set<ScopeId> incomplete, List<Cid> known) {
+    List<PublicKey> devices = new ArrayList<>(List.of(device));
+    for (int i = 0; i < devices.size(); i++) {
+      for (LogBranches.Revocation place : branchesOf(log).forRevocations(devices.get(i), known)) {
+        writeBranch(
+            log,
+            place.links(),
+            (entries, state) -> List.of(entries.revocations(state).revokeWithUsers(place.invite())),
+            MemberLogEdits.appendEntries(log, any -> List.of()));
+      }
+      for (PublicKey user : branchesOf(log).findUsersOfRevokedInvites(devices.get(i))) {
+        if (!devices.contains(user)) {
+          devices.add(user);
+          branchesOf(log)
+              .forRemoval(user, known)
+              .ifPresent(place -> writeRemoval(log, place, incomplete));
+        }
+      }
     }
+  }
+
+  private static LogBranches branchesOf(LocalMemberLog log) {
+    return new LogBranches(log.log(), log.self());
   }
 
   private CompletionStage<?> startRemoval(
       LocalMemberLog log, PublicKey device, Set<ScopeId> incomplete, List<Cid> known) {
     Optional<LogBranches.Removal> place =
-        device.equals(log.self())
-            ? Optional.empty()
-            : new LogBranches(log.log(), log.self()).forRemoval(device, known);
+        device.equals(log.self()) ? Optional.empty() : branchesOf(log).forRemoval(device, known);
     boolean isOnBranch = place.filter(one -> !one.links().equals(log.heads())).isPresent();
     if (isOnBranch) {
       writeRemoval(log, place.orElseThrow(), incomplete);
@@ -111,9 +125,7 @@ public final class DecisionWriter {
   private void writeRemoval(
       LocalMemberLog log, LogBranches.Removal place, Set<ScopeId> incomplete) {
     List<byte[]> acceptances = new ArrayList<>();
-    for (PublicKey added :
-        new LogBranches(log.log(), log.self())
-            .findAddedAfter(place.devices().get(0), place.links())) {
+    for (PublicKey added : branchesOf(log).findAddedAfter(place.devices().get(0), place.links())) {
       Map<ScopeId, List<Cid>> tips = revocations.receivedFrom(log, added, Set.of()).tips();
       if (!tips.values().stream().allMatch(List::isEmpty)) {
         acceptances.addAll(OpenDecision.acceptOfDevice(added, tips));
@@ -155,7 +167,7 @@ public final class DecisionWriter {
       List<Cid> known) {
     return decide(
         log -> {
-          if (!new LogBranches(log.log(), log.self()).isOvertaken(account, known)) {
+          if (!branchesOf(log).isOvertaken(account, known)) {
             return writer.writeChange(
                 database,
                 any -> revocations.assignAccount(log, account, role, allowed, incomplete));
