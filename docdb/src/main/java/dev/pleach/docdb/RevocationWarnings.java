@@ -36,6 +36,10 @@ final class RevocationWarnings {
                   + " senior to that admin; repeat the call on an owner's device that was an admin"
                   + " device before the cancellation, or revoke the member of the invite, and grant"
                   + " its role again";
+          case USED_CANCELLED_INVITE ->
+              "another device has used a cancelled invite of the device, and can still change the"
+                  + " members; if you distrust its holder, revoke the member of the invite, and"
+                  + " grant its role again";
           case RESTORED_BACKUP ->
               "the device has made or used a backup that was restored, and that backup can still"
                   + " add devices; if the device was stolen, let an admin of another member revoke"

@@ -58,11 +58,14 @@ public final class Finality {
     return limit;
   }
 
-  /** Returns the limit of a caller that cannot repeat the entries that have closed an invite. */
+  /** Returns the limit of a caller that has not repeated the entries that have closed an invite. */
   private static FinalityLimit limitOf(DeviceRecord invite) {
-    return invite.revocations().anyMatch(one -> !JuniorRevocations.isPartOfRemoval(one))
+    if (!JuniorRevocations.isCancelled(invite)) {
+      return FinalityLimit.LATER_CALLER;
+    }
+    return invite.joins().isEmpty()
         ? FinalityLimit.CANCELLED_INVITE
-        : FinalityLimit.LATER_CALLER;
+        : FinalityLimit.USED_CANCELLED_INVITE;
   }
 
   private Optional<FinalityLimit> ofSingleDevice(PublicKey device) {

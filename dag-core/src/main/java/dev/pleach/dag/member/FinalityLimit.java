@@ -20,5 +20,7 @@ public enum FinalityLimit {
   /** A concurrent decision about the caller has voided the entry. */
   VOIDED,
   /** A junior admin has cancelled an invite of the device, and the caller cannot repeat that. */
-  CANCELLED_INVITE
+  CANCELLED_INVITE,
+  /** A junior admin has cancelled an invite of the device, which another device has used. */
+  USED_CANCELLED_INVITE
 }

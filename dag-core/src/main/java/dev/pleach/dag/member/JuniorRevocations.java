@@ -67,6 +67,11 @@ final class JuniorRevocations {
     return ((Entry.RevokeInvite) revocation.entry()).cutoff().has(CutoffMarker.REVOKES_USERS);
   }
 
+  /** Returns true if an admin has revoked an invite without removing the device that created it. */
+  static boolean isCancelled(DeviceRecord invite) {
+    return !invite.revocations().allMatch(JuniorRevocations::isPartOfRemoval);
+  }
+
   static EntryNode entryOf(DeviceRecord invite) {
     return invite.effectiveChange().invite().orElseThrow();
   }

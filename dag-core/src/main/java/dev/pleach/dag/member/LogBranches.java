@@ -97,10 +97,12 @@ public final class LogBranches {
 
   /**
    * Returns the devices that the removal of a device must remove too. These devices have used its
-   * invites, and are out because of revocations that do not void their entries.
+   * invites, and are out only because a junior admin has removed the device. The user of a
+   * cancelled invite is omitted, because its removal could void the joins of honest members.
    */
   public List<PublicKey> findUsersOfRevokedInvites(PublicKey device) {
     return JuniorRevocations.findInvites(log, log.now(), device).stream()
+        .filter(invite -> !JuniorRevocations.isCancelled(invite))
         .flatMap(invite -> JuniorRevocations.usersOf(log.now(), invite).stream())
         .toList();
   }

@@ -103,17 +103,13 @@ class JuniorAdminTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void removeDevice_cancelledInviteWasUsed_voidsTheLaterEntriesOfItsUser(boolean arrivesInTheCall) {
+  @Test
+  void removeDevice_useOfACancelledInviteArrivesInTheCall_voidsTheEntriesOfItsUser() {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice eve = theft.addAdmin();
       TestDevice added = useInviteThatEveCancels(theft, eve);
       added.stop();
       theft.sync(theft.ann, theft.lost);
-      if (!arrivesInTheCall) {
-        theft.sync(theft.ann);
-      }
 
       RevocationResult result =
           theft.open(theft.ann, theft.host).removeDevice(theft.lost.peerId(), Members.SYNC_TIMEOUT);
@@ -121,9 +117,6 @@ class JuniorAdminTest {
       assertThat(result.wasSynced()).isTrue();
       assertThat(result.isFinal()).isTrue();
       theft.sync(theft.ann);
-      long writes = theft.ann.writeCount();
-      members(theft.ann).removeDevice(theft.lost.peerId(), Duration.ZERO);
-      assertThat(theft.ann.writeCount()).as("the writes of a repeated call").isEqualTo(writes);
       theft.network.disconnectAll();
       added.start();
       assertFinalAgainst(theft, added, eve, theft.ann);
@@ -132,8 +125,13 @@ class JuniorAdminTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void removeDevice_callerIsNewerThanTheCancellation_namesTheRemedy(boolean hasReceivedTheJoin) {
+  @CsvSource({
+    "true, false, before the cancellation",
+    "true, true, has used a cancelled invite",
+    "false, true, has used a cancelled invite"
+  })
+  void removeDevice_cancellationCannotBeRepeated_namesTheRemedy(
+      boolean isCallerNew, boolean hasReceivedTheJoin, String reason) {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice eve = theft.addAdmin();
       TestDevice added = useInviteThatEveCancels(theft, eve);
@@ -141,18 +139,42 @@ class JuniorAdminTest {
         theft.sync(theft.lost);
       }
       theft.sync(theft.ann);
-      TestDevice caller = theft.addOwnDevice("newPhone", theft.ann);
+      TestDevice caller = isCallerNew ? theft.addOwnDevice("newPhone", theft.ann) : theft.ann;
       theft.sync(theft.ann, caller);
 
       RevocationResult result = theft.remove(caller, theft.lost);
 
       assertThat(result.isFinal()).isFalse();
-      assertThat(result.warnings()).anyMatch(one -> one.contains("before the cancellation"));
-      members(caller).revoke("bob", Duration.ZERO);
-      members(caller).grant("bob", Role.ADMIN, List.of(), Duration.ZERO);
+      assertThat(result.warnings()).anyMatch(one -> one.contains(reason));
+      removeAndGrantAgain(caller);
       assertThat(theft.remove(caller, theft.lost).isFinal()).isTrue();
       assertFinalAgainst(theft, added, eve, caller);
     }
+  }
+
+  @Test
+  void removeDevice_userOfACancelledInviteHasInvitedDan_keepsDan() {
+    try (Theft theft = new Theft(Role.ADMIN)) {
+      TestDevice eve = theft.addAdmin();
+      TestDevice tablet = useInviteThatEveCancels(theft, eve);
+      Invite forDan = members(tablet).invite(InviteTerms.of(Role.WRITE).withName("dan"));
+      theft.network.meet(tablet, theft.lost);
+      theft.sync(theft.lost, theft.ann);
+      TestDevice dan = theft.join("dan", theft.ann, forDan);
+      theft.sync(theft.ann, dan);
+
+      theft.remove(theft.ann, theft.lost);
+      removeAndGrantAgain(theft.ann);
+
+      assertThat(theft.remove(theft.ann, theft.lost).isFinal()).isTrue();
+      theft.sync(theft.carl);
+      assertThat(theft.isMember(dan)).isTrue();
+    }
+  }
+
+  private static void removeAndGrantAgain(TestDevice admin) {
+    members(admin).revoke("bob", Duration.ZERO);
+    members(admin).grant("bob", Role.ADMIN, List.of(), Duration.ZERO);
   }
 
   /** Only the stolen phone has the join and the write of the returned device. */
