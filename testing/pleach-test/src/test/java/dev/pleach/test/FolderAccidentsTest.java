@@ -92,6 +92,22 @@ class FolderAccidentsTest {
     network.settle();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void upload_secondSyncOfTheFolderFailsAndIsClosed_firstSyncDeliversTheWrite(boolean isPrivate) {
+    create(isPrivate);
+    DamagedFolderFixture.notes(ann).insertOne(Document.of("_id", 3));
+    NetworkInspector.failAfterNextWrite(ann);
+
+    StorageSync second = ann.pleach().syncThrough(ADDRESS);
+    network.settle();
+    second.close();
+    network.pass(Duration.ofMinutes(10));
+
+    assertThat(DamagedFolderFixture.ids(bob)).containsExactlyInAnyOrder(1, 2, 3);
+    assertThat(DamagedFolderFixture.database(ann).syncState().isSaved()).isTrue();
+  }
+
   private void restartWith(Optional<SharedFolder> folder) {
     ann.stop();
     otherFolder = folder;

@@ -384,8 +384,46 @@ final class LocalLogPublisher {
   }
 
   private void persist(OwnLog log) {
-    engineCalls.run(() -> syncState.write(List.of(syncState.put(log))));
+    replaceStored(log, Map.of());
     own = Optional.of(log);
+  }
+
+  /**
+   * Stores the state of the log, and the ranges of blocks that the log has.
+   *
+   * @throws LogDeletedException if a second sync with the same storage has stored another record.
+   *     Only that record lists its blocks, and that record may not be in the storage yet.
+   */
+  private void replaceStored(OwnLog next, Map<DocumentId, RangeSet> stored) {
+    Optional<OwnLog> expected = own;
+    boolean isWritten =
+        engineCalls.call(
+            () -> {
+              if (syncState.own().filter(found -> !isSameRecord(found, expected)).isPresent()) {
+                return false;
+              }
+              List<IndexRow> rows = new ArrayList<>(List.of(syncState.put(next)));
+              stored.forEach((document, ranges) -> rows.add(syncState.put(document, ranges)));
+              syncState.write(rows);
+              return true;
+            });
+    if (!isWritten) {
+      forgetLog();
+      throw new LogDeletedException(storage.address());
+    }
+  }
+
+  private static boolean isSameRecord(OwnLog log, Optional<OwnLog> other) {
+    return other
+        .filter(one -> one.name().equals(log.name()) && one.number() == log.number())
+        .isPresent();
+  }
+
+  /** Makes the next sync load the record as after a restart. */
+  private void forgetLog() {
+    own = Optional.empty();
+    isPageLoaded = false;
+    isChecked = false;
   }
 
   /** Returns true if the log awaits its repair by {@link #checkIntact}. */
@@ -670,18 +708,11 @@ final class LocalLogPublisher {
 
   private void persistWithRanges(OwnLog next, Map<DocumentId, RangeSet> stored) {
     try {
-      engineCalls.run(
-          () -> {
-            List<IndexRow> rows = new ArrayList<>(List.of(syncState.put(next)));
-            stored.forEach((document, ranges) -> rows.add(syncState.put(document, ranges)));
-            syncState.write(rows);
-          });
+      replaceStored(next, stored);
     } catch (StoreException e) {
       // The store may have the rows, which mark blocks as uploaded. Only the stored record lists
-      // these blocks, so the next sync must load the record as after a restart.
-      own = Optional.empty();
-      isPageLoaded = false;
-      isChecked = false;
+      // these blocks.
+      forgetLog();
       throw e;
     }
   }

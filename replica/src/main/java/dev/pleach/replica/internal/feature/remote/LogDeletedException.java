@@ -4,8 +4,8 @@ import dev.pleach.port.StorageException;
 
 /**
  * Thrown if this device's log was deleted after the last listing of its folder, as happens after an
- * erasure on another device, or was replaced by an older record. The next full sync starts a new
- * log.
+ * erasure on another device, or was replaced by an older record or by the record of a second sync
+ * on this device. The next full sync continues the log of the second sync, or starts a new log.
  */
 final class LogDeletedException extends StorageException {
   private static final long serialVersionUID = 1L;
