@@ -3,6 +3,7 @@ package dev.pleach.dag.member;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,29 +31,23 @@ public final class RecoveryBranch {
     }
     Recovery recovery = now.recovery().orElseThrow();
     Optional<Cid> member = recovery.memberFor(now, self);
-    Set<EntryNode> removals = new HashSet<>();
-    now.devices()
-        .forEach(
-            row -> {
-              Set<EntryNode> ends = findEntriesToRepeat(log, now, row.key());
-              if (isOrWasAdmin(log, row, ends)
-                  || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry()))) {
-                ends.stream()
-                    .filter(one -> !(one.entry() instanceof Entry.InviteDevice))
-                    .forEach(removals::add);
-              }
-            });
+    List<PublicKey> devices = findRemovedDevices(log);
     // A recovery voids the concurrent entries against its device and its member.
     Cid protectedMember = member.orElse(recovery.key().member());
-    removals.removeAll(
+    Set<EntryNode> kept =
         log.withAncestors(
             log.entriesFrom(0).stream()
                 .filter(one -> RecoveryPrecedence.removes(one.entry(), self, protectedMember))
                 .map(EntryNode::cid)
-                .toList()));
+                .toList());
+    Set<EntryNode> removals = new HashSet<>();
     Set<EntryNode> earlier = new HashSet<>(log.entriesFrom(0));
-    earlier.removeAll(log.withDescendants(removals));
     List<Cid> links = LogBranches.headsOf(earlier);
+    // Without one removal, another removal can take effect that the first removal has voided.
+    while (removals.addAll(findEntriesToPrecede(log, log.at(links), devices, kept))) {
+      earlier.removeAll(log.withDescendants(removals));
+      links = LogBranches.headsOf(earlier);
+    }
     MemberState state = log.at(links);
     DeviceRecord former = state.devices().get(self);
     boolean isUseful =
@@ -62,6 +57,31 @@ public final class RecoveryBranch {
             && (own == null || member.isPresent())
             && recovery.memberFor(state, self).equals(member);
     return isUseful ? Optional.of(links) : Optional.empty();
+  }
+
+  /** Returns the devices whose removals may not be final. */
+  private static List<PublicKey> findRemovedDevices(MemberLog log) {
+    List<PublicKey> found = new ArrayList<>();
+    log.now()
+        .devices()
+        .forEach(
+            row -> {
+              Set<EntryNode> ends = findEntriesToRepeat(log, log.now(), row.key());
+              if (!ends.isEmpty()
+                  && (isOrWasAdmin(log, row, ends)
+                      || ends.stream().allMatch(one -> CutoffMarker.isVoluntary(one.entry())))) {
+                found.add(row.key());
+              }
+            });
+    return found;
+  }
+
+  private static List<EntryNode> findEntriesToPrecede(
+      MemberLog log, MemberState state, List<PublicKey> devices, Set<EntryNode> kept) {
+    return devices.stream()
+        .flatMap(device -> findEntriesToRepeat(log, state, device).stream())
+        .filter(one -> !(one.entry() instanceof Entry.InviteDevice) && !kept.contains(one))
+        .toList();
   }
 
   /**

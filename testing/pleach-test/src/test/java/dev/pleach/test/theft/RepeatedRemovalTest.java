@@ -43,6 +43,21 @@ class RepeatedRemovalTest {
     theft.close();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removeDevice_recoveryFollowsConcurrentRemovalAndSignOut_isFinal(boolean isFirstPhone) {
+    TestDevice stolen = isFirstPhone ? lost : bob;
+    TestDevice other = isFirstPhone ? bob : lost;
+    members(stolen).signOutAfterSync(Duration.ZERO);
+    members(other).removeDevice(stolen.peerId(), Duration.ZERO);
+    theft.sync(other, ann);
+    theft.network.meet(stolen, theft.carl);
+    theft.sync(theft.carl, ann);
+    TestDevice recovered = theft.join("recovered", theft.host, theft.recoveryLink());
+
+    assertThat(theft.remove(recovered, stolen).isFinal()).isTrue();
+  }
+
   @Test
   void removeDevice_memberChangesItsDevicesConcurrently_keepsThoseChanges() {
     TestDevice tablet = theft.addOwnDevice("tablet", bob);
