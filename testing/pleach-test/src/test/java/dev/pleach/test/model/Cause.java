@@ -90,7 +90,12 @@ enum Cause {
    * A subscriber beside a member reports a complete coverage, although a host has a further
    * matching document. An exhausted quota has interrupted the first sync of that host.
    */
-  UNSCANNED_HOST;
+  UNSCANNED_HOST,
+  /**
+   * A subscriber has evicted some parts of its own transaction that only the host has. The other
+   * parts wait on a connected member and on the subscriber, whose coverage stays incomplete.
+   */
+  EVICTED_OWN_PART;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -190,13 +190,22 @@ final class HostScanChecks {
     if (!hasMember) {
       count(Milestone.COVERAGE_REQUIRED);
     }
-    run.check(
-        coverage.isComplete()
-            || Exemption.WAITING.covers(
-                coverage == Coverage.SYNCING && waitsLikeFullMember(peer, name))
-            || Exemption.NO_KEY.covers(
-                coverage == Coverage.MISSING_KEY && run.rights.mayLackKey(peer)),
-        Invariant.SCAN_FINISHES,
-        () -> "the coverage of " + name + " on " + peer + " stays " + coverage);
+    if (!coverage.isComplete()
+        && !Exemption.WAITING.covers(
+            coverage == Coverage.SYNCING && waitsLikeFullMember(peer, name))
+        && !Exemption.NO_KEY.covers(
+            coverage == Coverage.MISSING_KEY && run.rights.mayLackKey(peer))) {
+      run.fail(
+          Invariant.SCAN_FINISHES,
+          Cause.EVICTED_OWN_PART.when(
+              hasMember && coverage == Coverage.SYNCING && waitsOnlyForOwnParts(peer)),
+          "the coverage of " + name + " on " + peer + " stays " + coverage);
+    }
+  }
+
+  private boolean waitsOnlyForOwnParts(Peer peer) {
+    var waiting = run.ask(peer, Replica::documentsAwaitingTransactions);
+    return !waiting.isEmpty()
+        && run.model.fillerParts.getOrDefault(peer.name(), Set.of()).containsAll(waiting);
   }
 }
