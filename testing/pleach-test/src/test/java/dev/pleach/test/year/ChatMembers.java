@@ -59,6 +59,7 @@ final class ChatMembers {
   /** The invites that the owner's phone does not know to be used, or to have expired. */
   private final List<Invitation> openAtOwner = new ArrayList<>();
 
+  /** A diagnosis names a phone by its user if any chat has the phone, and otherwise by its id. */
   private final Set<String> peersWithExpiredInvite = new HashSet<>();
 
   ChatMembers(ChatYear year) {
@@ -159,7 +160,7 @@ final class ChatMembers {
         invitation.isOpened = true;
         if (left.isNegative()) {
           invitation.obstacles.add(SyncReason.INVITE_EXPIRED);
-          peersWithExpiredInvite.add(phone.simulated.peerId().toString());
+          peersWithExpiredInvite.addAll(List.of(phone.simulated.peerId().toString(), phone.user));
           world.findings.countEvent("expired invites", phone + " " + room);
         }
         year.devices.runUntilDone(phone, "join", () -> phone.app.join(invitation.link, room.name));
@@ -180,8 +181,8 @@ final class ChatMembers {
     }
   }
 
-  boolean hasOpenedExpiredInvite(String peerId) {
-    return peersWithExpiredInvite.contains(peerId);
+  boolean hasOpenedExpiredInvite(String device) {
+    return peersWithExpiredInvite.contains(device);
   }
 
   /** Returns true if a chat has a host, or an invite that has certainly not expired. */
