@@ -108,6 +108,28 @@ class FolderAccidentsTest {
     assertThat(DamagedFolderFixture.database(ann).syncState().isSaved()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void upload_twoSyncsOfTheFolder_continueTheSameLogs(boolean isPrivate) {
+    create(isPrivate);
+    List<String> logs = records();
+    ann.pleach().syncThrough(ADDRESS);
+
+    for (int id = 3; id <= 8; id++) {
+      write(ann, id);
+    }
+
+    assertThat(DamagedFolderFixture.ids(bob)).hasSize(8);
+    assertThat(records()).isNotEmpty().isEqualTo(logs);
+    assertThat(problems).isEmpty();
+  }
+
+  private List<String> records() {
+    return drive.localFolder(ann).paths().stream()
+        .filter(one -> one.startsWith("records"))
+        .toList();
+  }
+
   private void restartWith(Optional<SharedFolder> folder) {
     ann.stop();
     otherFolder = folder;

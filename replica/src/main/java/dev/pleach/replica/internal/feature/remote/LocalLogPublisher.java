@@ -189,7 +189,8 @@ final class LocalLogPublisher {
       reset(newName(), 0);
       return LogStatus.NEW;
     }
-    if (!isUnchanged(names.get(recordName()))) {
+    String present = names.get(recordName());
+    if (!isUnchanged(present) && !(loadNewerRecord() && isUnchanged(present))) {
       boolean isListed = names.containsKey(recordName());
       if (isListed) {
         copyIfUnreadable(recordName(), own().record());
@@ -209,6 +210,19 @@ final class LocalLogPublisher {
     return isFirstCall && copyAbandonedRecords(names.keySet())
         ? LogStatus.RESUMED
         : LogStatus.UNCHANGED;
+  }
+
+  /** Returns false unless a second sync with the same storage has continued this log. */
+  private boolean loadNewerRecord() {
+    Optional<OwnLog> newer =
+        engineCalls
+            .call(syncState::own)
+            .filter(log -> log.name().equals(logName()) && log.number() > own().number());
+    if (newer.isPresent()) {
+      own = newer;
+      isPageLoaded = false;
+    }
+    return newer.isPresent();
   }
 
   /**
