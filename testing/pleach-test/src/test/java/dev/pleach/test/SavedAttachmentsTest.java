@@ -68,7 +68,7 @@ class SavedAttachmentsTest extends HostFixture {
   }
 
   @Test
-  void restore_diskIsFullBeforeTheAttachmentsAreIndexed_warns() throws IOException {
+  void restore_diskIsFullBeforeTheAttachmentsAreIndexed_warnsAndCanBeRepeated() throws IOException {
     InputStream archive = backUpPhoto(false);
     TestDevice replacement = network.device("replacement");
     TransferProgress fillsDisk =
@@ -85,6 +85,13 @@ class SavedAttachmentsTest extends HostFixture {
     RestoreResult result = replacement.pleach().restore(archive, fillsDisk);
 
     assertThat(result.warnings()).anyMatch(one -> one.contains("could not be indexed"));
+
+    replacement.freeDisk();
+    archive.reset();
+    RestoreResult repeated = replacement.pleach().restore(archive);
+
+    assertThat(repeated.warnings()).isEmpty();
+    assertThat(repeated.databases().get(0).syncState().unsentAttachments()).isOne();
   }
 
   private InputStream backUpPhoto(boolean isPrivate) throws IOException {

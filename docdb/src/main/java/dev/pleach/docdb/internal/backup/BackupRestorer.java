@@ -105,7 +105,7 @@ public final class BackupRestorer {
     if (!executor.await(chunkSets::indexRestored)) {
       warnings.add(
           "the restored attachments could not be indexed, so the sync state does not count them as"
-              + " unsent yet; free disk space, and keep the backup");
+              + " unsent yet; free disk space, and repeat the restore");
     }
     progress.onDatabasesDone(databases.size(), databases.size());
     if (omittedChunks > 0) {

@@ -363,8 +363,9 @@ public final class AttachmentGc
     if (!hasRestoredChunks) {
       return CompletableFuture.completedFuture(true);
     }
-    hasRestoredChunks = false;
-    return submit(() -> false).handle((done, failure) -> failure == null);
+    return submit(() -> false)
+        .thenRun(() -> hasRestoredChunks = false)
+        .handle((done, failure) -> failure == null);
   }
 
   /** Deletes the garbage, and applies the size limit. */
