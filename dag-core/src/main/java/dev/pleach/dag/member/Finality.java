@@ -60,12 +60,12 @@ public final class Finality {
 
   /** Returns the limit of a caller that has not repeated the entries that have closed an invite. */
   private static FinalityLimit limitOf(DeviceRecord invite) {
-    if (!JuniorRevocations.isCancelled(invite)) {
-      return FinalityLimit.LATER_CALLER;
+    if (!invite.joins().isEmpty()) {
+      return FinalityLimit.USED_CANCELLED_INVITE;
     }
-    return invite.joins().isEmpty()
+    return JuniorRevocations.isCancelled(invite)
         ? FinalityLimit.CANCELLED_INVITE
-        : FinalityLimit.USED_CANCELLED_INVITE;
+        : FinalityLimit.LATER_CALLER;
   }
 
   private Optional<FinalityLimit> ofSingleDevice(PublicKey device) {

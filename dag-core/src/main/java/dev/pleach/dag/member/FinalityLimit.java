@@ -21,6 +21,6 @@ public enum FinalityLimit {
   VOIDED,
   /** A junior admin has cancelled an invite of the device, and the caller cannot repeat that. */
   CANCELLED_INVITE,
-  /** A junior admin has cancelled an invite of the device, which another device has used. */
+  /** A junior admin has revoked an invite of the device, which another device has used. */
   USED_CANCELLED_INVITE
 }

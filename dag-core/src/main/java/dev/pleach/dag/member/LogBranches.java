@@ -107,6 +107,19 @@ public final class LogBranches {
         .toList();
   }
 
+  /**
+   * Returns the place at which this device removes the user of a revoked invite. Returns empty if
+   * that removal would void the join of a device that had a role at the start of the call.
+   */
+  public Optional<Removal> forRemovalOfUser(PublicKey user, List<Cid> atStart) {
+    MemberState start = log.at(atStart);
+    return forRemoval(user, atStart)
+        .filter(
+            place ->
+                findAddedAfter(user, place.links()).stream()
+                    .allMatch(added -> start.role(added).isEmpty()));
+  }
+
   private Optional<Revocation> findPlaceOfRevocation(DeviceRecord invite) {
     Cid id = JuniorRevocations.entryOf(invite).cid();
     Set<EntryNode> all = log.withAncestors(log.heads());

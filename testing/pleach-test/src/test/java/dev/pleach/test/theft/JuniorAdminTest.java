@@ -156,12 +156,7 @@ class JuniorAdminTest {
   void removeDevice_userOfACancelledInviteHasInvitedDan_keepsDan() {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice eve = theft.addAdmin();
-      TestDevice tablet = useInviteThatEveCancels(theft, eve);
-      Invite forDan = members(tablet).invite(InviteTerms.of(Role.WRITE).withName("dan"));
-      theft.network.meet(tablet, theft.lost);
-      theft.sync(theft.lost, theft.ann);
-      TestDevice dan = theft.join("dan", theft.ann, forDan);
-      theft.sync(theft.ann, dan);
+      TestDevice dan = joinAfterCancellation(theft, useInviteThatEveCancels(theft, eve));
 
       theft.remove(theft.ann, theft.lost);
       removeAndGrantAgain(theft.ann);
@@ -170,6 +165,57 @@ class JuniorAdminTest {
       theft.sync(theft.carl);
       assertThat(theft.isMember(dan)).isTrue();
     }
+  }
+
+  @Test
+  void removeDevice_afterTheRemovalByEve_keepsAKnownGuestOfTheAddedDevice() {
+    try (Theft theft = new Theft(Role.ADMIN)) {
+      TestDevice eve = theft.addAdmin();
+      TestDevice tablet = theft.join("tablet", theft.lost, leaveInvite(theft));
+      Invite forDan = members(tablet).invite(InviteTerms.of(Role.WRITE).withName("dan"));
+      theft.network.meet(tablet, theft.carl);
+      theft.remove(eve, theft.lost);
+      theft.sync(theft.carl, theft.ann);
+      TestDevice dan = theft.join("dan", theft.ann, forDan);
+      theft.sync(theft.ann, dan);
+
+      RevocationResult result = theft.remove(theft.ann, theft.lost);
+
+      assertThat(result.isFinal()).isFalse();
+      assertThat(result.warnings()).anyMatch(one -> one.contains("has used a cancelled invite"));
+      removeAndGrantAgain(theft.ann);
+      assertThat(theft.remove(theft.ann, theft.lost).isFinal()).isTrue();
+      theft.thieves.add(tablet);
+      assertFinalAgainst(theft, tablet, eve, theft.ann);
+      assertThat(theft.isMember(dan)).isTrue();
+    }
+  }
+
+  /** Reproduces KF-169. */
+  @Test
+  void removeDevice_ofTheUserOfACancelledInvite_alsoRemovesItsGuest() {
+    try (Theft theft = new Theft(Role.ADMIN)) {
+      TestDevice tablet = useInviteThatEveCancels(theft, theft.addAdmin());
+      TestDevice dan = joinAfterCancellation(theft, tablet);
+      theft.sync(theft.carl);
+      assertThat(theft.isMember(dan)).isTrue();
+
+      RevocationResult result = theft.remove(theft.ann, tablet);
+
+      theft.sync(theft.carl);
+      assertThat(theft.isMember(dan)).isFalse();
+      assertThat(result.warnings()).anyMatch(one -> one.contains(dan.peerId().toString()));
+    }
+  }
+
+  /** Lets Dan join with an invite that a tablet creates before it learns of the cancellation. */
+  private static TestDevice joinAfterCancellation(Theft theft, TestDevice tablet) {
+    Invite forDan = members(tablet).invite(InviteTerms.of(Role.WRITE).withName("dan"));
+    theft.network.meet(tablet, theft.lost);
+    theft.sync(theft.lost, theft.ann);
+    TestDevice dan = theft.join("dan", theft.ann, forDan);
+    theft.sync(theft.ann, dan);
+    return dan;
   }
 
   private static void removeAndGrantAgain(TestDevice admin) {

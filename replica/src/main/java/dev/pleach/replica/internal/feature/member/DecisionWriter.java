@@ -90,7 +90,7 @@ public final class DecisionWriter {
         if (!devices.contains(user)) {
           devices.add(user);
           branchesOf(log)
-              .forRemoval(user, known)
+              .forRemovalOfUser(user, known)
               .ifPresent(place -> writeRemoval(log, place, incomplete));
         }
       }
