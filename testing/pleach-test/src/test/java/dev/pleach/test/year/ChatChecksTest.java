@@ -120,7 +120,7 @@ class ChatChecksTest {
     /** The owner creates a second chat offline, and calls {@code sync} after the given days. */
     void syncUnhostedChat(int days) {
       work.write(owner(), members.create(owner(), List.of(guest().user)));
-      sleep(days);
+      suspendForDays(days);
       connect(List.of(owner()));
       statuses.syncDevice(owner());
       goOffline(List.of(owner()));
@@ -139,13 +139,13 @@ class ChatChecksTest {
     void recordExpiryAfterSync() {
       members.create(owner(), List.of(guest().user));
       sync(List.of(owner()));
-      sleep(8);
+      suspendForDays(8);
       sync(List.of(owner()));
       devices.pass(Duration.ofHours(1));
       goOffline(List.of(owner()));
     }
 
-    private void sleep(int days) {
+    private void suspendForDays(int days) {
       devices.suspendUntil(days * 24 + 12);
     }
 

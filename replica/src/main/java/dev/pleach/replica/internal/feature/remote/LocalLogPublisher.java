@@ -212,7 +212,10 @@ final class LocalLogPublisher {
         : LogStatus.UNCHANGED;
   }
 
-  /** Returns false unless a second sync with the same storage has continued this log. */
+  /**
+   * Loads the record with which a second sync with the same storage has continued this log. Returns
+   * false if there is no such record.
+   */
   private boolean loadNewerRecord() {
     Optional<OwnLog> newer =
         engineCalls
