@@ -182,7 +182,7 @@ final class BlockedListenerProgram {
           for (int first = 0; first < CHANGED; first += 50) {
             drafts.insertMany(IntStream.range(first, first + 50).mapToObj(id -> job(id)).toList());
           }
-          database.dropCollection("drafts");
+          database.evictCollection("drafts");
         });
     assertThat(failure.join()).isInstanceOf(QueryMemoryException.class);
   }

@@ -7,6 +7,7 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
@@ -42,7 +43,8 @@ class TodoPageHttpTest {
   private final InMemNetwork network = InMemNetwork.on(thread);
   private final Pleach pleach = open();
   private final ReplicationPool pool = replicate(pleach);
-  private final Collection todos = pleach.createDatabase().createCollection("todos");
+  private final Database database = pleach.publicDatabase("garden");
+  private final Collection todos = database.createCollection("todos");
 
   private Pleach open() {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
@@ -67,9 +69,10 @@ class TodoPageHttpTest {
     return TodoPage.start(
         new InetSocketAddress(host, 0),
         "alice",
+        database,
         todos,
         pool,
-        new Invite("pleach1abc", "hedge", List.of(), List.of()),
+        database.invite(),
         SystemPorts.entropy());
   }
 

@@ -26,14 +26,12 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Archives;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.StorageSync;
-import dev.pleach.replica.StoreExport;
-import dev.pleach.replica.StoreImport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,6 +40,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
@@ -107,12 +107,12 @@ class ErasureOnDiskTest {
       return pleach.replica().roots().toCompletableFuture().join().stateRoot();
     }
 
-    /** Exports the database. The node is closed during the export and reopened afterwards. */
+    /** Exports the database. */
     byte[] export(DatabaseId database) throws IOException {
-      pleach.close();
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      var unused = StoreExport.run(store, List.of(database), scope -> true, out, (at, of) -> {});
-      pleach = open();
+      var content =
+          new Archives.Content(List.of(database), Map.of(), _ -> true, Optional.empty(), true);
+      var _ = new Archives(pleach.replica()).write(content, out, (_, _) -> {});
       return out.toByteArray();
     }
   }
@@ -177,12 +177,10 @@ class ErasureOnDiskTest {
     offline.start(); // does not open its collection
     bob.catchUp(alice);
     offline.catchUp(alice);
-    bob.pleach.close();
-    PeerId self = new PeerId(bob.keys.peerKey().publicKey());
-    var unused =
-        StoreImport.run(bob.store, new ByteArrayInputStream(oldArchive), self, (at, of) -> {})
+    var _ =
+        new Archives(bob.pleach.replica())
+            .take(new ByteArrayInputStream(oldArchive), (_, _) -> {})
             .orThrow();
-    bob.pleach = bob.open();
 
     for (Device device : devices) {
       assertThat(device.pleach.database(database.id()).collection("people").find().toList())

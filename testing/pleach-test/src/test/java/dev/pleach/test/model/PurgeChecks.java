@@ -101,7 +101,7 @@ final class PurgeChecks {
       case VALUE_MISSING -> TwinChecks.needsPurgedItem(copy, run.twin.twinOf(copy));
       case WAITING -> records.anyMatch(record -> !stored.containsAll(record.heads()));
       case REVOKED -> records.anyMatch(record -> run.isByDemotedMember(record.block()));
-      case NEEDS_ADMIN, WITHHELD_FROM_PEER -> false;
+      case NEEDS_ADMIN -> false;
     };
   }
 

@@ -66,7 +66,18 @@ class ChatChecksTest {
     void showAsSaved() {
       devices.passSeconds(1);
       SyncState saved =
-          new SyncState(0, 0, 0, List.of(), true, true, Optional.empty(), Optional.empty());
+          new SyncState(
+              0,
+              0,
+              0,
+              List.of(),
+              true,
+              true,
+              Optional.empty(),
+              Optional.empty(),
+              false,
+              false,
+              false);
       chatOf(owner()).status = Optional.of(saved);
       statuses.checkOffline(owner());
     }

@@ -1,18 +1,14 @@
 package dev.pleach.verification.fuzz;
 
 import dev.pleach.adapter.file.KeyFileDecoder;
-import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.libp2p.WireDecoders;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.car.CarBlock;
-import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.SyncDecoders;
@@ -24,15 +20,7 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Update;
 import dev.pleach.mvds.internal.FuzzedMember;
-import dev.pleach.port.PeerId;
-import dev.pleach.port.Store;
-import dev.pleach.replica.StoreExport;
-import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.internal.kernel.ingest.FuzzedPeer;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -61,9 +49,7 @@ enum FuzzTarget {
       SyncDecoders::frames, () -> hex("0500830407020702000083040702", "0402010083", "0302010101")),
   MESSAGE(SyncDecoders::message, () -> hex("83040702", "84040702a0", "821840f6", "84181900f5f6")),
   PACK(SyncDecoders::pack, SyncDecoders::packs),
-  CAR(
-      FuzzTarget::car,
-      () -> List.of(sampleArchive(InMemStore.create()), sampleArchive(FuzzedPeer.sampleStore()))),
+  CAR(ArchiveDecoders::car, ArchiveDecoders::samples),
   MULTIADDR(
       WireDecoders::multiaddr,
       () ->
@@ -89,7 +75,6 @@ enum FuzzTarget {
   DOCUMENT_EXCHANGE(FuzzedPeer::documents, FuzzTarget::streams),
   SCOPE_EXCHANGE(FuzzedPeer::scopes, FuzzTarget::streams);
 
-  private static final PeerId SELF = new PeerId(SigningKey.ofSeed(new byte[32]).publicKey());
   private static final Document SAMPLE =
       Document.parse("{\"_id\":\"a\",\"n\":1,\"l\":[1,2,{\"x\":\"y\"}],\"s\":\"text\"}");
 
@@ -161,23 +146,6 @@ enum FuzzTarget {
                 require(Arrays.equals(payload.bytes(), bytes), "the payload does not round-trip"));
   }
 
-  private static void car(byte[] data) {
-    try {
-      Decoded<CarReader> opened = CarReader.open(new ByteArrayInputStream(data));
-      if (opened.value().isPresent()) {
-        Decoded<Optional<CarBlock>> next = opened.orThrow().next();
-        while (next.value().flatMap(block -> block).isPresent()) {
-          next = opened.orThrow().next();
-        }
-      }
-      ByteArrayInputStream in = new ByteArrayInputStream(data);
-      Decoded<StoreImport.Report> unused =
-          StoreImport.run(InMemStore.create(), in, SELF, (blocks, of) -> {});
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   // ---- queries ----
 
   private static void query(byte[] data) {
@@ -230,17 +198,6 @@ enum FuzzTarget {
     AuthorId author = AuthorId.of(Digest.sha256(new byte[1]).bytes());
     DocumentId document = DocumentId.of(Digest.sha256(new byte[2]).bytes());
     return Block.append(author, document, Optional.empty(), List.of(), 1, new byte[] {1, 0, 97});
-  }
-
-  private static byte[] sampleArchive(Store store) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try {
-      StoreExport.Report unused =
-          StoreExport.run(store, List.of(), any -> true, out, (blocks, of) -> {});
-      return out.toByteArray();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static List<byte[]> queries() {

@@ -1,5 +1,7 @@
 package dev.pleach.replica.internal.feature.archive;
 
+import static dev.pleach.replica.StoreArchives.export;
+import static dev.pleach.replica.StoreArchives.importInto;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
@@ -14,7 +16,6 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.ForkedHistories;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
@@ -56,18 +57,6 @@ class RearrangedArchiveTest {
     }
     loader.finish();
     return side.store;
-  }
-
-  private static byte[] export(Store store) throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.run(store, List.of(), any -> true, out, (at, of) -> {});
-    return out.toByteArray();
-  }
-
-  private static Decoded<StoreImport.Report> importArchive(Store target, byte[] archive)
-      throws IOException {
-    return StoreImport.run(
-        target, new ByteArrayInputStream(archive), ReceiverFixture.PEER, (at, of) -> {});
   }
 
   private static List<Run> runs(byte[] archive) throws IOException {
@@ -195,7 +184,7 @@ class RearrangedArchiveTest {
     for (long seed = 0; seed < 20; seed++) {
       Store original = original(seed);
       Store copy = InMemStore.create();
-      importArchive(copy, write(split(runs(export(original))), 3)).orThrow();
+      importInto(copy, write(split(runs(export(original))), 3)).orThrow();
       assertSame(copy, original, seed);
     }
   }
@@ -211,10 +200,10 @@ class RearrangedArchiveTest {
         rearrange(random, runs);
       }
       Store copy = InMemStore.create();
-      Decoded<StoreImport.Report> report = importArchive(copy, write(runs, 3));
+      Decoded<StoreImport.Report> report = importInto(copy, write(runs, 3));
       imported += report.value().isPresent() ? 1 : 0;
       assertThat(StoreCheck.run(copy, count -> {}).findings()).as("seed %d", seed).isEmpty();
-      importArchive(copy, export(original)).orThrow();
+      importInto(copy, export(original)).orThrow();
       assertSame(copy, original, seed);
     }
     assertThat(imported).isPositive();

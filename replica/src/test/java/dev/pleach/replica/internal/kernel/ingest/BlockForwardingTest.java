@@ -2,7 +2,6 @@ package dev.pleach.replica.internal.kernel.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
@@ -10,11 +9,7 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.PartialHistorySyncTest;
-import dev.pleach.replica.RunningReplicaImporter;
-import dev.pleach.replica.StoreExport;
-import dev.pleach.replica.StoreImport;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import dev.pleach.replica.StoreArchives;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,26 +43,12 @@ class BlockForwardingTest {
     assertThat(newcomer.heads()).isEqualTo(fixture.heads());
     assertThat(newcomer.findings()).isEmpty();
 
-    ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    StoreExport.run(fixture.store, List.of(), any -> true, archive, (done, all) -> {});
     ReceiverFixture restored = new ReceiverFixture();
-    assertThat(
-            StoreImport.run(
-                    restored.store,
-                    new ByteArrayInputStream(archive.toByteArray()),
-                    ReceiverFixture.PEER,
-                    (done, all) -> {})
-                .refusal())
-        .isEmpty();
+    byte[] archive = StoreArchives.export(fixture.store);
+    assertThat(StoreArchives.importInto(restored.store, archive).refusal()).isEmpty();
     assertThat(restored.acceptedCids()).isEqualTo(fixture.acceptedCids());
+    assertThat(restored.heads()).isEqualTo(fixture.heads());
     assertThat(restored.findings()).isEmpty();
-
-    ReceiverFixture running = new ReceiverFixture();
-    assertThat(
-            RunningReplicaImporter.run(running.store, InMemKeyStore.create(), archive.toByteArray())
-                .refusal())
-        .isEmpty();
-    assertThat(running.heads()).isEqualTo(fixture.heads());
   }
 
   @Test

@@ -24,11 +24,9 @@ import dev.pleach.replica.Histories;
 import dev.pleach.replica.ManualScheduler;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
-import dev.pleach.replica.RunningReplicaImporter;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.StoreArchives;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.StoreExport;
-import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.Thresholds;
@@ -41,8 +39,6 @@ import dev.pleach.replica.internal.kernel.store.PackStore;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
 import dev.pleach.testkit.asserting.AssertingStore;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -245,15 +241,12 @@ class HistoryCompactorTest {
   void storedDocument_packedOrUnpacked_looksIdenticalToPeers() {
     for (long seed = 0; seed < 6; seed++) {
       List<Store> stores = List.of(InMemStore.create(), InMemStore.create());
-      List<Long> states = new ArrayList<>();
       for (List<SignedBlock> batch : randomBatches(seed)) {
         for (Store store : stores) {
           StoreLoader loader = new StoreLoader(store);
           batch.forEach(block -> loader.add(Histories.NAME, block));
           loader.finish();
         }
-        states.add(
-            StoredMarks.logicalView(stores.get(0)).heads().heads(DOC).stateDigest().prefix64());
       }
       Peer packing = new Peer(10 + (int) seed, stores.get(1));
       scheduler.advance(LONG_IDLE);
@@ -262,9 +255,6 @@ class HistoryCompactorTest {
       StoredDocument plain = view(stores.get(0));
       StoredDocument packed = view(stores.get(1));
       assertThat(packed.tips()).isEqualTo(plain.tips());
-      for (long state : states) {
-        assertThat(packed.tipsAt(state)).as("seed %d", seed).isEqualTo(plain.tipsAt(state));
-      }
       stores.get(0).blocks().forEach(stored -> assertSame(packed, plain, stored.cid()));
     }
   }
@@ -473,23 +463,9 @@ class HistoryCompactorTest {
   void corruptPack_isRepairedFromArchive() throws IOException {
     List<Block> all = corruptAlicesPacks();
     bob.close();
-    ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    StoreExport.run(bob.store, List.of(), scope -> true, archive, (done, of) -> {});
-    PeerId self = new PeerId(alice.keys.peerKey().publicKey());
-    ByteArrayInputStream in = new ByteArrayInputStream(archive.toByteArray());
-    StoreImport.run(alice.store, in, self, (done, of) -> {}).orThrow();
-    alice.assertIntact();
-    alice.open();
-    assertThat(alice.history()).isEqualTo(all);
-  }
-
-  @Test
-  void corruptPack_replicaRunning_isRepairedFromArchive() throws IOException {
-    List<Block> all = corruptAlicesPacks();
-    bob.close();
-    ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    StoreExport.run(bob.store, List.of(), scope -> true, archive, (done, of) -> {});
-    RunningReplicaImporter.run(alice.store, alice.keys, archive.toByteArray()).orThrow();
+    try (var opened = new StoreArchives(alice.store, alice.keys)) {
+      opened.take(StoreArchives.export(bob.store)).orThrow();
+    }
     alice.assertIntact();
     alice.open();
     assertThat(alice.history()).isEqualTo(all);

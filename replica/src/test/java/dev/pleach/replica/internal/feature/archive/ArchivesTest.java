@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.feature.archive;
 
+import static dev.pleach.replica.StoreArchives.importInto;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
@@ -15,18 +16,21 @@ import dev.pleach.dag.car.CarBlock;
 import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Archives;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.StoreArchives;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,8 +51,7 @@ import org.junit.jupiter.api.Test;
  * archive is rejected.
  */
 @Tag("long")
-class StoreExportTest {
-  private static final PeerId SELF = new PeerId(Histories.key(900).publicKey());
+class ArchivesTest {
   private static final DatabaseId DATABASE = DatabaseId.of(new byte[32]);
 
   private final Store store = InMemStore.create();
@@ -102,14 +105,19 @@ class StoreExportTest {
   }
 
   private byte[] export() throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.run(store, List.of(DATABASE), any -> true, out, (position, total) -> {});
-    return out.toByteArray();
+    return StoreArchives.export(store, DATABASE);
   }
 
-  private static Decoded<StoreImport.Report> importInto(Store into, byte[] archive)
-      throws IOException {
-    return StoreImport.run(into, new ByteArrayInputStream(archive), SELF, (position, total) -> {});
+  private StoreExport.Report export(
+      Archives.Content content, OutputStream out, TransferProgress progress) throws IOException {
+    try (var opened = new StoreArchives(store)) {
+      return opened.archives().write(content, out, progress);
+    }
+  }
+
+  private static StoreImport.Report imported(long blocks, long documents) {
+    return new StoreImport.Report(
+        blocks, blocks, documents, List.of(DATABASE), Map.of(), Map.of(), 0, Set.of(), 0);
   }
 
   private static Map<Cid, byte[]> blocksOf(Store store) {
@@ -142,7 +150,7 @@ class StoreExportTest {
     Store copy = InMemStore.create();
     StoreImport.Report report = importInto(copy, archive).orThrow();
     long blocks = blocksOf(store).size();
-    assertThat(report).isEqualTo(new StoreImport.Report(blocks, blocks, 3, List.of(DATABASE)));
+    assertThat(report).isEqualTo(imported(blocks, 3));
     assertSameContents(store, copy);
     assertThat(importInto(copy, archive).orThrow().added()).isZero();
     assertSameContents(store, copy);
@@ -167,7 +175,10 @@ class StoreExportTest {
     }
     assertSameContents(store, copy);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.run(store, List.of(), Map.of(), any -> true, false, out, (position, total) -> {});
+    export(
+        new Archives.Content(List.of(), Map.of(), _ -> true, Optional.of(_ -> List.of()), false),
+        out,
+        (_, _) -> {});
     Store without = InMemStore.create();
     assertThat(importInto(without, out.toByteArray()).orThrow().documents()).isEqualTo(1);
     assertThat(new ChunkTable(without).count()).isZero();
@@ -175,8 +186,7 @@ class StoreExportTest {
 
   @Test
   void export_emptyStore_producesValidArchive() throws IOException {
-    assertThat(importInto(InMemStore.create(), export()).orThrow())
-        .isEqualTo(new StoreImport.Report(0, 0, 0, List.of(DATABASE)));
+    assertThat(importInto(InMemStore.create(), export()).orThrow()).isEqualTo(imported(0, 0));
   }
 
   @Test
@@ -184,8 +194,11 @@ class StoreExportTest {
     write("mine", 5, 1);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StoreExport.Report report =
-        StoreExport.run(store, List.of(), any -> false, out, (position, total) -> {});
-    assertThat(report).isEqualTo(new StoreExport.Report(0, 0));
+        export(
+            new Archives.Content(List.of(), Map.of(), _ -> false, Optional.empty(), true),
+            out,
+            (_, _) -> {});
+    assertThat(report).isEqualTo(new StoreExport.Report(0, 0, List.of(), false, 0));
     assertThat(importInto(InMemStore.create(), out.toByteArray()).orThrow().blocks()).isZero();
   }
 
@@ -195,10 +208,8 @@ class StoreExportTest {
     List<Long> percentages = new ArrayList<>();
     List<Integer> written = new ArrayList<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.run(
-        store,
-        List.of(),
-        any -> true,
+    export(
+        StoreArchives.everything(),
         out,
         (position, total) -> {
           percentages.add(100 * position / total);
@@ -207,12 +218,13 @@ class StoreExportTest {
     assertThat(percentages).isSorted().endsWith(100L).hasSizeGreaterThan(2);
     assertThat(written).as("scanning the store takes as long as writing").startsWith(0, 0);
     percentages.clear();
-    StoreImport.run(
-            InMemStore.create(),
-            new ByteArrayInputStream(out.toByteArray()),
-            SELF,
-            (position, total) -> percentages.add(100 * position / total))
-        .orThrow();
+    try (var copy = new StoreArchives(InMemStore.create())) {
+      copy.archives()
+          .take(
+              new ByteArrayInputStream(out.toByteArray()),
+              (position, total) -> percentages.add(100 * position / total))
+          .orThrow();
+    }
     assertThat(percentages).isSorted().endsWith(100L).hasSizeGreaterThan(2);
   }
 
