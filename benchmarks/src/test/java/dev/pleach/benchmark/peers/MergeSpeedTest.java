@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class MergeSpeedTest {
   private static final Path EARLIER_BUILD =
-      Path.of(System.getProperty("pleach.root"), "target", "earlier-build", "63308449");
+      Path.of(System.getProperty("pleach.root"), "target", "earlier-build", "a2c60a867");
   private static final int EDITS = 10_000;
   private static final int WARMUPS = 30;
   private static final int ROUNDS = 31;

@@ -10,31 +10,21 @@ import java.nio.file.Path;
 /** A version of Pleach that a {@link PeerProcess} can run. */
 enum Build {
   /** The code under test. */
-  CURRENT(""),
+  CURRENT,
 
-  /** A build without the revocation of erasures, stored rules and the current merge rules. */
-  EARLIER("c572e09d"),
+  /** The last release, whose jars {@code .ci/earlier-build} compiles. */
+  EARLIER;
 
-  /** The build whose stores, files, tests and examples must work with the code under test. */
-  RECENT("63308449"),
-
-  /** A build in which an admin cannot repeat the removal of a device, and no host is scanned. */
-  SINGLE_REMOVAL("ff9e5464");
-
-  /** The name of the folder that {@code .ci/earlier-build} creates. */
-  private final String commit;
-
-  Build(String commit) {
-    this.commit = commit;
-  }
+  private static final Path EARLIER_JARS =
+      Repository.root().resolve("target/earlier-build/a2c60a867");
 
   /** Returns the class path of this build. Skips the calling test if the build is missing. */
   String classPath() {
     if (this == CURRENT) {
       return System.getProperty("java.class.path");
     }
-    Path jars = Repository.root().resolve("target/earlier-build").resolve(commit);
-    assumeTrue(Files.isDirectory(jars), "the earlier build is missing: run .ci/earlier-build");
-    return jars + File.separator + "*";
+    assumeTrue(
+        Files.isDirectory(EARLIER_JARS), "the earlier build is missing: run .ci/earlier-build");
+    return EARLIER_JARS + File.separator + "*";
   }
 }

@@ -15,8 +15,6 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Exchanges the files of a local document with other processes. */
 @Tag("integration")
@@ -47,11 +45,9 @@ class LocalDocumentFilesTest {
 
   @TempDir private Path folder;
 
-  /** {@link Build#EARLIER} has no checkpoints. */
-  @ParameterizedTest
-  @EnumSource(names = {"EARLIER", "RECENT"})
-  void saveAndUpdates_afterACheckpoint_areReadByAnEarlierBuild(Build build) throws Exception {
-    assertExchange(build, 6_000, "-Xmx256m");
+  @Test
+  void saveAndUpdates_afterACheckpoint_areReadByAnEarlierBuild() throws Exception {
+    assertExchange(Build.EARLIER, 6_000, "-Xmx256m");
   }
 
   @Test
