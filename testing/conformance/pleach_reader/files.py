@@ -1,5 +1,7 @@
 """Decodes and verifies saved documents and checkpoints (data.md, "Updates and versions")."""
 
+import re
+
 from . import cbor, columns, ed25519
 from .binary import FormatError, Input, require, sha256
 from .block import Block, document_id
@@ -7,11 +9,15 @@ from .columns import SignedBlocks
 from .ops import Type
 
 UNSIGNED_BLOCKS_MAX = 512
+STATE_LAYOUT_MAX = 2
 
 
 def read_blocks(file: bytes) -> list[Block]:
     """Returns the blocks to merge, each after its links. Raises a FormatError to refuse a file."""
-    signed, proofs = _decode_checkpoint(file) if file[:4] == b"plc1" else _decode_updates(file)
+    later = re.match(rb"(..pld|plc)[3-9]", file, re.DOTALL)
+    require(later is None, "the file has a later version: use a later reader")
+    is_checkpoint = file[:4] in (b"plc1", b"plc2")
+    signed, proofs = _decode_checkpoint(file) if is_checkpoint else _decode_updates(file)
     require(proofs < len(signed.blocks), "the file has no blocks other than proofs")
     _verify_signatures(signed)
     known: dict[bytes, Block] = {}
@@ -24,7 +30,7 @@ def read_blocks(file: bytes) -> list[Block]:
 
 def _decode_updates(file: bytes) -> tuple[SignedBlocks, int]:
     match cbor.decode(file):
-        case ["pld1", bytes(scope), bytes(id_hash), root_type, bytes(data), *rest]:
+        case ["pld1" | "pld2", bytes(scope), bytes(id_hash), root_type, bytes(data), *rest]:
             require(len(scope) == len(id_hash) == 32, "an id does not have 32 bytes")
             require(cbor.is_integer(root_type) and root_type == Type.MAP, "the root is not a map")
             signed = columns.decode(data, document_id(scope, Type.MAP, id_hash))
@@ -38,7 +44,7 @@ def _decode_updates(file: bytes) -> tuple[SignedBlocks, int]:
 def _decode_checkpoint(file: bytes) -> tuple[SignedBlocks, int]:
     require(sha256(file[:-32]) == file[-32:], "the checksum of the checkpoint is wrong")
     source = Input(file[4:-32])
-    source.uvarint()  # The version of the layout applies only to the state, which is ignored.
+    require(source.uvarint() <= STATE_LAYOUT_MAX, "the state has a later layout")
     scope, id_hash = source.take(32), source.take(32)
     document = document_id(scope, Type.MAP, id_hash)
     blocks: list[Block] = []

@@ -120,7 +120,9 @@ VALID: dict[str, Encoding] = {
     "unsplit": lambda entries: saved_document([Entry(entry.block, None) for entry in entries]),
     "repeats": _with_repeat(2),
     "one-proof": _with_proofs(1),
+    "version-1": _with_item(0, lambda _: "pld1"),
     "checkpoint": checkpoint,
+    "checkpoint-version-1": lambda entries: checkpoint(entries, magic=b"plc1"),
     "512-unsigned-blocks": _with_unsigned_blocks(512),
 }
 
@@ -129,7 +131,8 @@ INVALID: dict[str, Encoding] = {
     "truncated": lambda entries: saved_document(entries)[:-1],
     "trailing-byte": lambda entries: saved_document(entries) + b"\0",
     "long-cbor-header": lambda entries: b"\x98\x05" + saved_document(entries)[1:],
-    "unknown-format": _with_item(0, lambda _: "pld9"),
+    "unknown-format": _with_item(0, lambda _: "json"),
+    "later-version": _with_item(0, lambda _: "pld3"),
     "short-scope-id": _with_item(1, lambda scope: scope[1:]),
     "other-document": _with_item(2, _flip_bit),
     "wrong-checksum": _with_item(4, _flip_bit),
@@ -154,6 +157,8 @@ INVALID: dict[str, Encoding] = {
     "back-among-parents": lambda e: _with_last_block(parents=(e[0].block.digest,))(e),
     "zero-proofs": _with_proofs(0),
     "only-proofs": _with_proofs(2),
+    "later-checkpoint": lambda entries: checkpoint(entries, magic=b"plc3"),
+    "later-layout": lambda entries: checkpoint(entries, layout=100),
     "checkpoint-checksum": lambda entries: checkpoint(entries)[:-32] + bytes(32),
     "checkpoint-signature": _with_signature(1, _flip_bit, checkpoint),
 }

@@ -17,7 +17,7 @@ COLUMN_NAMES = (
     *("flags", "numbers", "runs", "kinds", "containers", "positions", "lengths", "sizes"),
     *("references", "values", "tables", "text", "payloads", "ids"),
 )
-UNKNOWN_LAYOUT = 0
+EARLIER_LAYOUT = 0
 
 
 def sign(block: Block) -> bytes:
@@ -48,7 +48,7 @@ def with_header(signed: SignedBlocks, deflated: bytes) -> bytes:
 
 
 def envelope(data: bytes) -> list[Value]:
-    return ["pld1", SCOPE, ID_HASH, Type.MAP, data]
+    return ["pld2", SCOPE, ID_HASH, Type.MAP, data]
 
 
 def encode_blocks(entries: list[Entry], signed: SignedBlocks | None = None) -> bytes:
@@ -59,10 +59,16 @@ def saved_document(entries: list[Entry], signed: SignedBlocks | None = None) -> 
     return cbor.encode(envelope(encode_blocks(entries, signed)))
 
 
-def checkpoint(entries: list[Entry], signed: SignedBlocks | None = None) -> bytes:
+def checkpoint(
+    entries: list[Entry],
+    signed: SignedBlocks | None = None,
+    *,
+    magic: bytes = b"plc2",
+    layout: int = EARLIER_LAYOUT,
+) -> bytes:
     """Returns a checkpoint with two segments, and without a state that any reader could use."""
     signatures = (signed or sign_tips(entries)).signatures
-    data = b"plc1" + uvarint(UNKNOWN_LAYOUT) + SCOPE + ID_HASH + uvarint(2)
+    data = magic + uvarint(layout) + SCOPE + ID_HASH + uvarint(2)
     for segment in (entries[:1], entries[1:]):
         unsigned = SignedBlocks([entry.block for entry in segment], {})
         data += uvarint(len(segment)) + sized(encode_blocks(segment, unsigned))

@@ -8,6 +8,7 @@ import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.dag.history.DocumentUpdates;
 import dev.pleach.dag.history.internal.bytes.Column;
@@ -24,8 +25,8 @@ import java.util.function.Function;
 /**
  * The content of {@link LocalDocument#saveCheckpoint}, whose layout docs/spec/data.md specifies.
  *
- * @param statePages the pages of the merged state, with the root last; empty if another release has
- *     written a state that this release cannot use
+ * @param statePages the pages of the merged state, with the root last; empty if an earlier release
+ *     has written a state that this release cannot use
  */
 record CheckpointFile(
     DocumentName name,
@@ -33,16 +34,30 @@ record CheckpointFile(
     Map<Integer, Signature> signatures,
     List<SignedBlock> proofs,
     List<byte[]> statePages) {
-  private static final byte[] MAGIC = "plc1".getBytes(StandardCharsets.US_ASCII);
+  private static final String MAGIC = "plc";
+
+  /** The version of the file. Version 1 has the same parts. */
+  private static final int VERSION = 2;
+
+  private static final byte[] FORMAT = (MAGIC + VERSION).getBytes(StandardCharsets.US_ASCII);
   private static final int DIGEST_BYTES = 32;
 
+  /** Returns true if bytes begin like a checkpoint of any version. */
   static boolean isEncoded(byte[] bytes) {
-    return Arrays.equals(Arrays.copyOf(bytes, MAGIC.length), MAGIC);
+    return versionOf(bytes) > 0;
+  }
+
+  /** Returns the digit of the version, or a number below 1 for bytes of another format. */
+  private static int versionOf(byte[] bytes) {
+    return bytes.length >= FORMAT.length
+            && new String(bytes, 0, MAGIC.length(), StandardCharsets.US_ASCII).equals(MAGIC)
+        ? Character.digit(bytes[MAGIC.length()], 10)
+        : 0;
   }
 
   byte[] encode() {
     Column out = new Column();
-    out.put(MAGIC);
+    out.put(FORMAT);
     out.putNumber(Checkpoint.VERSION);
     out.put(name.scope().bytes());
     out.put(name.idHash().bytes());
@@ -71,18 +86,21 @@ record CheckpointFile(
 
   /**
    * Decodes the layout, but no segment or page. Throws a {@link MalformedException} for damaged
-   * bytes.
+   * bytes, and a {@link NewerVersionException} for the file or the state of a later release.
    */
   static CheckpointFile decode(byte[] bytes) {
+    NewerVersionException.check("the checkpoint", versionOf(bytes), VERSION);
     int end = bytes.length - DIGEST_BYTES;
-    if (end < MAGIC.length
+    if (end < FORMAT.length
         || !Arrays.equals(
             Digest.sha256(Arrays.copyOf(bytes, end)).bytes(),
             Arrays.copyOfRange(bytes, end, bytes.length))) {
       throw new MalformedException("the checksum of the checkpoint is wrong");
     }
-    Column in = new Column(bytes, MAGIC.length, end);
-    boolean hasUsableState = in.number(Long.MAX_VALUE) == Checkpoint.VERSION;
+    Column in = new Column(bytes, FORMAT.length, end);
+    long layout = in.number(Long.MAX_VALUE);
+    NewerVersionException.check("the state in the checkpoint", layout, Checkpoint.VERSION);
+    boolean hasUsableState = layout == Checkpoint.VERSION;
     DocumentName name =
         new DocumentName(
             ScopeId.of(in.take(DIGEST_BYTES)),

@@ -8,6 +8,7 @@ import dev.pleach.dag.Signature;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
@@ -66,8 +67,10 @@ final class ExportReader {
   }
 
   private DocumentUpdates.Header readLists() throws IOException {
-    for (int lists = integer(nextField("chunks")); lists > 0; lists--) {
-      for (Value part : items(nextField("parts"), 0)) {
+    byte[] manifest = nextSection();
+    String partsKey = ArchiveVersion.partsKey(ArchiveVersion.of(manifest));
+    for (int lists = integer(field(manifest, "chunks")); lists > 0; lists--) {
+      for (Value part : items(field(nextSection(), partsKey), 0)) {
         readPart(items(part, SIGNATURES + 1));
       }
     }
@@ -125,8 +128,7 @@ final class ExportReader {
     return receiver;
   }
 
-  private Value nextField(String key) throws IOException {
-    byte[] section = nextSection();
+  private static Value field(byte[] section, String key) {
     return cast(valueOf(DagCbor.decode(section, section.length)), Value.MapValue.class)
         .entries()
         .getOrDefault(key, Value.NULL);

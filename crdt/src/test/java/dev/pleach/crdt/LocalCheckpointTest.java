@@ -155,7 +155,7 @@ class LocalCheckpointTest {
                 CheckpointFile.decode(note("fence").saveCheckpoint()).statePages())
             .encode();
     assertThat(LocalDocument.load(forged, any -> {}).read().string(TEXT)).contains("hedge");
-    forged["plc1".length()]++; // the version of the state's layout
+    forged["plc2".length()]--; // an earlier layout of the state
     assertThat(LocalDocument.loadTrusted(withChecksum(forged), any -> {}).read().string(TEXT))
         .contains("hedge");
   }

@@ -10,6 +10,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.Symbols;
 import dev.pleach.dag.sync.ScopeAgreement;
@@ -132,7 +133,8 @@ class LimitsTest {
           Collections.nCopies(ArchiveFormat.BLOCKS_MAX + excess, Cid.ofDagCbor(id(1)));
       ArchiveFormat.Part part = new ArchiveFormat.Part(Histories.NAME, links, List.of());
       byte[] list = new ArchiveFormat.BlockList(List.of(part), Optional.empty()).encode();
-      assertThat(ArchiveFormat.BlockList.decode(list).value().isPresent()).isEqualTo(excess == 0);
+      assertThat(ArchiveFormat.BlockList.decode(list, ArchiveVersion.CURRENT).value().isPresent())
+          .isEqualTo(excess == 0);
     }
   }
 }

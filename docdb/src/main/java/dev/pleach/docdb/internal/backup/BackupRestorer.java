@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.backup;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
@@ -99,7 +100,11 @@ public final class BackupRestorer {
               .filter(one -> numbers.size() < one.count() - 1)
               .map(one -> one.blocks() - blocks)
               .orElse(0L));
-      restoreArchive(in, total);
+      try {
+        restoreArchive(in, total);
+      } catch (NewerVersionException e) {
+        throw ApiBridge.newInvalidArchiveException(String.valueOf(e.getMessage()));
+      }
     } while (first.isPresent() && hasMore(in));
     first.ifPresent(this::requireAllArchives);
     if (!executor.await(chunkSets::indexRestored)) {

@@ -4,6 +4,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.dag.history.DocumentUpdates;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
@@ -70,7 +71,14 @@ public final class DocumentArchiver {
   }
 
   public boolean importDocument(byte[] archive) {
-    byte[] bytes = archive.clone();
+    try {
+      return importCopy(archive.clone());
+    } catch (NewerVersionException e) {
+      throw ApiBridge.newInvalidArchiveException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean importCopy(byte[] bytes) {
     if (DocumentUpdates.isEncoded(bytes)) {
       DocumentUpdates updates = requireValid(DocumentUpdates.decode(bytes));
       if (!updates.proofs().isEmpty()) {

@@ -4,6 +4,7 @@ import dev.pleach.dag.Backports;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.PeerAddress;
@@ -33,8 +34,14 @@ public final class InviteCodec {
   private static final int CHARS_MAX = 4_096;
 
   /**
-   * The format byte of a public database. The next two formats are for a private database, and for
-   * a private database with the invite secret after the id.
+   * The version, which is the high four bits of the first byte. Earlier releases have written 0,
+   * with the same layout.
+   */
+  private static final int VERSION = 2;
+
+  /**
+   * The format of a public database, in the low four bits of the first byte. The next two formats
+   * are for a private database, and for a private database with the invite secret after the id.
    */
   private static final int FORMAT_PUBLIC = 1;
 
@@ -115,7 +122,11 @@ public final class InviteCodec {
             : invite.database().isPrivate() ? FORMAT_PRIVATE : FORMAT_PUBLIC;
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + secret.length + compressed.length + CHECKSUM_BYTES);
-    bytes.put((byte) format).put(invite.database().bytes()).put(secret).put(compressed);
+    bytes
+        .put((byte) (VERSION << 4 | format))
+        .put(invite.database().bytes())
+        .put(secret)
+        .put(compressed);
     bytes.putInt(checksum(bytes.array()));
     String characters = Multibase.base32(bytes.array());
     if (characters.length() > Multibase.TEXT_CHARS_MAX) {
@@ -207,26 +218,28 @@ public final class InviteCodec {
         || checksum(bytes) != ByteBuffer.wrap(bytes).getInt(bytes.length - CHECKSUM_BYTES)) {
       throw invalidInvite();
     }
-    if (bytes[0] < FORMAT_PUBLIC || bytes[0] >= FORMAT_PRIVATE_WITH_SECRET + KINDS.size()) {
+    NewerVersionException.check("this invite", (bytes[0] & 0xff) >>> 4, VERSION);
+    int format = bytes[0] & 0x0f;
+    if (format < FORMAT_PUBLIC || format >= FORMAT_PRIVATE_WITH_SECRET + KINDS.size()) {
       throw new IllegalArgumentException(
-          "this invite was made by a later version of Pleach: update this device");
+          "this invite has the unknown kind " + format + ": upgrade Pleach on this device");
     }
     byte[] id = Arrays.copyOfRange(bytes, 1, HEADER_BYTES);
     int headerLength =
-        HEADER_BYTES + (bytes[0] >= FORMAT_PRIVATE_WITH_SECRET ? InviteSecret.BYTES : 0);
+        HEADER_BYTES + (format >= FORMAT_PRIVATE_WITH_SECRET ? InviteSecret.BYTES : 0);
     if (bytes.length < headerLength + CHECKSUM_BYTES) {
       throw invalidInvite();
     }
     Invite invite =
         parseEntries(
-            bytes[0] == FORMAT_PUBLIC ? DatabaseId.of(id) : DatabaseId.closed(id),
+            format == FORMAT_PUBLIC ? DatabaseId.of(id) : DatabaseId.closed(id),
             decompress(
                 ByteBuffer.wrap(
                     bytes, headerLength, bytes.length - headerLength - CHECKSUM_BYTES)));
-    return bytes[0] >= FORMAT_PRIVATE_WITH_SECRET
+    return format >= FORMAT_PRIVATE_WITH_SECRET
         ? invite.withSecret(
             InviteSecret.of(Arrays.copyOfRange(bytes, HEADER_BYTES, headerLength))
-                .withKind(KINDS.get(bytes[0] - FORMAT_PRIVATE_WITH_SECRET)))
+                .withKind(KINDS.get(format - FORMAT_PRIVATE_WITH_SECRET)))
         : invite;
   }
 

@@ -9,6 +9,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
@@ -31,16 +32,16 @@ import java.util.Set;
  * root, and the list that precedes each run of document blocks. Both are canonical DAG-CBOR maps.
  *
  * <p>The manifest has the keys {@code kind} ("pleach"), {@code last} (a link to the last list, or
- * null), {@code blocks}, {@code chunks} (the number of lists), {@code version} (2 if the archive
- * contains a stub, and otherwise 1), {@code databases} and {@code documents}. {@code databases} is
- * a list of ids of 32 bytes. A private database is written as the byte 02, its id, and the secret
- * of an invite if there is one.
+ * null), {@code blocks}, {@code chunks} (the number of lists), {@code version} (see {@link
+ * ArchiveVersion}), {@code databases} and {@code documents}. {@code databases} is a list of ids of
+ * 32 bytes. A private database is written as the byte 02, its id, and the secret of an invite if
+ * there is one.
  *
- * <p>A list has the keys {@code parts}, a list of [scope id, root type, idHash, links of blocks,
- * list of [position in links, signature]], and {@code previous}, a link to the previous list or
- * null. Archives of earlier releases have the key {@code proofs} between these two. Its value
- * contains lists of [links, signature, links, signature], whose blocks precede the blocks of the
- * parts. The reader skips those blocks.
+ * <p>A list has the keys {@code items} ({@code parts} before version 3), a list of [scope id, root
+ * type, idHash, links of blocks, list of [position in links, signature]], and {@code previous}, a
+ * link to the previous list or null. Archives of earlier releases have the key {@code proofs}
+ * between these two. Its value contains lists of [links, signature, links, signature], whose blocks
+ * precede the blocks of the parts. The reader skips those blocks.
  */
 public final class ArchiveFormat {
   /** The maximum number of document blocks that one list references. */
@@ -52,8 +53,7 @@ public final class ArchiveFormat {
   private static final int PROOF_BLOCKS_MAX = 4_096;
 
   private static final String KIND = "pleach";
-  private static final int VERSION = 1;
-  private static final int VERSION_WITH_STUBS = 2;
+
   private static final int BYTES_MAX = 1 << 20;
   private static final int NESTING_MAX = 6;
   private static final int DATABASES_MAX = 16_384;
@@ -70,7 +70,8 @@ public final class ArchiveFormat {
     long most = Long.MAX_VALUE;
     Optional<Cid> last = Optional.of(Cid.ofDagCbor(new byte[0]));
     Manifest longest =
-        new Manifest(last, most, most, databases, most, invites, false, Map.of(), Set.of());
+        new Manifest(
+            last, most, most, databases, most, invites, ArchiveVersion.CURRENT, Map.of(), Set.of());
     return databases.size() <= DATABASES_MAX && longest.encode().length <= BYTES_MAX;
   }
 
@@ -90,11 +91,10 @@ public final class ArchiveFormat {
   /**
    * The summary of an archive's contents, stored in its first block.
    *
-   * @param hasStubs true if the archive may contain stubs
-   * @param names the local names of databases. Stubs and names need version 2, which earlier
-   *     releases reject
+   * @param version the {@linkplain ArchiveVersion version} of the archive
+   * @param names the local names of databases
    * @param incompleteScopes the {@linkplain #scopePrefix prefixes} of the scopes that the archive
-   *     may lack documents of; they need version 2 too
+   *     may lack documents of
    */
   public record Manifest(
       Optional<Cid> last,
@@ -103,7 +103,7 @@ public final class ArchiveFormat {
       List<DatabaseId> databases,
       long documents,
       Map<DatabaseId, InviteSecret> invites,
-      boolean hasStubs,
+      int version,
       Map<DatabaseId, String> names,
       Set<Long> incompleteScopes) {
     public Manifest {
@@ -115,14 +115,23 @@ public final class ArchiveFormat {
 
     public Manifest(
         Optional<Cid> last, long blocks, long lists, List<DatabaseId> databases, long documents) {
-      this(last, blocks, lists, databases, documents, Map.of(), false, Map.of(), Set.of());
+      this(
+          last,
+          blocks,
+          lists,
+          databases,
+          documents,
+          Map.of(),
+          ArchiveVersion.CURRENT,
+          Map.of(),
+          Set.of());
     }
 
     /** Returns a copy with names and incomplete scopes, unless they make the manifest too long. */
     Manifest withNotes(Map<DatabaseId, String> newNames, Set<Long> incomplete) {
       Manifest named =
           new Manifest(
-              last, blocks, lists, databases, documents, invites, hasStubs, newNames, incomplete);
+              last, blocks, lists, databases, documents, invites, version, newNames, incomplete);
       return named.encode().length <= BYTES_MAX ? named : this;
     }
 
@@ -134,7 +143,7 @@ public final class ArchiveFormat {
             writer.startMap(7 + notes).key("kind").text(KIND).key("last");
             last.ifPresentOrElse(writer::link, writer::nil);
             writer.key("blocks").int64(blocks).key("chunks").int64(lists);
-            writer.key("version").int64(hasStubs || notes > 0 ? VERSION_WITH_STUBS : VERSION);
+            writer.key("version").int64(version);
             writer.key("databases").startList(databases.size());
             databases.forEach(id -> writer.bytes(encodeDatabase(id)));
             writer.endList().key("documents").int64(documents);
@@ -171,8 +180,7 @@ public final class ArchiveFormat {
       }
       boolean isKnown = encoded.length == 1 + ID_BYTES || encoded.length == 1 + 2 * ID_BYTES;
       if (!isKnown || encoded[0] != PRIVATE_DATABASE) {
-        throw new MalformedException(
-            "a database from a later version of Pleach: update this device");
+        throw new MalformedException("a database has an unknown kind");
       }
       DatabaseId id = DatabaseId.closed(Arrays.copyOfRange(encoded, 1, 1 + ID_BYTES));
       databases.add(id);
@@ -199,7 +207,7 @@ public final class ArchiveFormat {
       reader.key("chunks");
       final long lists = reader.int64("chunks", 0, Long.MAX_VALUE);
       reader.key("version");
-      final long version = reader.int64("version", VERSION, VERSION_WITH_STUBS);
+      final int version = (int) reader.int64("version", 1, ArchiveVersion.CURRENT);
       reader.key("databases");
       List<DatabaseId> databases = new ArrayList<>();
       Map<DatabaseId, InviteSecret> invites = new HashMap<>();
@@ -217,15 +225,7 @@ public final class ArchiveFormat {
       Set<Long> incomplete = reader.atKey(INCOMPLETE) ? readPrefixes(reader) : Set.of();
       reader.endMap();
       return new Manifest(
-          last,
-          blocks,
-          lists,
-          databases,
-          documents,
-          invites,
-          version == VERSION_WITH_STUBS,
-          names,
-          incomplete);
+          last, blocks, lists, databases, documents, invites, version, names, incomplete);
     }
 
     private static Set<Long> readPrefixes(CborReader reader) {
@@ -299,7 +299,10 @@ public final class ArchiveFormat {
       return CborWriter.write(
           65_536,
           writer -> {
-            writer.startMap(2).key("parts").startList(parts.size());
+            writer
+                .startMap(2)
+                .key(ArchiveVersion.partsKey(ArchiveVersion.CURRENT))
+                .startList(parts.size());
             parts.forEach(part -> write(writer, part));
             writer.endList().key("previous");
             previous.ifPresentOrElse(writer::link, writer::nil);
@@ -319,13 +322,14 @@ public final class ArchiveFormat {
       writer.endList().endList();
     }
 
-    public static Decoded<BlockList> decode(byte[] bytes) {
-      return DagCbor.decodeOpen(bytes, BYTES_MAX, NESTING_MAX, BlockList::read);
+    /** Decodes a list of an archive with the given version. */
+    public static Decoded<BlockList> decode(byte[] bytes, int version) {
+      return DagCbor.decodeOpen(bytes, BYTES_MAX, NESTING_MAX, reader -> read(reader, version));
     }
 
-    private static BlockList read(CborReader reader) {
+    private static BlockList read(CborReader reader, int version) {
       reader.startMap();
-      reader.key("parts");
+      reader.key(ArchiveVersion.partsKey(version));
       List<Part> parts = new ArrayList<>();
       int blocks = 0;
       reader.startList();

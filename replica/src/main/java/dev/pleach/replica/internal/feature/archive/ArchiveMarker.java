@@ -12,8 +12,8 @@ import java.util.Arrays;
 
 /**
  * A section among the chunks of an archive that describes other data
- * (docs/spec/archives.md#markers). A marker is encoded like a chunk, so earlier releases still
- * import the archive. The digest of the manifest at its start tells a marker from a chunk.
+ * (docs/spec/archives.md#markers). A marker is encoded like a chunk. The digest of the manifest at
+ * its start tells a marker from a chunk.
  *
  * @param number a number whose meaning depends on the kind
  */
@@ -50,7 +50,6 @@ record ArchiveMarker(Kind kind, long number, byte[] body) {
         Kind.UPLOAD, upload.bytes(), RowKeys.concat(upload.log().bytes(), upload.id().bytes()));
   }
 
-  /** Uses the kind {@code RECORD}, because earlier releases skip a record that they cannot read. */
   static ArchiveMarker of(ArchiveSeries.Position position) {
     ByteBuffer out = ByteBuffer.allocate(POSITION_BYTES);
     out.putInt(position.number()).putInt(position.count()).putLong(position.backup());
@@ -103,7 +102,7 @@ record ArchiveMarker(Kind kind, long number, byte[] body) {
     int kind = bytes[ID_BYTES] & 0xff;
     long number = ByteBuffer.wrap(bytes).getLong(ID_BYTES + 1);
     if (kind >= Kind.values().length || number < 0) {
-      throw new MalformedException("a marker from a later version of Pleach: update this device");
+      throw new MalformedException("a marker has the kind " + kind + " and the number " + number);
     }
     return new ArchiveMarker(
         Kind.values()[kind], number, Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));

@@ -5,11 +5,13 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.car.CarBlock;
 import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
@@ -58,13 +60,19 @@ public final class ArchiveReader {
   /** True if the last list was empty, which announces the markers. */
   private boolean expectsMarkers;
 
-  /** Reads the manifest. */
+  /**
+   * Reads the manifest.
+   *
+   * @throws NewerVersionException if a later release has written the archive
+   */
   public ArchiveReader(CarReader car) throws IOException {
     this.car = car;
     CarBlock root = requireSection("manifest");
     if (!car.roots().equals(List.of(root.cid()))) {
       throw new MalformedException("it does not begin with its only root");
     }
+    // The manifest of a later version may have other keys, so the version is checked first.
+    int _ = ArchiveVersion.of(root.bytes());
     manifest = valueOrThrow("manifest", ArchiveFormat.Manifest.decode(root.bytes()));
   }
 
@@ -97,7 +105,7 @@ public final class ArchiveReader {
   public List<BlockRun> nextList() throws IOException {
     CarBlock section = requireSection("list");
     ArchiveFormat.BlockList list =
-        valueOrThrow("list", ArchiveFormat.BlockList.decode(section.bytes()));
+        valueOrThrow("list", ArchiveFormat.BlockList.decode(section.bytes(), manifest.version()));
     if (!list.previous().equals(previousList)) {
       throw new MalformedException("list " + lists + " does not follow the previous list");
     }
@@ -127,7 +135,7 @@ public final class ArchiveReader {
         throw new MalformedException("a list has too many bytes");
       }
       Block block = readBlock(link).resolveStub();
-      if (block.isStub() && !manifest.hasStubs()) {
+      if (block.isStub() && manifest.version() == 1) {
         throw new MalformedException(
             "block " + block.cid() + " is a stub, which version 1 does not allow");
       }

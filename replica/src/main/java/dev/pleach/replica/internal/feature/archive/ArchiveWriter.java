@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.car.CarWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.InviteSecret;
@@ -87,7 +88,7 @@ public final class ArchiveWriter {
                   databases,
                   dryRun.documents,
                   invites,
-                  dryRun.hasStubs,
+                  ArchiveVersion.CURRENT,
                   Map.of(),
                   Set.of())
               .withNotes(names, incompleteScopes);
@@ -239,7 +240,7 @@ public final class ArchiveWriter {
     private long blocks;
     private long lists;
     private long documents;
-    private boolean hasStubs;
+
     private Optional<DocumentName> current = Optional.empty();
     private Optional<Cid> previous = Optional.empty();
 
@@ -269,7 +270,7 @@ public final class ArchiveWriter {
       partBlocks.add(block);
       bytes += block.block().length();
       blocks++;
-      hasStubs |= block.block().isStub();
+
       if (listBlocks.size() + partBlocks.size() == ArchiveFormat.BLOCKS_MAX
           || bytes >= ArchiveFormat.LIST_BYTES_THRESHOLD) {
         closePart(name);

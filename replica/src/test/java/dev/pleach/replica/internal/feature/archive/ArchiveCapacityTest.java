@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.member.InviteSecret;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ class ArchiveCapacityTest {
     Optional<Cid> last = Optional.of(Cid.ofDagCbor(new byte[1]));
     var manifest =
         new ArchiveFormat.Manifest(
-            last, count, 20, databases, count, invites, false, Map.of(), Set.of());
+            last, count, 20, databases, count, invites, ArchiveVersion.CURRENT, Map.of(), Set.of());
 
     assertThat(ArchiveFormat.fits(databases, invites)).isEqualTo(fits);
     assertThat(ArchiveFormat.Manifest.decode(manifest.encode()).refusal().isEmpty())

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ArchiveStubsTest {
@@ -49,11 +50,6 @@ class ArchiveStubsTest {
     return sections;
   }
 
-  private static int versionOf(byte[] archive) throws IOException {
-    String manifest = new String(sections(archive).get(0).bytes(), StandardCharsets.ISO_8859_1);
-    return manifest.charAt(manifest.indexOf("version") + "version".length());
-  }
-
   private void assertIsStub(SignedBlock read) {
     assertThat(read.block().isStub()).isTrue();
     assertThat(read.block().cid()).isEqualTo(first.block().cid());
@@ -61,14 +57,9 @@ class ArchiveStubsTest {
   }
 
   @Test
-  void write_withoutStub_hasVersion1() throws IOException {
-    assertThat(versionOf(write(List.of(first, second)))).isEqualTo(1);
-  }
-
-  @Test
-  void write_withStub_isValidCarOfVersion2() throws IOException {
+  void write_withStub_isValidCar() throws IOException {
     byte[] archive = write(List.of(stub, second));
-    assertThat(versionOf(archive)).isEqualTo(2);
+
     assertThat(sections(archive)).allMatch(one -> one.cid().equals(Cid.ofDagCbor(one.bytes())));
     List<SignedBlock> read = new ArchiveReader(open(archive)).nextList().get(0).blocks();
     assertIsStub(read.get(0));
@@ -78,8 +69,15 @@ class ArchiveStubsTest {
   @Test
   void read_stubInVersion1_isRejected() throws IOException {
     List<CarBlock> sections = sections(write(List.of(stub, second)));
+    byte[] list =
+        new String(sections.get(1).bytes(), StandardCharsets.ISO_8859_1)
+            .replace("items", "parts")
+            .getBytes(StandardCharsets.ISO_8859_1);
+    sections.set(1, new CarBlock(Cid.ofDagCbor(list), list));
+    Optional<Cid> last = Optional.of(Cid.ofDagCbor(list));
     byte[] root =
-        new ArchiveFormat.Manifest(Optional.of(sections.get(1).cid()), 2, 1, List.of(), 1).encode();
+        new ArchiveFormat.Manifest(last, 2, 1, List.of(), 1, Map.of(), 1, Map.of(), Set.of())
+            .encode();
     sections.set(0, new CarBlock(Cid.ofDagCbor(root), root));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));

@@ -8,6 +8,7 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.ArchiveVersion;
 import dev.pleach.dag.car.CarBlock;
 import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.car.CarWriter;
@@ -65,7 +66,8 @@ class RearrangedArchiveTest {
     List<Run> runs = new ArrayList<>();
     Optional<CarBlock> next = car.next().orThrow();
     while (next.isPresent()) {
-      ArchiveFormat.BlockList list = ArchiveFormat.BlockList.decode(next.get().bytes()).orThrow();
+      ArchiveFormat.BlockList list =
+          ArchiveFormat.BlockList.decode(next.get().bytes(), ArchiveVersion.CURRENT).orThrow();
       List<CarBlock> following = new ArrayList<>();
       for (int i = 0; i < list.blocks(); i++) {
         following.add(car.next().orThrow().orElseThrow());
