@@ -27,6 +27,8 @@ import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;
+import dev.pleach.replica.internal.kernel.store.DocumentRows;
+import dev.pleach.replica.internal.kernel.store.LogicalStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,7 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -120,16 +122,15 @@ class ArchivesTest {
         blocks, blocks, documents, List.of(DATABASE), Map.of(), Map.of(), 0, Set.of(), 0);
   }
 
-  private static Map<Cid, byte[]> blocksOf(Store store) {
-    Map<Cid, byte[]> blocks = new TreeMap<>();
-    StoredMarks.logicalView(store)
-        .blocks()
-        .forEach(stored -> blocks.put(stored.cid(), stored.bytes()));
+  private static Set<Cid> blocksOf(Store store) {
+    Set<Cid> blocks = new TreeSet<>();
+    DocumentRows rows = new DocumentRows(LogicalStore.of(store));
+    rows.forEachEntry((id, _) -> rows.allBlocks(id).forEach(tip -> blocks.add(tip.cid())));
     return blocks;
   }
 
   private static void assertSameContents(Store one, Store other) {
-    assertThat(blocksOf(one).keySet()).isEqualTo(blocksOf(other).keySet());
+    assertThat(blocksOf(one)).isEqualTo(blocksOf(other));
     StoredMarks.logicalView(one)
         .heads()
         .forEach(
@@ -266,7 +267,7 @@ class ArchivesTest {
       corrupt[position] ^= (byte) (1 << (position % 8));
       Store copy = InMemStore.create();
       assertThat(importInto(copy, corrupt).value()).as("byte %d", position).isEmpty();
-      blocksOf(copy).keySet().forEach(cid -> assertThat(blocksOf(store)).containsKey(cid));
+      assertThat(blocksOf(copy)).isSubsetOf(blocksOf(store));
     }
   }
 
