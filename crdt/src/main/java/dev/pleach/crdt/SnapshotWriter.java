@@ -112,27 +112,34 @@ final class SnapshotWriter {
   }
 
   void fill(Target target, Node node) {
-    if (node instanceof Node.OfMap map) {
-      target.emitPlain(OpKind.MAKE);
-      writeFields(target, map);
-    } else if (node instanceof Node.OfList list) {
-      report(
-          list.entries().stream().filter(entry -> entry.hidden() == null).toList(),
-          writeList(target, ListMerge.visible(list), selectInsertOnce(list)));
-    } else if (node instanceof Node.OfText text) {
-      target.emitPlain(OpKind.MAKE);
-      insertText(target, 0, text.text());
-      writeMarks(target, text.spans());
-    } else if (node instanceof Node.OfTree tree) {
-      writeTree(target, tree);
-    } else if (node instanceof Node.OfCounter counter) {
-      add(target, counter.total(), true, elementListener != null);
-    } else if (node instanceof Node.OfSet set) {
-      if (set.members().isEmpty()) {
+    switch (node) {
+      case Node.OfMap map -> {
         target.emitPlain(OpKind.MAKE);
+        writeFields(target, map);
       }
-      set.members().forEach(member -> target.emitValue(OpKind.ADD, member));
-    } else if (node.isNumber()) {
+      case Node.OfList list ->
+          report(
+              list.entries().stream().filter(entry -> entry.hidden() == null).toList(),
+              writeList(target, ListMerge.visible(list), selectInsertOnce(list)));
+      case Node.OfText text -> {
+        target.emitPlain(OpKind.MAKE);
+        insertText(target, 0, text.text());
+        writeMarks(target, text.spans());
+      }
+      case Node.OfTree tree -> writeTree(target, tree);
+      case Node.OfCounter counter -> add(target, counter.total(), true, elementListener != null);
+      case Node.OfSet set -> {
+        if (set.members().isEmpty()) {
+          target.emitPlain(OpKind.MAKE);
+        }
+        set.members().forEach(member -> target.emitValue(OpKind.ADD, member));
+      }
+      case Node.OfRegister _, Node.OfNumber _ -> fillScalar(target, node);
+    }
+  }
+
+  private void fillScalar(Target target, Node node) {
+    if (node.isNumber()) {
       target.emitValue(OpKind.SET, node.value());
       if (node.hasDecimalIncrements() && node.isDecimal() && node.type() == ContainerType.NUMBER) {
         addZero(target, node.value());

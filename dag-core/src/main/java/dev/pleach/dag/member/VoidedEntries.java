@@ -77,45 +77,54 @@ public final class VoidedEntries {
   }
 
   private static Optional<Finding> examine(EntryNode node, MemberState state) {
-    Entry entry = node.entry();
-    if (entry instanceof Entry.Invite) {
-      return findingIf(member(state, node.cid()).assignments().isEmpty(), Kind.INVITE, node.cid());
-    }
-    if (entry instanceof Entry.AssignRole change) {
-      MemberRecord member = member(state, change.member());
-      return findingIf(
-          !(member.role().equals(change.role()) && member.scopes().equals(change.scopes()))
-              && !member.assignments().isEmpty()
-              && !node.isAmongAncestorsOf(member.assignments().stream().map(RoleAssignment::node)),
-          change.role().isEmpty() ? Kind.MEMBER_REMOVAL : Kind.ROLE_CHANGE,
-          change.member());
-    }
-    if (entry instanceof Entry.RemoveDevice removal) {
-      DeviceRecord device = Objects.requireNonNull(state.devices().get(removal.device()));
-      return findingIf(
-          state.role(device.key()).isPresent()
-              && !node.isAmongAncestorsOf(device.changes().stream().map(DeviceRecord.Change::node)),
-          Kind.DEVICE_REMOVAL,
-          device);
-    }
-    if (entry instanceof Entry.Join join) {
-      DeviceRecord device =
-          Objects.requireNonNull(state.devices().get(join.certificate().device()));
-      DeviceRecord invite = Objects.requireNonNull(state.invites().get(join.invite()));
-      if (hasRevokedInviter(node, invite, state)) {
-        return findingIf(state.role(node.author()).isPresent(), Kind.ENDED_JOIN, device);
+    return switch (node.entry()) {
+      case Entry.Invite _ ->
+          findingIf(member(state, node.cid()).assignments().isEmpty(), Kind.INVITE, node.cid());
+      case Entry.AssignRole change -> {
+        MemberRecord member = member(state, change.member());
+        yield findingIf(
+            !(member.role().equals(change.role()) && member.scopes().equals(change.scopes()))
+                && !member.assignments().isEmpty()
+                && !node.isAmongAncestorsOf(
+                    member.assignments().stream().map(RoleAssignment::node)),
+            change.role().isEmpty() ? Kind.MEMBER_REMOVAL : Kind.ROLE_CHANGE,
+            change.member());
       }
-      // A removal that follows the join replaces the join among the changes.
-      return findingIf(
-          !device.isActive()
-              && member(state, device.member()).role().isPresent()
-              && device.changes().stream().anyMatch(change -> change.node().equals(node)),
-          Kind.JOIN,
-          device);
-    }
-    return entry instanceof Entry.RevokeInvite revocation
-        ? examineRevocation(node, revocation, state)
-        : Optional.empty();
+      case Entry.RemoveDevice removal -> {
+        DeviceRecord device = Objects.requireNonNull(state.devices().get(removal.device()));
+        yield findingIf(
+            state.role(device.key()).isPresent()
+                && !node.isAmongAncestorsOf(
+                    device.changes().stream().map(DeviceRecord.Change::node)),
+            Kind.DEVICE_REMOVAL,
+            device);
+      }
+      case Entry.Join join -> {
+        DeviceRecord device =
+            Objects.requireNonNull(state.devices().get(join.certificate().device()));
+        DeviceRecord invite = Objects.requireNonNull(state.invites().get(join.invite()));
+        if (hasRevokedInviter(node, invite, state)) {
+          yield findingIf(state.role(node.author()).isPresent(), Kind.ENDED_JOIN, device);
+        }
+        // A removal that follows the join replaces the join among the changes.
+        yield findingIf(
+            !device.isActive()
+                && member(state, device.member()).role().isPresent()
+                && device.changes().stream().anyMatch(change -> change.node().equals(node)),
+            Kind.JOIN,
+            device);
+      }
+      case Entry.RevokeInvite revocation -> examineRevocation(node, revocation, state);
+      case Entry.Genesis _,
+          Entry.Recover _,
+          Entry.InviteDevice _,
+          Entry.Author _,
+          Entry.Key _,
+          Entry.Scope _,
+          Entry.Label _,
+          Entry.Share _ ->
+          Optional.empty();
+    };
   }
 
   /** Returns true if a removal would apply to a join, had the inviting device not signed out. */
