@@ -22,6 +22,7 @@ import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LogicalStore;
 import dev.pleach.replica.internal.kernel.store.PackIndex;
 import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.upgrade.StoreUpgrade;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -92,9 +93,11 @@ public final class StoreCheck {
    * Checks a store. No replica may be open on the store.
    *
    * @param progress periodically receives the number of blocks read so far
+   * @throws StoreException if the store has a later format
    */
   public static Report run(Store store, LongConsumer progress) {
-    StoreCheck check = new StoreCheck(store, progress);
+    Store readable = StoreUpgrade.viewForCheck(store);
+    StoreCheck check = new StoreCheck(readable, progress);
     check.runStep("reading all blocks", () -> check.store.blocks().forEach(check::checkRecord));
     check.runStep("reading all heads", () -> check.store.heads().forEach(check::checkSafely));
     check.runStep("reading all documents' rows", check::checkOrphans);
@@ -102,7 +105,7 @@ public final class StoreCheck {
     check.unreadableHeaders.forEach(check::addFinding);
     if (check.findingCount == 0) {
       check.runStep(
-          "checking the checkpoints", () -> CheckpointCheck.run(store, check::addFinding));
+          "checking the checkpoints", () -> CheckpointCheck.run(readable, check::addFinding));
     }
     return new Report(
         check.blocks, check.signatures, check.documents, check.findingCount, check.findings);

@@ -7,7 +7,6 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.commit.WriteBatch;
-import dev.pleach.replica.internal.kernel.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LogicalStore;
 import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
@@ -17,8 +16,8 @@ import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
  * simulation or a copy of the caller's own store. Untrusted blocks must be added only through a
  * {@link Replica}.
  *
- * <p>New documents get the layout of format 5, with one record per block. No replica may be open on
- * the store. Not thread-safe.
+ * <p>New documents get one record per block. The store must be new, or must have been opened by
+ * this release before. No replica may be open on the store. Not thread-safe.
  *
  * @hidden
  */
@@ -34,7 +33,6 @@ public final class StoreLoader {
   /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
     this.store = LogicalStore.expanded(store);
-    ExcludedBlockMigration.migrate(store);
     this.rows = new DocumentRows(this.store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.writeBatch = newWriteBatch();

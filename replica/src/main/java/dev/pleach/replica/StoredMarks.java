@@ -10,9 +10,11 @@ import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LogicalStore;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import dev.pleach.replica.internal.kernel.store.UnpackedBlocks;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +34,11 @@ import java.util.TreeMap;
 @InternalApi
 public final class StoredMarks {
   private StoredMarks() {}
+
+  /** Returns the record with which a replica takes a store for a store of the current format. */
+  public static StateRecord formatRecord() {
+    return StateRecord.put(StoreFormat.RECORD, new byte[] {StoreFormat.VERSION});
+  }
 
   /**
    * Returns the block that an index row marks as stored only for authentication, or empty if the

@@ -490,10 +490,10 @@ class ReplicaTest {
   void open_storeOfALaterFormat_isRefused() {
     join();
     await(replica.closeAsync());
-    store.commit(Batch.ofStates(List.of(StateRecord.put("scope/format 5", new byte[] {5}))));
+    store.commit(Batch.ofStates(List.of(StateRecord.put("scope/format 9", new byte[] {9}))));
 
     assertThatThrownBy(() -> await(open().scopes()))
-        .hasStackTraceContaining("format 5")
+        .hasStackTraceContaining("format 9")
         .hasStackTraceContaining("use the release that wrote it");
   }
 

@@ -17,6 +17,7 @@ import dev.pleach.port.Route;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -219,7 +220,10 @@ class SelectedReplicationTest {
     alice.close();
     byte[] value = {1};
     alice.store.commit(
-        Batch.ofStates(List.of(StateRecord.put("replicator/" + address.text(), value))));
+        Batch.ofStates(
+            List.of(
+                StateRecord.put("replicator/" + address.text(), value),
+                StateRecord.delete(StoreFormat.RECORD))));
     alice.open();
     scheduler.advance(SYNC_TIME);
     assertThat(bob.has(PHOTOS, "a")).isTrue();

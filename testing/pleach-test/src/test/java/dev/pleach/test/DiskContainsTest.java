@@ -8,8 +8,11 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.kernel.store.Compression;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import dev.pleach.replica.internal.kernel.store.StoreSchema.Tables;
+import dev.pleach.replica.internal.upgrade.FormerSchema;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedDisk;
 import java.nio.ByteBuffer;
@@ -86,7 +89,7 @@ class DiskContainsTest {
       byte[] key = ByteBuffer.allocate(33).put(document).put((byte) rows.size()).array();
       rows.add(
           IndexRow.put(
-              Tables.SNAPSHOTS,
+              FormerSchema.SNAPSHOTS,
               key,
               Arrays.copyOfRange(all, at, Math.min(all.length, at + IndexRow.VALUE_BYTES_MAX))));
     }
@@ -114,6 +117,9 @@ class DiskContainsTest {
   void diskContains_snapshotOfAnEarlierRelease_isTrueUntilTheNextStart() {
     eraseAllBut(snapshotRows());
     assertThat(ann.diskContains(secret)).isTrue();
+    try (var store = ann.disk().open()) {
+      store.commit(Batch.ofStates(List.of(StateRecord.delete(StoreFormat.RECORD))));
+    }
 
     ann.start();
     network.settle();

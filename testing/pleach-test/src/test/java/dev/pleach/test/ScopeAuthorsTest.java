@@ -9,10 +9,12 @@ import dev.pleach.docdb.Members;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.internal.kernel.store.ScopeAuthors;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,6 +128,7 @@ class ScopeAuthorsTest {
           byte[] key = {0};
           byte[] value = Arrays.copyOf(store.indexes().get(SEQUENCE, key).orElseThrow(), 16);
           commit(store, List.of(IndexRow.put(SEQUENCE, key, value)));
+          store.commit(Batch.ofStates(List.of(StateRecord.delete(StoreFormat.RECORD))));
         });
   }
 

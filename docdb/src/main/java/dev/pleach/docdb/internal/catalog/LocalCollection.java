@@ -6,7 +6,6 @@ import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.WriteSequencer;
 import dev.pleach.docdb.internal.expression.QueryContext;
@@ -236,7 +235,6 @@ public final class LocalCollection {
     return indexes
         .dropAll()
         .thenCompose(done -> schema.delete())
-        .thenCompose(done -> AttachmentPrefetcher.dropView(scope, replica))
         .thenCompose(done -> scope.dropView());
   }
 

@@ -313,9 +313,8 @@ class OldFormatsTest {
         roots.put(store, pleach.replica().roots().toCompletableFuture().join());
       }
       for (Store store : opened.keySet()) {
-        await("the store is converted").until(() -> store.states().get("converted").isPresent());
-        assertThat(store.states().get("scope/format 6 (this store needs a later release)"))
-            .isPresent();
+        await("the store is converted")
+            .until(() -> store.states().get("upgrade/small-documents").isEmpty());
         opened.get(store).close();
         try (Pleach again =
             open(

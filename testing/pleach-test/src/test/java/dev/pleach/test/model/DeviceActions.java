@@ -74,7 +74,8 @@ final class DeviceActions {
     List<IndexRow> deletions =
         rows.stream().map(row -> IndexRow.delete("scope", row.key())).toList();
     store.commit(new Batch(List.of(), List.of(), deletions, List.of()));
-    store.commit(new Batch(List.of(), List.of(), rows, List.of(StateRecord.delete("converted"))));
+    StateRecord conversion = StateRecord.put("upgrade/small-documents", new byte[0]);
+    store.commit(new Batch(List.of(), List.of(), rows, List.of(conversion)));
   }
 
   static void crash(Run run, SeededRandom random) {

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that the kernel of {@code replica} gets no further dependency on the other internal
  * packages. The features and the engine call the kernel, and the kernel notifies them through
- * {@code ReplicaEvents}.
+ * {@code ReplicaEvents}. No internal package depends on the package {@code upgrade}.
  */
 @Tag("long")
 class KernelDependenciesTest {
   private static final String INTERNAL = "dev.pleach.replica.internal.";
   private static final String KERNEL = INTERNAL + "kernel.";
+  private static final String UPGRADE = INTERNAL + "upgrade.";
 
   /** A link to a peer also carries the frames of attachments and of subscriptions. */
   private static final List<String> RECORDED =
@@ -61,6 +62,24 @@ class KernelDependenciesTest {
     assertThat(edges)
         .as("the kernel's dependencies; replace a new one with an event, and delete an ended one")
         .containsExactlyInAnyOrderElementsOf(RECORDED);
+  }
+
+  @Test
+  void upgradePackage_isUsedOnlyToOpenAReplicaAndToCheckAStore() {
+    Set<String> users = new TreeSet<>();
+    for (JavaClass type : replicaClasses()) {
+      if (!type.getName().startsWith(UPGRADE)) {
+        for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+          JavaClass target = dependency.getTargetClass().getBaseComponentType();
+          if (target.getName().startsWith(UPGRADE)) {
+            users.add(topLevelName(type) + " -> " + topLevelName(target));
+          }
+        }
+      }
+    }
+    assertThat(users)
+        .as("the users of the upgrade package; the engine must know only the current format")
+        .containsExactly("Replica -> StoreUpgrade", "StoreCheck -> StoreUpgrade");
   }
 
   private static String topLevelName(JavaClass type) {

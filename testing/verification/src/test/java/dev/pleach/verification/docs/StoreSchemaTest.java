@@ -3,6 +3,7 @@ package dev.pleach.verification.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import dev.pleach.replica.internal.upgrade.FormerSchema;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -24,21 +25,20 @@ class StoreSchemaTest {
   @Test
   void tables_matchTheSpecification() throws Exception {
     assertThat(specified("| index |"))
-        .containsExactlyInAnyOrderElementsOf(constants(StoreSchema.Tables.class, false));
+        .containsExactlyInAnyOrderElementsOf(constants(StoreSchema.Tables.class));
   }
 
   @Test
   void stateRecords_matchTheSpecification() throws Exception {
-    List<String> records = constants(StoreSchema.Records.class, false);
-    records.addAll(constants(dev.pleach.docdb.internal.store.StoreSchema.class, false));
+    List<String> records = constants(StoreSchema.Records.class);
+    records.addAll(constants(dev.pleach.docdb.internal.store.StoreSchema.class));
 
     assertThat(specified("| state record |")).containsExactlyInAnyOrderElementsOf(records);
   }
 
   @Test
   void obsoleteNames_areDescribedInTheSpecification() throws Exception {
-    List<String> obsolete = constants(StoreSchema.Tables.class, true);
-    obsolete.addAll(constants(StoreSchema.Records.class, true));
+    List<String> obsolete = constants(FormerSchema.class);
 
     assertThat(Files.readString(SPEC)).contains(obsolete.stream().map(name -> "`" + name).toList());
   }
@@ -50,13 +50,10 @@ class StoreSchemaTest {
     return names.results().map(match -> match.group(1)).toList();
   }
 
-  private static List<String> constants(Class<?> schema, boolean isObsolete)
-      throws IllegalAccessException {
+  private static List<String> constants(Class<?> schema) throws IllegalAccessException {
     List<String> values = new ArrayList<>();
     for (Field field : schema.getFields()) {
-      if (field.getName().startsWith("OLD_") == isObsolete) {
-        values.add((String) field.get(null));
-      }
+      values.add((String) field.get(null));
     }
     return values;
   }

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.store.BlockDigests;
@@ -12,8 +13,7 @@ import java.util.List;
 
 /**
  * The heads of a member log with which the stored documents were evaluated. The encoding is the
- * digests of the heads (32 bytes each) and the semantics version (4). Earlier releases ignore the
- * version, and write none.
+ * digests of the heads (32 bytes each) and the semantics version (4).
  *
  * @param hasOtherSemantics true if a release with another semantics version has evaluated the
  *     documents
@@ -21,9 +21,12 @@ import java.util.List;
 record EvaluatedHeads(List<Cid> heads, boolean hasOtherSemantics) {
   private static final int ID_BYTES = 32;
 
-  /** Reads a state record. A missing record has no heads. */
+  /** Reads a state record. A missing or empty record has no heads. */
   static EvaluatedHeads read(Store store, String record) {
     byte[] bytes = store.states().get(record).orElse(new byte[0]);
+    if (bytes.length > 0 && bytes.length % ID_BYTES != Integer.BYTES) {
+      throw new CorruptDataException("state record " + record + " is corrupt");
+    }
     List<Cid> heads = BlockDigests.decode(bytes, 0);
     return new EvaluatedHeads(heads, bytes.length > 0 && !Arrays.equals(bytes, encode(heads)));
   }

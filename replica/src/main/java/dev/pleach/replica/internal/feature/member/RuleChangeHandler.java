@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 
 /**
  * Applies the consequences of changed rules. Documents are merged again if their blocks name a rule
- * change that has lost or regained its effect, or that an earlier release has ignored.
+ * change that has lost or regained its effect.
  *
  * <p>A state record named {@code rules/}, the id of the log's scope, {@code /} and the id of a
  * scope contains the digests of the extensions for which that work is complete. Must be used only

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.feature.partial;
 
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
@@ -11,7 +10,6 @@ import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -52,10 +50,7 @@ final class EvictionCheckpoint {
         .store()
         .states()
         .get(RECORD + scope.hex())
-        .filter(
-            value ->
-                value.length >= Long.BYTES
-                    && Arrays.equals(value, encode(ByteBuffer.wrap(value).getLong())))
+        .filter(value -> value.length == Long.BYTES)
         .map(value -> ChangeLog.positionAfter(ByteBuffer.wrap(value).getLong()))
         .map(position -> log.changes(scope, position, CHANGES_MAX).documents())
         .filter(changed -> changed.size() < CHANGES_MAX);
@@ -71,26 +66,11 @@ final class EvictionCheckpoint {
           .map(changed -> changed.stream().anyMatch(local.hidden()::contains))
           .orElse(true)) {
         long commit = CommitSequence.read(local.store().indexes()).current();
-        byte[] value = encode(commit);
+        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(commit).array();
         local.store().commit(Batch.ofStates(List.of(StateRecord.put(RECORD + scope.hex(), value))));
       }
     } catch (StoreException e) {
       LOG.debug("the documents are checked again at the next start", e);
     }
-  }
-
-  /**
-   * Adds a hash of the subscriptions, because an earlier release changes them, but keeps the
-   * checkpoint.
-   */
-  private byte[] encode(long commit) {
-    byte[] subscriptions =
-        local
-            .store()
-            .states()
-            .get(StoreSchema.Records.PARTIAL_SCOPES + scope.hex())
-            .orElse(new byte[0]);
-    byte[] hash = Digest.sha256(subscriptions).bytes();
-    return ByteBuffer.allocate(Long.BYTES + hash.length).putLong(commit).put(hash).array();
   }
 }

@@ -65,7 +65,7 @@ public record ViewRecord(
     return states.get(name).map(value -> read(name, value));
   }
 
-  static ViewRecord read(String name, byte[] value) {
+  public static ViewRecord read(String name, byte[] value) {
     int header = 1 + 2 * Integer.BYTES;
     int stage = value.length < header ? Stage.values().length : value[0] & (1 << STAGE_BITS) - 1;
     if (stage >= Stage.values().length) {
@@ -87,7 +87,7 @@ public record ViewRecord(
     return stage == Stage.FOLLOWING && version != functionVersion;
   }
 
-  StateRecord put(String name) {
+  public StateRecord put(String name) {
     if (rebuilds > REBUILDS_MAX) {
       throw new StoreException(
           name + " was corrupted on disk " + rebuilds + " times; move the data to another disk");

@@ -53,7 +53,7 @@ public final class ViewTable {
   private final byte[] name;
   private final Value nameValue;
 
-  ViewTable(IndexStore index, String record, int rebuilds) {
+  public ViewTable(IndexStore index, String record, int rebuilds) {
     this.index = index;
     String hashedName = rebuilds == 0 ? record : record + " " + rebuilds;
     byte[] full = hashedName.getBytes(StandardCharsets.UTF_8);
@@ -77,7 +77,7 @@ public final class ViewTable {
     return index instanceof SnapshotRows rows && rows.hasChanged(rowKey(terminated(key), document));
   }
 
-  byte[] keyPrefix() {
+  public byte[] keyPrefix() {
     return name.clone();
   }
 
@@ -307,29 +307,16 @@ public final class ViewTable {
    */
   List<IndexRow> clear(Optional<IndexRow> last, int max) {
     List<IndexRow> changes = new ArrayList<>();
-    boolean isViewClear = last.filter(row -> row.index().equals(BY_DOCUMENT_TABLE)).isPresent();
-    byte[] from = last.map(IndexRow::key).orElse(name);
-    if (!isViewClear) {
-      index.scan(
-          ROWS_TABLE,
-          name,
-          from,
-          (key, value) -> {
-            // The keys in the headers of small documents cannot be scanned by view.
-            changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, byDocumentKey(key)));
-            changes.add(IndexRow.delete(ROWS_TABLE, key));
-            return changes.size() < max;
-          });
-    }
-    // Earlier builds deleted the following rows last, and may have been interrupted.
-    if (changes.isEmpty()) {
-      index.scan(
-          BY_DOCUMENT_TABLE,
-          name,
-          isViewClear ? from : name,
-          (key, value) ->
-              changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, key)) && changes.size() < max);
-    }
+    index.scan(
+        ROWS_TABLE,
+        name,
+        last.map(IndexRow::key).orElse(name),
+        (key, _) -> {
+          // The keys in the headers of small documents cannot be scanned by view.
+          changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, byDocumentKey(key)));
+          changes.add(IndexRow.delete(ROWS_TABLE, key));
+          return changes.size() < max;
+        });
     return changes;
   }
 

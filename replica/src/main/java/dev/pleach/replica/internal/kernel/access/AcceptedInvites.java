@@ -27,7 +27,7 @@ import java.util.Map;
  * <p>Each invite has a state record with the secret (32 bytes) and the name that this device chose
  * for itself. The record stays after the join, because keys may be encrypted only to the secret. A
  * second record contains the heads of the member log (32 bytes each) at the latest presentation of
- * the invite. Stores of earlier releases lack the second record, which then counts as empty.
+ * the invite. The second record is absent if the log had no heads.
  *
  * <p>Must be used only on the engine thread.
  */

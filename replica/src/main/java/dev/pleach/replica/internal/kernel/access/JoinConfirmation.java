@@ -1,10 +1,10 @@
 package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.JoinReceipts.OpenJoin;
 import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores the latest join of this device that another member is known to have. Members of earlier
- * releases write no receipts, so the member log alone is not enough.
+ * Stores the latest join of this device that another member is known to have. A member can have a
+ * join without a receipt, so the member log alone is not enough.
  *
- * <p>The state record has the digest of the join. Earlier releases have written one byte, and test
- * only whether the record exists. Must be used only on the engine thread.
+ * <p>The state record has the digest of the join, or zeros if the join is unknown. Must be used
+ * only on the engine thread.
  */
 final class JoinConfirmation {
   private static final int DIGEST_BYTES = 32;
@@ -33,6 +33,9 @@ final class JoinConfirmation {
 
   void load() {
     value = store.states().get(name);
+    if (value.filter(digest -> digest.length != DIGEST_BYTES).isPresent()) {
+      throw new CorruptDataException("state record " + name + " is corrupt");
+    }
   }
 
   /** Returns true if a member has confirmed any join of this device. */
@@ -55,18 +58,13 @@ final class JoinConfirmation {
     return true;
   }
 
-  /**
-   * Returns those of this device's joins without a receipt that no member is known to have. The
-   * record of an earlier release names no join, and so confirms each join that the log does not
-   * show to be late.
-   */
+  /** Returns those of this device's joins without a receipt that no member is known to have. */
   List<OpenJoin> unconfirmed(List<OpenJoin> open) {
     int confirmed = 0;
     for (int i = 0; i < open.size(); i++) {
       byte[] digest = open.get(i).entry().digest().bytes();
       if (value.filter(known -> Arrays.equals(known, digest)).isPresent()
-          || open.get(i).hadReceipt()
-          || (isOfEarlierRelease() && confirmed == i && !open.get(i).isLate(Long.MIN_VALUE))) {
+          || open.get(i).hadReceipt()) {
         confirmed = i + 1;
       }
     }
@@ -77,20 +75,5 @@ final class JoinConfirmation {
       }
     }
     return open.subList(confirmed, open.size());
-  }
-
-  /** Converts the record of an earlier release, which would otherwise confirm the next join too. */
-  void prepareForNextJoin(List<OpenJoin> open) {
-    if (isOfEarlierRelease()) {
-      int confirmed = open.size() - unconfirmed(open).size();
-      put(
-          confirmed == 0
-              ? Cid.ofBlock(Digest.of(new byte[DIGEST_BYTES]))
-              : open.get(confirmed - 1).entry());
-    }
-  }
-
-  private boolean isOfEarlierRelease() {
-    return value.filter(known -> known.length != DIGEST_BYTES).isPresent();
   }
 }

@@ -163,9 +163,7 @@ public final class Checkpoints {
                 .put(state)
                 .array()));
     rows.addAll(storage.newRows);
-    local
-        .store()
-        .commit(new Batch(List.of(), List.of(), rows, List.of(StoreFormat.checkpointRecord())));
+    local.store().commit(new Batch(List.of(), List.of(), rows, List.of()));
     unusable.remove(name.documentId());
     return true;
   }

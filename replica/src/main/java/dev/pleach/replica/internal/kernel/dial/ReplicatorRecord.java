@@ -25,7 +25,7 @@ import java.util.Set;
  * address. It contains a DAG-CBOR list of: whether the replicator is paused (bool), whether
  * everything is replicated (bool), otherwise the ids of the scopes (a list, 32 bytes each), and the
  * key of the peer that answered last (32 bytes, or null). For one-way replication, 1 for pull or 2
- * for push follows. Earlier releases wrote the single byte 01, which means everything.
+ * for push follows.
  *
  * <p>The record {@code added-by/} and the address contains 01 for a hint or else 00, and the owners
  * (32 bytes each).
@@ -36,7 +36,7 @@ import java.util.Set;
  *     replicator; empty if the application has added the replicator
  * @param isHint true if only invites have named the address
  */
-record ReplicatorRecord(
+public record ReplicatorRecord(
     Selection selection,
     boolean isPaused,
     Optional<PeerId> peer,
@@ -49,7 +49,7 @@ record ReplicatorRecord(
       List.of(Direction.BOTH, Direction.PULL, Direction.PUSH);
 
   /** The settings that replicate everything with any peer that answers. */
-  static final ReplicatorRecord DEFAULT =
+  public static final ReplicatorRecord DEFAULT =
       new ReplicatorRecord(Selection.ALL, false, Optional.empty(), Set.of(), false);
 
   ReplicatorRecord withSelection(Selection other) {
@@ -64,8 +64,16 @@ record ReplicatorRecord(
     return new ReplicatorRecord(selection, isPaused, Optional.of(other), owners, isHint);
   }
 
-  ReplicatorRecord withOwners(Set<ScopeId> others, boolean hint) {
+  public ReplicatorRecord withOwners(Set<ScopeId> others, boolean hint) {
     return new ReplicatorRecord(selection, isPaused, peer, Set.copyOf(others), hint);
+  }
+
+  /**
+   * Returns true if a peer has answered last, or if no peer has answered yet and the address
+   * contains the id of the peer.
+   */
+  public boolean appliesTo(PeerAddress address, PeerId other) {
+    return peer.map(other::equals).orElseGet(() -> address.text().endsWith("/p2p/" + other));
   }
 
   /** Returns the scopes that are currently exchanged with the peer. */
@@ -73,12 +81,12 @@ record ReplicatorRecord(
     return isPaused ? Selection.NOTHING.with(selection.direction()) : selection;
   }
 
-  static List<StateRecord> removal(PeerAddress address) {
+  public static List<StateRecord> removal(PeerAddress address) {
     return List.of(
         StateRecord.delete(PREFIX + address.text()), StateRecord.delete(OWNERS + address.text()));
   }
 
-  List<StateRecord> toStateRecords(PeerAddress address) {
+  public List<StateRecord> toStateRecords(PeerAddress address) {
     ByteBuffer value =
         ByteBuffer.allocate(1 + owners.size() * ID_BYTES).put((byte) (isHint ? 1 : 0));
     owners.stream().sorted().forEach(owner -> value.put(owner.bytes()));
@@ -88,7 +96,7 @@ record ReplicatorRecord(
         owners.isEmpty() ? StateRecord.delete(name) : StateRecord.put(name, value.array()));
   }
 
-  ReplicatorRecord withStoredOwners(Store store, PeerAddress address) {
+  public ReplicatorRecord withStoredOwners(Store store, PeerAddress address) {
     byte[] value = store.states().get(OWNERS + address.text()).orElse(new byte[0]);
     Set<ScopeId> stored = new HashSet<>();
     for (int at = 1; at + ID_BYTES <= value.length; at += ID_BYTES) {
@@ -97,7 +105,7 @@ record ReplicatorRecord(
     return withOwners(stored, !stored.isEmpty() && value[0] == 1);
   }
 
-  StateRecord toStateRecord(PeerAddress address) {
+  public StateRecord toStateRecord(PeerAddress address) {
     byte[] value =
         CborWriter.write(
             64 + selection.scopes().size() * (ID_BYTES + 2),
@@ -120,10 +128,7 @@ record ReplicatorRecord(
     return StateRecord.put(PREFIX + address.text(), value);
   }
 
-  static ReplicatorRecord read(String name, byte[] value) {
-    if (value.length == 1) {
-      return DEFAULT;
-    }
+  public static ReplicatorRecord read(String name, byte[] value) {
     return DagCbor.decodeLenient(value, StateRecord.VALUE_BYTES_MAX, ReplicatorRecord::readFields)
         .value()
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));

@@ -5,10 +5,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
-import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.kernel.checkpoint.CheckpointTable;
@@ -18,17 +16,12 @@ import dev.pleach.replica.internal.kernel.commit.DocumentCache;
 import dev.pleach.replica.internal.kernel.event.BlockReplacementListener;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
-import dev.pleach.replica.internal.kernel.migration.OldStatesCleanup;
-import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
-import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,13 +41,6 @@ public final class HistoryCompactor implements BlockReplacementListener, CommitL
   /** The maximum time that closing spends on packing, in addition to finishing the last pack. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
-  /** The state record that exists once all documents have been checked for packing. */
-  static final String ALL_CHECKED_RECORD = StoreSchema.Records.ALL_PACKED;
-
-  /** The number of documents that are examined in one time slice. */
-  private static final int PAGE = 1_000;
-
-  private final JobRunner jobs;
   private final JobRunner.Handle packing;
   private final Ticker ticker;
   private final LocalStore local;
@@ -87,7 +73,6 @@ public final class HistoryCompactor implements BlockReplacementListener, CommitL
       CheckpointBuilder checkpoints) {
     this.checkpoints = checkpoints;
     this.idleDelay = local.thresholds().compactionDelay();
-    this.jobs = jobs;
     this.packing = jobs.register(JobRunner.Policy.CONTINUOUS, this::packStep);
     this.ticker = ticker;
     this.local = local;
@@ -96,45 +81,6 @@ public final class HistoryCompactor implements BlockReplacementListener, CommitL
 
     this.packer =
         new Packer(local.store(), local.rows(), executor, local.thresholds().packBlocksMin());
-  }
-
-  /**
-   * Checks all documents for packing, once in the lifetime of a store, because earlier releases did
-   * not pack blocks.
-   */
-  public void resume() {
-    if (local.store().states().get(ALL_CHECKED_RECORD).isEmpty()) {
-      jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::checkAllDocuments))
-          .startAfter(idleDelay);
-    }
-  }
-
-  private Optional<byte[]> checkAllDocuments(byte[] from) {
-    if (!queue.isEmpty()) { // the documents of the previous page
-      packNext();
-      return Optional.of(from);
-    }
-    List<DocumentId> page = new ArrayList<>();
-    local
-        .rows()
-        .forEachExpandedEntry(
-            from,
-            (document, entry) -> {
-              page.add(document);
-              if (hasLongHistory(entry)) {
-                queue.add(document);
-              }
-              return page.size() < PAGE;
-            });
-    if (page.size() == PAGE) {
-      byte[] last = page.get(PAGE - 1).bytes();
-      return Optional.of(Arrays.copyOf(last, last.length + 1));
-    }
-    packing.startAfter(idleDelay); // Packs the documents of the last page.
-    local
-        .store()
-        .commit(Batch.ofStates(List.of(StateRecord.put(ALL_CHECKED_RECORD, new byte[] {1}))));
-    return Optional.empty();
   }
 
   @Override
@@ -254,12 +200,12 @@ public final class HistoryCompactor implements BlockReplacementListener, CommitL
   }
 
   /**
-   * Returns the rows that delete the stored states of a document whose blocks change their effect.
-   * A new checkpoint is built later.
+   * Returns the rows that delete the checkpoint of a document whose blocks change their effect. A
+   * new checkpoint is built later.
    */
   public List<IndexRow> stateDeletions(DocumentId document) {
-    List<IndexRow> rows = OldStatesCleanup.snapshotDeletions(local.store(), document);
-    if (rows.addAll(new CheckpointTable(local.store().indexes()).deleteAll(document))) {
+    List<IndexRow> rows = new CheckpointTable(local.store().indexes()).deleteAll(document);
+    if (!rows.isEmpty()) {
       markChanged(document);
     }
     return rows;

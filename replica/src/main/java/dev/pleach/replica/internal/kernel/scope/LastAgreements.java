@@ -54,7 +54,7 @@ public final class LastAgreements {
    * @param agreed the last commit of which the peer had all data
    * @param synced the last commit after which nothing was left to transfer, within the filters and
    *     the direction
-   * @param millis the time of the last sync, or 0 if an earlier release has written the record
+   * @param millis the time of the last sync, or 0 if the time is unknown
    */
   record Entry(long agreed, long synced, long millis) {
     Optional<Instant> time() {
@@ -87,10 +87,9 @@ public final class LastAgreements {
         .forEach(
             RECORD,
             (name, value) -> {
-              ByteBuffer in = ByteBuffer.wrap(value);
-              if (value.length == Long.BYTES) {
-                put(name, new Entry(in.getLong(0), in.getLong(0), 0));
-              } else if (value.length == 3 * Long.BYTES) {
+              // UnsentDocuments has shorter records with the same prefix.
+              if (value.length == 3 * Long.BYTES) {
+                ByteBuffer in = ByteBuffer.wrap(value);
                 put(name, new Entry(in.getLong(), in.getLong(), in.getLong()));
               }
             });

@@ -286,11 +286,7 @@ final class BatchTranslator {
 
   /** Returns the translated batch. */
   Batch finish() {
-    List<IndexRow> newAliases = aliases.drainUnwritten();
-    if (!newAliases.isEmpty()) { // The first small document of a store always needs an alias.
-      rows.addAll(newAliases);
-      states.add(StoreFormat.smallDocumentRecord());
-    }
+    rows.addAll(aliases.drainUnwritten());
     return new Batch(blocks, moves, rows, states, new ArrayList<>(dropped));
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.store;
 
 import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import java.nio.ByteBuffer;
@@ -18,21 +19,20 @@ import java.util.Optional;
 public record CommitSequence(long current, long changeLogStart, long authorsStart) {
   private static final String TABLE = StoreSchema.Tables.COMMIT_SEQUENCE;
   private static final byte[] ONLY_KEY = {0};
+  private static final int VALUE_BYTES = 3 * Long.BYTES;
 
   /**
-   * Reads the sequence number. A shorter value comes from an earlier release, which did not write
-   * the authors, or not even the change log.
+   * Reads the sequence number.
+   *
+   * @throws CorruptDataException if the row has a wrong length
    */
   public static CommitSequence read(IndexStore index) {
-    return index
-        .get(TABLE, ONLY_KEY)
-        .map(ByteBuffer::wrap)
-        .map(in -> new CommitSequence(in.getLong(), readStart(in), readStart(in)))
-        .orElse(new CommitSequence(0, 0, 0));
-  }
-
-  private static long readStart(ByteBuffer in) {
-    return in.hasRemaining() ? in.getLong() : in.getLong(0);
+    byte[] value = index.get(TABLE, ONLY_KEY).orElseGet(() -> new byte[VALUE_BYTES]);
+    if (value.length != VALUE_BYTES) {
+      throw new CorruptDataException("the row of the table '" + TABLE + "' is corrupt");
+    }
+    ByteBuffer in = ByteBuffer.wrap(value);
+    return new CommitSequence(in.getLong(), in.getLong(), in.getLong());
   }
 
   /** Returns the number that a batch stores, or empty if the batch leaves the number unchanged. */
@@ -53,7 +53,7 @@ public record CommitSequence(long current, long changeLogStart, long authorsStar
   /** Returns the row that stores this sequence number. */
   public IndexRow row() {
     byte[] value =
-        ByteBuffer.allocate(3 * Long.BYTES)
+        ByteBuffer.allocate(VALUE_BYTES)
             .putLong(current)
             .putLong(changeLogStart)
             .putLong(authorsStart)

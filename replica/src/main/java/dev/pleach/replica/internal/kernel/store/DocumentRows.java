@@ -9,6 +9,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.Conviction;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code doc}: d(32) → scope(32) root type(1) idHash(32) number of blocks(8) latest
- *       ordinal(8) number of states(8) commit sequence number of the last change(8). The last field
- *       is absent if the document has not changed since the change log was introduced.
+ *       ordinal(8) unused(8) commit sequence number of the last change(8)
  *   <li>{@code scope}: scope(32) d(32) → empty
  *   <li>{@code seq}: d(32) author(32) s(4) digest(32) → ordinal(8), one row per block that is not
  *       in a pack ({@link PackStore})
@@ -62,6 +62,7 @@ public final class DocumentRows {
 
   private static final byte[] EMPTY = {};
   private static final int ID_BYTES = 32;
+  private static final int ENTRY_BYTES = ID_BYTES + 1 + ID_BYTES + 4 * Long.BYTES;
 
   private final IndexStore index;
   private final IndexStore expanded;
@@ -122,19 +123,27 @@ public final class DocumentRows {
 
   public static IndexRow putEntry(DocumentId document, Entry entry) {
     byte[] value =
-        ByteBuffer.allocate(ID_BYTES + 1 + ID_BYTES + 4 * Long.BYTES)
+        ByteBuffer.allocate(ENTRY_BYTES)
             .put(entry.name().scope().bytes())
             .put((byte) entry.name().rootType())
             .put(entry.name().idHash().bytes())
             .putLong(entry.blockCount())
             .putLong(entry.ordinal())
-            .putLong(0) // The number of states, used by earlier releases.
+            .putLong(0) // This field is unused.
             .putLong(entry.lastChange())
             .array();
     return IndexRow.put(DOC, document.bytes(), value);
   }
 
-  static Entry readEntry(byte[] value) {
+  /**
+   * Decodes the value of a row of the table {@code doc}.
+   *
+   * @throws CorruptDataException if the value has a wrong length
+   */
+  public static Entry readEntry(byte[] value) {
+    if (value.length != ENTRY_BYTES) {
+      throw new CorruptDataException("a row of the table '" + DOC + "' is corrupt");
+    }
     ByteBuffer in = ByteBuffer.wrap(value);
     ScopeId scope = ScopeId.of(readBytes(in, ID_BYTES));
     int rootType = in.get() & 0xff;
@@ -142,7 +151,7 @@ public final class DocumentRows {
     long blockCount = in.getLong();
     long ordinal = in.getLong();
     in.getLong();
-    return new Entry(name, blockCount, ordinal, in.hasRemaining() ? in.getLong() : 0);
+    return new Entry(name, blockCount, ordinal, in.getLong());
   }
 
   public static IndexRow putScopeDocument(ScopeId scope, DocumentId document) {
@@ -470,7 +479,7 @@ public final class DocumentRows {
   }
 
   /** Decodes a row of the table {@code seq} or {@code tip}. */
-  static BlockPosition readPosition(byte[] key, byte[] value) {
+  public static BlockPosition readPosition(byte[] key, byte[] value) {
     return new BlockPosition(readBlockKey(key), ByteBuffer.wrap(value).getLong());
   }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The logical tables whose rows a {@link SmallDocument} replaces. Each key has a document id. */
-enum DocumentTable {
+public enum DocumentTable {
   DOCUMENTS(StoreSchema.Tables.DOCUMENTS, 0),
   SCOPE_DOCUMENTS(StoreSchema.Tables.SCOPE_DOCUMENTS, 32),
   CHANGE_LOG(StoreSchema.Tables.CHANGE_LOG, 32 + 8),
@@ -26,7 +26,7 @@ enum DocumentTable {
     ALL.forEach(table -> BY_INDEX.put(table.index, table));
   }
 
-  final String index;
+  public final String index;
 
   /** The range of the document id in a key, in bytes. */
   final int idStart;

@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * The logical rows, blocks and heads of one document while a commit changes them. The result is
  * stored as a small document if a small document yields exactly these rows. Not thread-safe.
  */
-final class ExpandedDocument {
+public final class ExpandedDocument {
   private final DocumentId id;
   private final Map<DocumentTable, NavigableMap<byte[], IndexRow>> tables =
       new EnumMap<>(DocumentTable.class);
@@ -33,7 +33,7 @@ final class ExpandedDocument {
   private boolean hasAllViewKeys = true;
 
   /** Creates a document without any data. */
-  ExpandedDocument(DocumentId id) {
+  public ExpandedDocument(DocumentId id) {
     this.id = id;
   }
 
@@ -61,7 +61,7 @@ final class ExpandedDocument {
     return heads;
   }
 
-  void setHeads(Frontier next) {
+  public void setHeads(Frontier next) {
     heads = next;
   }
 
@@ -70,7 +70,7 @@ final class ExpandedDocument {
   }
 
   /** Adds a block. As in any store, a signature is never lost by adding a block again. */
-  void add(SignedBlock block) {
+  public void add(SignedBlock block) {
     blocks.merge(
         block.block().cid(), block, (old, added) -> added.signature().isPresent() ? added : old);
   }
@@ -80,7 +80,7 @@ final class ExpandedDocument {
   }
 
   /** Applies a change. Returns false if the change must go to the underlying store instead. */
-  boolean apply(IndexRow row) {
+  public boolean apply(IndexRow row) {
     DocumentTable table = DocumentTable.named(row.index()).orElseThrow();
     if (table == DocumentTable.VIEW_KEYS && !hasAllViewKeys) {
       return false;
@@ -97,7 +97,7 @@ final class ExpandedDocument {
   }
 
   /** Returns the rows in a table, in ascending order. */
-  Collection<IndexRow> rows(DocumentTable table) {
+  public Collection<IndexRow> rows(DocumentTable table) {
     NavigableMap<byte[], IndexRow> rows = tables.get(table);
     return rows == null ? List.of() : rows.values();
   }

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.kernel.store;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import java.nio.ByteBuffer;
@@ -20,22 +21,20 @@ import java.util.TreeMap;
  * see such a document. Must be used only on the engine thread.
  *
  * <p>Each document has a state record named {@code hidden/} plus its id in hexadecimal. The value
- * is a number that grows with each record (8 bytes), and the scope id (32 bytes). Records of
- * earlier releases lack the scope id.
+ * is a number that grows with each record (8 bytes), and the scope id (32 bytes).
  */
 public final class HiddenDocuments {
   private static final String RECORD = StoreSchema.Records.HIDDEN_DOCUMENTS;
+  private static final int VALUE_BYTES = Long.BYTES + 32;
 
   private final Store store;
-  private final DocumentRows rows;
   private final Map<DocumentId, ScopeId> scopes = new HashMap<>();
   private final Map<ScopeId, Set<DocumentId>> byScope = new HashMap<>();
   private long lastNumber;
   private boolean isStale = true;
 
-  HiddenDocuments(Store store, DocumentRows rows) {
+  HiddenDocuments(Store store) {
     this.store = store;
-    this.rows = rows;
   }
 
   public boolean contains(DocumentId document) {
@@ -96,25 +95,22 @@ public final class HiddenDocuments {
           .states()
           .forEach(
               RECORD,
-              (name, value) ->
-                  ordered.put(ByteBuffer.wrap(value).getLong(), Map.entry(name, value)));
+              (name, value) -> {
+                if (value.length != VALUE_BYTES) {
+                  throw new CorruptDataException("state record " + name + " is corrupt");
+                }
+                ordered.put(ByteBuffer.wrap(value).getLong(), Map.entry(name, value));
+              });
       scopes.clear();
       byScope.clear();
       ordered.forEach(
           (number, record) -> {
             lastNumber = Math.max(lastNumber, number);
-            addRecord(
-                DocumentId.parse(record.getKey().substring(RECORD.length())), record.getValue());
+            add(
+                DocumentId.parse(record.getKey().substring(RECORD.length())),
+                ScopeId.of(Arrays.copyOfRange(record.getValue(), Long.BYTES, VALUE_BYTES)));
           });
       isStale = false;
-    }
-  }
-
-  private void addRecord(DocumentId document, byte[] value) {
-    if (value.length > Long.BYTES) {
-      add(document, ScopeId.of(Arrays.copyOfRange(value, Long.BYTES, value.length)));
-    } else {
-      rows.entry(document).ifPresent(entry -> add(entry.name()));
     }
   }
 }

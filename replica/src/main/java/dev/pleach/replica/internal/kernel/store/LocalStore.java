@@ -48,7 +48,7 @@ public final class LocalStore {
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption, thresholds());
     this.purges = new PurgeIndex(store, rows, corruption);
     this.arrivals = new ArrivalTimes(store.indexes());
-    this.hidden = new HiddenDocuments(store, rows);
+    this.hidden = new HiddenDocuments(store);
   }
 
   /** Returns false if the store has never contained a stub. */

@@ -78,10 +78,7 @@ final class PackSummaryRows {
   static Batch put(DocumentId document, PackSummary summary, PackLookup lookup) {
     byte[] key = PackStore.key(document, summary.firstOrdinal(), 0);
     return new Batch(
-        List.of(),
-        List.of(),
-        List.of(summary.toRow(key), lookup.toRow(key)),
-        List.of(StoreFormat.checkpointRecord()));
+        List.of(), List.of(), List.of(summary.toRow(key), lookup.toRow(key)), List.of());
   }
 
   static List<IndexRow> delete(DocumentId document, long firstOrdinal) {

@@ -25,9 +25,9 @@ import java.util.function.Predicate;
  * the author's first block, and may outlast the blocks. The row can also cache a {@link
  * ScanResult}, which the author's next block marks as outdated.
  *
- * <p>Earlier releases do not write these rows. After such a release has changed the store, the
- * authors of a collection are unknown until a scan has {@linkplain #store stored} them again.
- * {@code docs/spec/store-format.md} specifies the layout. Must be used only on the engine thread.
+ * <p>The authors of a collection are unknown if its blocks are older than the table, or if a row is
+ * corrupt, until a scan has {@linkplain #store stored} the authors again. {@code
+ * docs/spec/store-format.md} specifies the layout. Must be used only on the engine thread.
  */
 public final class ScopeAuthors {
   /** The maximum number of documents in a cached result, which must fit into one row. */

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param bodySequence the commit sequence number in the key of the body. It makes new bodies
  *     adjacent on disk, and does not change when the body is rewritten
  */
-record SmallDocument(
+public record SmallDocument(
     DocumentId id,
     DocumentRows.Entry entry,
     Frontier heads,
@@ -31,9 +31,9 @@ record SmallDocument(
     Optional<List<byte[]>> viewKeys,
     long bodySequence) {
   /** Each edit rewrites the body, so the number and the total size of its blocks are limited. */
-  static final int BLOCKS_MAX = Thresholds.DEFAULT.smallDocumentBlocksMax();
+  public static final int BLOCKS_MAX = Thresholds.DEFAULT.smallDocumentBlocksMax();
 
-  static final int BLOCK_BYTES_MAX = 8 << 10;
+  public static final int BLOCK_BYTES_MAX = 8 << 10;
 
   /** The maximum total size of the view keys in a header, without the ids in those keys. */
   static final int VIEW_KEY_BYTES_MAX = 256;

@@ -41,7 +41,7 @@ public final class UnpackedBlocks {
 
   UnpackedBlocks(LogicalStore store) {
     this.store = store;
-    this.mayHaveStubs = StoreFormat.mayHaveStubs(store.states());
+    this.mayHaveStubs = store.states().get(StoreSchema.Records.HAS_STUBS).isPresent();
   }
 
   /** Returns false if the store has never contained a stub. */
@@ -157,7 +157,7 @@ public final class UnpackedBlocks {
   /** Enables the lookups of stubs, and returns the record for a batch that stores a stub. */
   StateRecord enableStubs() {
     mayHaveStubs = true;
-    return StoreFormat.stubRecord();
+    return StateRecord.put(StoreSchema.Records.HAS_STUBS, new byte[] {1});
   }
 
   /**

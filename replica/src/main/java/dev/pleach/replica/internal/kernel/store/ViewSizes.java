@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the number of rows of views. The first request counts the rows, and each commit then
- * adjusts the number. The numbers are not stored, so no crash and no earlier build can make them
- * wrong. Thread-safe, but only one thread may commit rows of views.
+ * adjusts the number. The numbers are not stored, so no crash can make them wrong. Thread-safe, but
+ * only one thread may commit rows of views.
  */
 public final class ViewSizes {
   private static final String TABLE = StoreSchema.Tables.VIEW_ROWS;

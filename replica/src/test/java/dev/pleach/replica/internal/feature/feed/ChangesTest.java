@@ -17,6 +17,7 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.StandaloneReplica;
 import dev.pleach.replica.UnknownScopeException;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -149,7 +150,8 @@ class ChangesTest {
             List.of(),
             List.of(),
             List.of(IndexRow.put("time", former.key(), Arrays.copyOf(later, Long.BYTES))),
-            List.of()));
+            List.of(StateRecord.delete(StoreFormat.RECORD))));
+    device.crash();
 
     assertThat(readRemaining(10)).containsExactlyInAnyOrderElementsOf(ids("a", "b"));
     assertThat(readRemaining(10)).isEmpty();

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.upgrade.SmallDocumentConverter;
 import dev.pleach.testkit.asserting.FaultyStore;
 import java.util.List;
 import net.jqwik.api.ForAll;
@@ -37,7 +40,9 @@ class LogicalStoreProperties {
       stored.commit(commits.next());
     }
     int expandedBefore = RandomCommits.countRows(stored, "doc");
-    while (!converter(stored).isDone()) {
+    String progress = SmallDocumentConverter.PROGRESS;
+    stored.commit(Batch.ofStates(List.of(StateRecord.put(progress, new byte[0]))));
+    while (stored.states().get(progress).isPresent()) {
       for (var moment :
           List.of(FaultyStore.Moment.BEFORE_WRITING, FaultyStore.Moment.AFTER_WRITING)) {
         assertThatThrownBy(converter(FaultyStore.failingAt(1, moment, stored))::step)

@@ -20,6 +20,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.internal.kernel.commit.WriteBatch;
+import dev.pleach.replica.internal.upgrade.SmallDocumentConverter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -92,8 +93,6 @@ class LogicalStoreTest {
           .allMatch(table -> RandomCommits.countRows(stored, table) == 1 - small);
     }
     assertThat(findings()).isEmpty();
-    assertThat(stored.states().get("scope/format 6 (this store needs a later release)"))
-        .isPresent();
   }
 
   @ParameterizedTest

@@ -9,11 +9,11 @@ import dev.pleach.port.BlockStore;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexStore;
-import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.simulator.SimulatedDisk;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -53,8 +53,8 @@ public final class LayeredStore implements Store {
 
   public LayeredStore(SyntheticCollection base) {
     this.base = base;
-    // The generated rows cannot be deleted, so the engine must not convert them to small documents.
-    overlay.commit(Batch.ofStates(List.of(StateRecord.put("converted", new byte[] {1}))));
+    // The generated rows cannot be deleted, so no upgrade may convert them to small documents.
+    overlay.commit(Batch.ofStates(List.of(StoredMarks.formatRecord())));
   }
 
   /** Returns true if the block is on the disk or in the base collection. */

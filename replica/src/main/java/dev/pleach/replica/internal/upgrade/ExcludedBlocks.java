@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.kernel.migration;
+package dev.pleach.replica.internal.upgrade;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
@@ -6,13 +6,10 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.commit.WriteBatch;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LogicalStore;
@@ -27,52 +24,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates a store from format 1 to format 2 by adding excluded blocks back to their documents. In
- * format 1, the blocks that an author wrote after forking its chain were excluded from their
- * document, unless another author had built on them. In format 2, every block takes effect. The
- * excluded blocks are still in the store, listed in two tables that format 2 does not have.
+ * Adds the excluded blocks of format 1 back to their documents. In format 1, the blocks that an
+ * author wrote after forking its chain were excluded from their document, unless another author had
+ * built on them. The excluded blocks are still in the store, and two tables list them.
  *
- * <p>The migration processes one document at a time, in batches, so its memory is bounded by the
- * CIDs of one document's blocks. An interrupted migration is simply run again.
- *
- * <p>Not thread-safe. Must run before anything else uses the store.
+ * <p>The conversion processes one document at a time, in batches, so its memory is bounded by the
+ * CIDs of one document's blocks. Not thread-safe.
  */
-public final class ExcludedBlockMigration {
-  private static final Logger LOG = LoggerFactory.getLogger(ExcludedBlockMigration.class);
+final class ExcludedBlocks {
+  private static final Logger LOG = LoggerFactory.getLogger(ExcludedBlocks.class);
 
   /**
    * The table of excluded blocks. Key: document id (32), author (32), sequence number (4), digest
    * (32).
    */
-  static final String TABLE = StoreSchema.Tables.OLD_EXCLUDED_BLOCKS;
-
-  /**
-   * The table of the blocks that excluded blocks were missing. Key: document id (32), digest (32),
-   * digest (32).
-   */
-  static final String MISSING_TABLE = StoreSchema.Tables.OLD_MISSING_BLOCKS;
-
-  /** The name prefix of the state records that contain fork proofs. */
-  public static final String PROOF_PREFIX = StoreSchema.Records.OLD_FORK_PROOFS;
+  private static final String TABLE = FormerSchema.EXCLUDED_BLOCKS;
 
   private static final int ID_BYTES = 32;
-  private static final int ROWS_PER_BATCH = 4_096;
   private static final int BLOCKS_PER_BATCH = 1_024;
   private static final long BYTES_PER_BATCH = 4 << 20;
 
+  private final UpgradeStore stored;
   private final LogicalStore store;
   private final DocumentRows rows;
   private long blocks;
   private long documents;
 
-  private ExcludedBlockMigration(Store source) {
-    this.store = LogicalStore.expanded(source);
+  private ExcludedBlocks(UpgradeStore stored) {
+    this.stored = stored;
+    this.store = LogicalStore.expanded(stored);
     this.rows = new DocumentRows(store);
   }
 
   /** Adds the excluded blocks back to their documents, if there are any. */
-  public static void migrate(Store store) {
-    new ExcludedBlockMigration(store).run();
+  static void restore(UpgradeStore store) {
+    new ExcludedBlocks(store).run();
   }
 
   private record BlockAtHeight(long height, Cid cid) {}
@@ -85,15 +71,14 @@ public final class ExcludedBlockMigration {
     }
     while (next.isPresent()) {
       DocumentId document = DocumentId.of(Arrays.copyOf(next.get(), ID_BYTES));
-      rows.entry(document).ifPresent(entry -> migrate(document, entry.name()));
-      clear(TABLE, document.bytes());
+      rows.entry(document).ifPresent(entry -> restore(document, entry.name()));
+      stored.deleteRows(TABLE, document.bytes());
+      stored.flush();
       next = firstKey(TABLE);
     }
-    clear(MISSING_TABLE, new byte[0]);
+    stored.deleteRows(FormerSchema.MISSING_BLOCKS, new byte[0]);
     deleteEmptyDocuments();
-    if (!proofs.isEmpty()) {
-      store.commit(Batch.ofStates(proofs)); // last, because they mark the migration as unfinished
-    }
+    proofs.forEach(stored::write); // The proofs come last, because they mark unfinished work.
     if (blocks > 0) {
       LOG.info("restored {} excluded blocks of {} documents", blocks, documents);
     }
@@ -110,14 +95,14 @@ public final class ExcludedBlockMigration {
         table,
         prefix,
         prefix,
-        (key, value) -> {
+        (key, _) -> {
           found.add(key);
           return found.size() < limit;
         });
     return found;
   }
 
-  private void migrate(DocumentId document, DocumentName name) {
+  private void restore(DocumentId document, DocumentName name) {
     List<BlockAtHeight> excluded = new ArrayList<>();
     for (byte[] key : keys(TABLE, document.bytes(), Integer.MAX_VALUE)) {
       Cid cid = DocumentRows.cidOfBlockKey(key);
@@ -168,7 +153,7 @@ public final class ExcludedBlockMigration {
       throw new IllegalStateException(
           "heads of "
               + moved.document()
-              + " changed during the migration: something else is writing to the store");
+              + " changed during the upgrade: something else is writing to the store");
     }
   }
 
@@ -177,34 +162,25 @@ public final class ExcludedBlockMigration {
    * were excluded, but for peers such documents do not exist here.
    */
   private void deleteEmptyDocuments() {
-    List<IndexRow> deletions = new ArrayList<>();
-    rows.forEachEntry(
-        (document, entry) -> {
-          if (store.heads().heads(document).isEmpty()) {
-            deletions.addAll(DocumentRows.deleteEntry(document, entry.name().scope()));
+    stored.forEachRow(
+        StoreSchema.Tables.DOCUMENTS,
+        new byte[0],
+        (key, entry) -> {
+          DocumentId document = DocumentId.of(key);
+          if (stored.heads().heads(document).isEmpty()) {
+            stored.writeAtomically(
+                List.of(),
+                DocumentRows.deleteEntry(document, DocumentRows.readEntry(entry).name().scope()));
           }
         });
-    if (!deletions.isEmpty()) {
-      write(deletions);
-    }
-  }
-
-  private void clear(String table, byte[] prefix) {
-    List<byte[]> keys = keys(table, prefix, ROWS_PER_BATCH);
-    while (!keys.isEmpty()) {
-      write(keys.stream().map(key -> IndexRow.delete(table, key)).toList());
-      keys = keys(table, prefix, ROWS_PER_BATCH);
-    }
   }
 
   /** Returns the records that delete the fork proofs. */
   private List<StateRecord> proofDeletions() {
     List<StateRecord> proofs = new ArrayList<>();
-    store.states().forEach(PROOF_PREFIX, (name, value) -> proofs.add(StateRecord.delete(name)));
+    store
+        .states()
+        .forEach(FormerSchema.FORK_PROOFS, (name, _) -> proofs.add(StateRecord.delete(name)));
     return proofs;
-  }
-
-  private void write(List<IndexRow> changes) {
-    store.commit(new Batch(List.of(), List.of(), changes, List.of()));
   }
 }

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.kernel.store;
+package dev.pleach.replica.internal.upgrade;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -7,8 +7,17 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
-import java.time.Duration;
+import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.kernel.store.ChangeLog;
+import dev.pleach.replica.internal.kernel.store.DocumentRows;
+import dev.pleach.replica.internal.kernel.store.DocumentTable;
+import dev.pleach.replica.internal.kernel.store.ExpandedDocument;
+import dev.pleach.replica.internal.kernel.store.LogicalStore;
+import dev.pleach.replica.internal.kernel.store.RowKeys;
+import dev.pleach.replica.internal.kernel.store.SmallDocument;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,23 +34,27 @@ import org.slf4j.LoggerFactory;
  * The logical rows do not change, so the store is fully usable during the conversion. Each page is
  * one atomic batch together with the progress. Must be used only on the engine thread.
  */
-public final class SmallDocumentConverter {
+public final class SmallDocumentConverter implements BackgroundJob {
   private static final Logger LOG = LoggerFactory.getLogger(SmallDocumentConverter.class);
-  private static final String PROGRESS = StoreSchema.Records.CONVERSION;
-  private static final byte[] DONE = {1};
+
+  /** The state record with the id of the next document. The last step deletes the record. */
+  public static final String PROGRESS = StoreSchema.Records.UPGRADE + "small-documents";
+
+  private static final String DOCUMENTS = StoreSchema.Tables.DOCUMENTS;
   private static final byte[] ALL = {};
 
-  /** The delay lets a program start before the conversion competes for the disk. */
-  public static final Duration START_DELAY = Duration.ofSeconds(10);
+  /** The value of {@link FormerSchema#CONVERTED} at the end of the conversion. */
+  private static final byte[] DONE = {1};
 
-  static final int DOCUMENTS_PER_STEP = 128;
+  public static final int DOCUMENTS_PER_STEP = 128;
+
+  private static final int STEPS_PER_LOG_LINE = 1_000;
 
   private final LogicalStore store;
   private final Store stored;
   private final Function<ScopeId, List<byte[]>> viewPrefixes;
 
-  /** Counts only documents that are small enough, so that a new store logs no conversion. */
-  private long examined;
+  private long steps;
 
   /**
    * Creates a converter.
@@ -54,30 +67,40 @@ public final class SmallDocumentConverter {
     this.viewPrefixes = viewPrefixes;
   }
 
-  public boolean isDone() {
-    return Arrays.equals(progress(), DONE);
+  /** Returns the records that schedule the job, which continues the work of an earlier release. */
+  static List<StateRecord> plan(UpgradeStore store) {
+    List<StateRecord> records = new ArrayList<>();
+    Optional<byte[]> former = store.states().get(FormerSchema.CONVERTED);
+    former.ifPresent(_ -> records.add(StateRecord.delete(FormerSchema.CONVERTED)));
+    if (!Arrays.equals(former.orElse(ALL), DONE) && store.hasRows(DOCUMENTS)) {
+      records.add(StateRecord.put(PROGRESS, former.orElse(ALL)));
+    }
+    return records;
   }
 
-  private byte[] progress() {
-    return stored.states().get(PROGRESS).orElse(ALL);
+  static boolean isPlanned(StateStore states) {
+    return states.get(PROGRESS).isPresent();
   }
 
   /** Converts the next page of documents, and returns true if more documents remain. */
+  @Override
   public boolean step() {
     store.resolveInDoubtCommit(); // Otherwise the page could be outdated when it is written.
-    byte[] from = progress();
+    byte[] from = stored.states().get(PROGRESS).orElse(ALL);
     List<IndexRow> page = new ArrayList<>();
     stored
         .indexes()
         .scan(
-            DocumentRows.DOC,
+            DOCUMENTS,
             ALL,
             from,
             (key, value) ->
-                page.add(IndexRow.put(DocumentRows.DOC, key, value))
-                    && page.size() <= DOCUMENTS_PER_STEP);
+                page.add(IndexRow.put(DOCUMENTS, key, value)) && page.size() <= DOCUMENTS_PER_STEP);
     boolean hasMore = page.size() > DOCUMENTS_PER_STEP;
-    byte[] next = hasMore ? page.remove(DOCUMENTS_PER_STEP).key() : DONE;
+    StateRecord progress =
+        hasMore
+            ? StateRecord.put(PROGRESS, page.remove(DOCUMENTS_PER_STEP).key())
+            : StateRecord.delete(PROGRESS);
     Map<ScopeId, List<byte[]>> views = new HashMap<>();
     List<ExpandedDocument> documents = new ArrayList<>();
     for (IndexRow row : page) {
@@ -87,15 +110,13 @@ public final class SmallDocumentConverter {
         LOG.warn("a corrupt document keeps its old format: {}", e.getMessage());
       }
     }
-    store.commit(Batch.ofStates(List.of(StateRecord.put(PROGRESS, next))), documents);
-    if (hasMore && examined == 0 && !documents.isEmpty()) {
-      LOG.info("converting the store to format 6 in the background");
-    }
-    examined += documents.size();
-    if (!hasMore && from.length > 0 && examined > 0) {
-      LOG.info(
-          "the store is converted to format 6; {} documents were examined since the start",
-          examined);
+    store.commit(Batch.ofStates(List.of(progress)), documents);
+    if (hasMore && steps++ % STEPS_PER_LOG_LINE == 0) {
+      // Document ids are hashes, so their first byte tells the share that is done.
+      int percent = from.length == 0 ? 0 : (from[0] & 0xff) * 100 / 256;
+      LOG.info("converting the small documents in the background: {} % done", percent);
+    } else if (!hasMore && steps > 0) {
+      LOG.info("the small documents are converted");
     }
     return hasMore;
   }
@@ -115,8 +136,7 @@ public final class SmallDocumentConverter {
     ChangeLog.rowOf(id, entry).ifPresent(document::apply);
     readRows(DocumentTable.TIPS, id.bytes(), document);
     for (byte[] view : views.computeIfAbsent(scope, viewPrefixes)) {
-      var prefix = new RowWriter(DocumentTable.VIEW_KEYS.idEnd).bytes(view).bytes(id.bytes());
-      readRows(DocumentTable.VIEW_KEYS, prefix.toBytes(), document);
+      readRows(DocumentTable.VIEW_KEYS, RowKeys.concat(view, id.bytes()), document);
     }
     return Optional.of(document);
   }
