@@ -84,8 +84,7 @@ public final class InactiveCollections {
 
   /**
    * Starts to join each collection that has data in the store and is not local, as after a restore,
-   * a new join of the database, a crash during a drop, or an upgrade from a release that has left
-   * dropped collections. Thread-safe.
+   * a new join of the database, or a crash during a drop. Thread-safe.
    *
    * @param from the position in the catalogue after which the entries are examined
    */
@@ -147,7 +146,7 @@ public final class InactiveCollections {
     if (hasLeft.getAsBoolean() || joined.isInUse(name)) {
       return done();
     }
-    // Earlier releases have evicted the documents, and kept the attachments without syncing them.
+    // Only the attachments of an evicted collection are left, and they still need a receipt.
     return hasDocuments
         ? joined.joinInactive(name)
         : joined.evict(name, UnsentChanges.KEEP).thenAccept(isDeleted -> {});

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads and changes the hosts of one joined database. The hosts of a private database are in its
- * member log. A local record serves public databases, members who are no admins, and the data of
- * earlier releases. On a host, the record lists the targets of moves. Thread-safe.
+ * member log. A local record serves public databases, and the hosts that the member log lacks. On a
+ * host, the record lists the targets of moves. Thread-safe.
  */
 public final class DatabaseHosts {
   private static final String PEER_ID = "/p2p/";

@@ -12,9 +12,9 @@ import java.util.Optional;
  * is a DAG-CBOR list of the components, with the address of the database.
  *
  * @param bytes the size that counts for the quota, without the attachments of a private database
- * @param isDeletable whether the user may delete the database; absent in early records
+ * @param isDeletable whether the user may delete the database; absent in early archives
  * @param belongsToOperator true if this node had joined the database before the user's request;
- *     absent in early records. Such a database only uses the user's quota.
+ *     absent in early archives. Such a database only uses the user's quota.
  */
 public record HostingRecord(
     DatabaseId database, String user, long bytes, boolean isDeletable, boolean belongsToOperator) {

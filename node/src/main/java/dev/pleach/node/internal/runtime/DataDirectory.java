@@ -11,10 +11,8 @@ import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.support.RetryingFiles;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,27 +37,15 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   private static final Set<PosixFilePermission> OTHERS_WRITE =
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
-  /**
-   * Returns the data directory at the absolute form of a path.
-   *
-   * <p>When earlier releases were started without a locale, they replaced each byte of a non-ASCII
-   * character in the name of the working directory with a question mark, and stored the data under
-   * that name. This method finds the data there.
-   */
+  /** Returns the data directory at the absolute form of a path. */
   public static DataDirectory of(Path path) {
     Path full = path.toAbsolutePath().normalize();
     String folder = path.isAbsolute() ? "" : System.getProperty("user.dir", "");
     boolean isUndecodable =
         StrictDecoder.hasReplacementCharacter(folder) || !TextDecoder.isEncodableFileName(folder);
-    File misplaced = new File(questionMarks(full.toString()));
-    boolean mayBeMisplaced = !TextDecoder.isAscii(full.toString()) && !Files.exists(full);
-    if ((isUndecodable || mayBeMisplaced) && misplaced.exists()) {
-      Log.report(
-          Level.WARN,
-          ("the data is in '%s', where an earlier release put it because no locale was"
-                  + " set: stop the node and move the data to the intended directory")
-              .formatted(misplaced));
-      return new DataDirectory(misplaced.toPath(), Optional.empty());
+    Optional<Path> misplaced = MisplacedDirectory.find(full, isUndecodable);
+    if (misplaced.isPresent()) {
+      return new DataDirectory(misplaced.get(), Optional.empty());
     }
     if (isUndecodable) {
       throw new Failures.BadInputException(
@@ -99,14 +85,6 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
         .filter(Path::isAbsolute) // the XDG specification ignores relative paths
         .orElse(isWindows ? Path.of(home, "AppData", "Local") : Path.of(home, ".local", "share"))
         .resolve(NAME);
-  }
-
-  private static String questionMarks(String name) {
-    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-    for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = bytes[i] < 0 ? (byte) '?' : bytes[i];
-    }
-    return new String(bytes, StandardCharsets.US_ASCII);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreInUseException;
 import dev.pleach.port.StoreProvider;
+import dev.pleach.replica.StoredMarks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -79,14 +80,25 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
     }
   }
 
-  /** Opens the store like {@link #openExisting}, or a snapshot if a running node uses the store. */
+  /**
+   * Opens the store like {@link #openExisting}, or a snapshot if a running node uses the store. A
+   * store of an earlier format is also opened as a snapshot, because opening a replica would
+   * upgrade the store, and the release that wrote the store could then no longer start.
+   */
   public Opened openExistingOrSnapshot() {
     try {
-      return new Opened(
-          openExisting(), needsSnapshot() ? directory.snapshotKeys() : directory.keys());
-    } catch (StoreInUseException e) {
-      return new Opened(provider().openSnapshot(settings()), directory.snapshotKeys());
+      Store store = openExisting();
+      if (needsSnapshot()) {
+        return new Opened(store, directory.snapshotKeys());
+      }
+      if (store.states().get(StoredMarks.formatRecord().name()).isPresent()) {
+        return new Opened(store, directory.keys());
+      }
+      store.close();
+    } catch (StoreInUseException _) {
+      // The snapshot reads the store of the running node.
     }
+    return new Opened(provider().openSnapshot(settings()), directory.snapshotKeys());
   }
 
   /**

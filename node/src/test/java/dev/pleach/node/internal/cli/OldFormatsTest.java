@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
@@ -26,6 +27,7 @@ import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.Retention;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +111,10 @@ class OldFormatsTest {
   }
 
   private void assertWeek(String data, String... days) {
-    DataDirectory directory = DataDirectory.of(folder.resolve(data));
+    assertWeek(DataDirectory.of(folder.resolve(data)), days);
+  }
+
+  private static void assertWeek(DataDirectory directory, String... days) {
     try (Store store = directory.openStore();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
       Collection todos = pleach.databases().get(0).collection("todos");
@@ -150,6 +155,31 @@ class OldFormatsTest {
     assertWeek("alice", "monday", "tuesday", "wednesday");
     assertVerifies("alice");
     assertVerifies("bob");
+  }
+
+  @Test
+  void format1_verifyAndExport_leaveTheFormatUnchanged() {
+    Path archive = folder.resolve("alice.car");
+    Path data = folder.resolve("alice");
+
+    assertVerifies("alice");
+    CommandRun run = CommandRun.of("export", "--data", data.toString(), "-o", archive.toString());
+
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+    try (Store store = DataDirectory.of(data).openStore()) {
+      store.states().forEach("scope/format ", (name, _) -> fail("the store has " + name));
+    }
+    importArchive("new", archive);
+    assertWeek("new", "monday", "wednesday");
+  }
+
+  /** The store is encrypted before the upgrade, which therefore reads hidden names and keys. */
+  @Test
+  void format1_encryptedStore_isUpgraded() {
+    byte[] password = "a long password".getBytes(StandardCharsets.UTF_8);
+
+    assertWeek(
+        DataDirectory.of(folder.resolve("alice")).withPassword(password), "monday", "wednesday");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ScopeMembership;
@@ -16,6 +17,7 @@ import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PartialScopeRecord;
 import dev.pleach.replica.internal.kernel.store.StoreSchema.Records;
+import dev.pleach.replica.internal.kernel.store.StoreSchema.Tables;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +38,14 @@ import org.slf4j.LoggerFactory;
  */
 final class UnprovenSyncState {
   private static final Logger LOG = LoggerFactory.getLogger(UnprovenSyncState.class);
+
+  /** The flag in the first byte of a row of {@code chunk-set}. */
+  private static final int DELIVERED = 128;
+
+  /** The offset of the optional second byte of flags, and the flag in that byte. */
+  private static final int MORE_FLAGS = 33;
+
+  private static final int DOWNLOAD = 1;
 
   private final UpgradeStore store;
   private final LocalStore local;
@@ -62,6 +72,7 @@ final class UnprovenSyncState {
     new InviteReplicators(store, state.local, state.scopes, keys.peerKey().publicKey()).convert();
     state.writeCompleteness();
     state.resetAgreements();
+    state.resetDeliveries();
   }
 
   /**
@@ -166,6 +177,24 @@ final class UnprovenSyncState {
         (name, value) -> {
           if (value.length == Long.BYTES) {
             store.write(StateRecord.put(name, new byte[3 * Long.BYTES]));
+          }
+        });
+  }
+
+  /**
+   * Clears the flag that says that an attachment needs no confirmation. Early builds have also set
+   * the flag after a delivery to a peer, without recording the peer. A remote storage that has the
+   * attachment sets the flag again at the next sync.
+   */
+  private void resetDeliveries() {
+    store.forEachRow(
+        Tables.ATTACHMENTS,
+        new byte[0],
+        (key, value) -> {
+          boolean isDownload = value.length > MORE_FLAGS && (value[MORE_FLAGS] & DOWNLOAD) != 0;
+          if ((value[0] & DELIVERED) != 0 && !isDownload) {
+            value[0] &= (byte) ~DELIVERED;
+            store.write(IndexRow.put(Tables.ATTACHMENTS, key, value));
           }
         });
   }

@@ -150,7 +150,7 @@ public final class FeedWriter {
       Optional<Long> change = lastChange(document);
       Optional<Entry> former = table.entryOf(scope, document);
       if (change.isEmpty()) {
-        addRemoval(document); // A build without change feeds may have erased the document.
+        addRemoval(document); // The feed may have missed the removal.
       } else if (!former.map(Entry::stamp).equals(change)) {
         former
             .map(Entry::key)
