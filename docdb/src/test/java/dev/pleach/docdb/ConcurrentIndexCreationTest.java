@@ -22,7 +22,7 @@ class ConcurrentIndexCreationTest {
     CyclicBarrier start = new CyclicBarrier(THREADS);
     try (Node node = Node.isolated()) {
       for (int round = 0; round < ROUNDS; round++) {
-        Collection items = node.pleach().database("shop").createCollection("items" + round);
+        Collection items = node.pleach().publicDatabase("shop").createCollection("items" + round);
         List<Future<?>> calls = new ArrayList<>();
         for (int thread = 0; thread < THREADS; thread++) {
           Index index = Index.ascending(thread == 0 ? "name" : "price");
@@ -39,7 +39,7 @@ class ConcurrentIndexCreationTest {
         }
       }
 
-      Database shop = node.restart().pleach().database("shop");
+      Database shop = node.restart().pleach().publicDatabase("shop");
       for (int round = 0; round < ROUNDS; round++) {
         assertThat(shop.collection("items" + round).indexes()).hasSize(2);
       }

@@ -26,7 +26,7 @@ class ExpiredSnapshotTest {
   private static final Index BY_KIND = Index.ascending("kind");
 
   private final Node node = Node.isolated();
-  private final Collection items = node.pleach().database("shop").createCollection("items");
+  private final Collection items = node.pleach().publicDatabase("shop").createCollection("items");
   private final Find byRank = items.find().sort(Sort.ascending("rank"));
 
   /** The ids have two types, and both indexes list the ids in ascending order. */
@@ -96,7 +96,7 @@ class ExpiredSnapshotTest {
   @Test
   void stream_afterRestartWithLargeDocument_keepsItsSnapshot() {
     items.updateOne(Filter.eq("rank", 299), Update.set("padding", new byte[70_000]));
-    Collection reopened = node.restart().pleach().database("shop").collection("items");
+    Collection reopened = node.restart().pleach().publicDatabase("shop").collection("items");
 
     Stream<Document> stream = reopened.find(Filter.gte("_id", "")).stream();
     CompletableFuture.runAsync(() -> reopened.deleteOne(Filter.eq("_id", "id299"))).join();
@@ -162,7 +162,7 @@ class ExpiredSnapshotTest {
   @Test
   void stream_inATransaction_returnsItsLaterWrites() {
     node.pleach()
-        .database("shop")
+        .publicDatabase("shop")
         .runInTransaction(
             transaction -> {
               Collection within = transaction.collection("items");
@@ -176,7 +176,7 @@ class ExpiredSnapshotTest {
   @Test
   void stream_transactionDeletesALaterResult_stillReachesItsLimit() {
     node.pleach()
-        .database("shop")
+        .publicDatabase("shop")
         .runInTransaction(
             transaction -> {
               Collection within = transaction.collection("items");

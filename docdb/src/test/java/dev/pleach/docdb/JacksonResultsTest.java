@@ -191,7 +191,7 @@ class JacksonResultsTest {
     assertThat(types).contains(Revision.class, Conflict.class, ChangeEvent.class, PeerId.class);
     try (Pleach pleach =
         Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build())) {
-      Database database = pleach.database("shop");
+      Database database = pleach.publicDatabase("shop");
       addJdkSamples();
       addPleachSamples(database);
       add(Diagnosis.class, pleach.diagnose(), "{'databases':[{'name':'shop'}]}");

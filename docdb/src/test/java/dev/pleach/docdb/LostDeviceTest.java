@@ -28,7 +28,7 @@ class LostDeviceTest {
   private final List<Node> nodes = new ArrayList<>();
   private final Node alice = newNode();
   private final Node bob = newNode();
-  private final Database aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
+  private final Database aliceDatabase = ApiBridge.createPrivateDatabase(alice.pleach(), "Alice");
   private final Collection todos = aliceDatabase.createCollection("todos");
   private final Database bobDatabase =
       bob.pleach().join(aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")));

@@ -21,7 +21,7 @@ class MembersPageTest {
     InMemNetwork network = InMemNetwork.create();
     try (Pleach alice = open(network);
         Pleach bob = open(network)) {
-      Database garden = alice.createPrivateDatabase("Alice");
+      Database garden = ApiBridge.createPrivateDatabase(alice, "Alice");
       garden.createCollection("plans").insertOne(Document.of("_id", "hedge"));
       String link = garden.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")).link();
 

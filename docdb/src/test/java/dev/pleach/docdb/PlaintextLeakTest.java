@@ -181,7 +181,7 @@ class PlaintextLeakTest {
 
   @Test
   void privateDatabase_isReadableOnlyByItsReaders() throws IOException {
-    Database privateDatabase = alice.pleach.createPrivateDatabase(markers.word("owner"));
+    Database privateDatabase = ApiBridge.createPrivateDatabase(alice.pleach, markers.word("owner"));
     Device relay =
         joinRelay(privateDatabase, markers.word("relay"), markers.word(RELAY_DEVICE_LABEL));
     Device untrustedPeer = new Device();
@@ -224,7 +224,7 @@ class PlaintextLeakTest {
 
   @Test
   void revokedMember_cannotReadLaterWrites() {
-    Database privateDatabase = alice.pleach.createPrivateDatabase("Alice");
+    Database privateDatabase = ApiBridge.createPrivateDatabase(alice.pleach, "Alice");
     Collection before = privateDatabase.createCollection("before");
     Device relay = joinRelay(privateDatabase, "relay", "relay");
     Device bob = new Device();
@@ -251,7 +251,7 @@ class PlaintextLeakTest {
   @Test
   void readerOfOneCollection_cannotReadOtherCollectionsOrMemberNames() {
     Database privateDatabase =
-        alice.pleach.createPrivateDatabaseWithKeyPerCollection(markers.word("owner"));
+        ApiBridge.createPrivateDatabaseWithKeyPerCollection(alice.pleach, markers.word("owner"));
     Collection jobs = privateDatabase.createCollection("jobs");
     final Device relay =
         joinRelay(privateDatabase, markers.word("relay"), markers.word(RELAY_DEVICE_LABEL));
@@ -307,7 +307,7 @@ class PlaintextLeakTest {
 
   @Test
   void revokedMember_cannotReadLaterMessages() throws InterruptedException {
-    Database privateDatabase = alice.pleach.createPrivateDatabase("Alice");
+    Database privateDatabase = ApiBridge.createPrivateDatabase(alice.pleach, "Alice");
     privateDatabase.createCollection("before");
     Device bob = new Device();
     Device carol = new Device();

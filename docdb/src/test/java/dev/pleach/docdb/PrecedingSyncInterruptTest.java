@@ -44,7 +44,7 @@ class PrecedingSyncInterruptTest {
     try (Pleach bob = Pleach.open(options().scheduler(new InterruptingScheduler()).build())) {
       Database joined;
       try (Pleach alice = Pleach.open(options().build())) {
-        Database garden = alice.createPrivateDatabase("Alice");
+        Database garden = ApiBridge.createPrivateDatabase(alice, "Alice");
         garden.createCollection("plans");
         joined = bob.join(garden.members().invite(InviteTerms.of(Role.WRITE)));
         joined.awaitCollection("plans", Duration.ofMinutes(1));

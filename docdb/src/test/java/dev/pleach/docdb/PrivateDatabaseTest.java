@@ -47,7 +47,7 @@ class PrivateDatabaseTest {
 
   @BeforeEach
   void create() {
-    aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
+    aliceDatabase = ApiBridge.createPrivateDatabase(alice.pleach(), "Alice");
     todos = aliceDatabase.createCollection("todos");
     todos.insertOne(json("{'_id':'hedge','title':'water'}"));
   }
@@ -271,7 +271,7 @@ class PrivateDatabaseTest {
     Node shop = new Node(network, rule);
     Node clerk = new Node(network, rule);
     nodes.addAll(List.of(shop, clerk));
-    Database database = shop.pleach().createPrivateDatabase("Shop");
+    Database database = ApiBridge.createPrivateDatabase(shop.pleach(), "Shop");
     Collection goods = database.createCollection("goods");
     goods.insertOne(json("{'_id':'rose','price':3}"));
     Database joined =

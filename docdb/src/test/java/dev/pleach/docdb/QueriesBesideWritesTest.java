@@ -57,7 +57,7 @@ class QueriesBesideWritesTest {
           new Query("{'$or': [{'a': 0}, {'b': {'$lt': 5}}]}", Sort.ascending("b"), 1_000));
 
   private final Node node = Node.isolated();
-  private final Collection items = node.pleach().database("shop").createCollection("items");
+  private final Collection items = node.pleach().publicDatabase("shop").createCollection("items");
   private final Map<Integer, Document> model = new TreeMap<>();
   private final Random random = new Random(1);
   private final ExecutorService writer = Executors.newSingleThreadExecutor();

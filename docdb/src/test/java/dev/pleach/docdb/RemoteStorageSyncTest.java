@@ -102,7 +102,7 @@ class RemoteStorageSyncTest {
     if (usesFolderFromStart) {
       syncThroughFolder(alice);
     }
-    Database aliceDatabase = alice.pleach().createPrivateDatabase(markers.word("Alice"));
+    Database aliceDatabase = ApiBridge.createPrivateDatabase(alice.pleach(), markers.word("Alice"));
     writeMarkers(aliceDatabase);
     Invite invite = aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob"));
     if (!usesFolderFromStart) {

@@ -87,7 +87,7 @@ class SyncTest {
 
   @Test
   void pullOnlyReplicator_sendsMemberLogButNoDocuments() {
-    Database aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
+    Database aliceDatabase = ApiBridge.createPrivateDatabase(alice.pleach(), "Alice");
     Collection todos = aliceDatabase.createCollection("todos");
     todos.insertOne(Document.of("_id", "hers"));
     Pleach pleach = bob.pleach();
@@ -108,7 +108,7 @@ class SyncTest {
 
   @Test
   void watchProblems_writeOfRevokedMember_isReported() throws InterruptedException {
-    Database aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
+    Database aliceDatabase = ApiBridge.createPrivateDatabase(alice.pleach(), "Alice");
     aliceDatabase.createCollection("todos");
     Pleach pleach = bob.pleach();
     Collection atBob =

@@ -51,7 +51,7 @@ class UserDeletionTest {
       Store store = newStore();
       try (Pleach host =
           Pleach.open(PleachOptions.builder(store, InMemKeyStore.create()).build())) {
-        DatabaseId id = host.createPrivateDatabase("bob").id();
+        DatabaseId id = ApiBridge.createPrivateDatabase(host, "bob").id();
         store.commit(
             Batch.ofStates(List.of(new HostingRecord(id, "bob", 0, true, false).toState())));
         host.hostFor(TERMS);

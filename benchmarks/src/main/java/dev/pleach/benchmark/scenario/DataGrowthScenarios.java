@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
 import dev.pleach.benchmark.support.AsyncBatchRunner;
 import dev.pleach.benchmark.support.Device;
@@ -58,10 +59,9 @@ final class DataGrowthScenarios {
                 UpdateOptions.defaults()));
   }
 
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void documents(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
-      Database database = device.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(device.pleach());
       Collection notes = database.createCollection(NOTES);
       meter.measureOnce("insert all", Growth.WITH_SIZE, () -> insert(notes, 0, size));
       Replica replica = device.pleach().replica();
@@ -151,10 +151,9 @@ final class DataGrowthScenarios {
         });
   }
 
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void edits(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
-      Database database = device.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(device.pleach());
       Collection notes = database.createCollection(NOTES);
       insert(notes, 0, 1);
       meter.measureOnce("make all", Growth.WITH_SIZE, () -> edit(notes, size, i -> 0));

@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.dag.member.Role;
@@ -94,9 +95,8 @@ final class NodeGrowthScenarios {
   }
 
   /** Creates a database with a notes collection, and waits until the peer knows the collection. */
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   private static Database share(Device device, Device peer) {
-    Database database = device.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(device.pleach());
     database.createCollection(DataGrowthScenarios.NOTES);
     DataGrowthScenarios.join(peer, database.invite());
     return database;
@@ -108,12 +108,11 @@ final class NodeGrowthScenarios {
   }
 
   /** Without discovery, each peer is connected only to the device that writes. */
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   private static void measureDelivery(int size, boolean findsPeers, GrowthMeter meter)
       throws Exception {
     List<Device> others = new ArrayList<>();
     try (Device device = meter.newDevice(findsPeers)) {
-      Database database = device.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(device.pleach());
       Collection notes = database.createCollection(DataGrowthScenarios.NOTES);
       Invite invite = database.invite();
       List<Collection> peerCollections = new ArrayList<>();
@@ -136,10 +135,9 @@ final class NodeGrowthScenarios {
     }
   }
 
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void members(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
-      Database database = device.pleach().createPrivateDatabase("Alice");
+      Database database = ApiBridge.createPrivateDatabase(device.pleach(), "Alice");
       database.createCollection(DataGrowthScenarios.NOTES);
       for (int i = 1; i < size; i++) {
         Invite invite = invite(database, meter);

@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.docdb.Collection;
@@ -19,12 +20,11 @@ final class StorageGrowthScenarios {
 
   private StorageGrowthScenarios() {}
 
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   static void commits(int size, GrowthMeter meter) throws Exception {
     int documents = size / (1 + EDITS_EACH);
     String storage = "folder:" + Files.createDirectory(meter.newFolder());
     try (Device device = Device.offline(meter.newFolder())) {
-      Invite invite = new Invite(device.pleach().createDatabase().id(), List.of());
+      Invite invite = new Invite(ApiBridge.createDatabase(device.pleach()).id(), List.of());
       Collection notes =
           device.pleach().database(invite.database()).createCollection(DataGrowthScenarios.NOTES);
       DataGrowthScenarios.insert(notes, 0, documents);

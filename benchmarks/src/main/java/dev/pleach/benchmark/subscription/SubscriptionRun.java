@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.subscription;
 
+import dev.pleach.docdb.ApiBridge;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.pleach.benchmark.support.CheckFailedException;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -77,13 +78,12 @@ final class SubscriptionRun implements AutoCloseable {
   private long peakHeap;
   private long nextSampleTraffic = Long.MAX_VALUE;
 
-  @SuppressWarnings("deprecation") // A name would add a write to the recorded costs.
   SubscriptionRun(int count) {
     this.count = count;
     jobs = new Jobs(count);
     office = newDevice("office", false);
     host = newDevice("server", false);
-    database = office.pleach().createPrivateDatabase("office");
+    database = ApiBridge.createPrivateDatabase(office.pleach(), "office");
     network.tap((nanos, from, to, frame) -> sampleHeapIfDue());
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
+import dev.pleach.docdb.ApiBridge;
 import com.google.common.collect.Lists;
 import dev.pleach.benchmark.scenario.BulkDocuments;
 import dev.pleach.docdb.Collection;
@@ -75,7 +76,7 @@ final class CostScenarios {
     String size = label(count, "documents");
     MeteredNetwork network = new MeteredNetwork();
     MeteredDevice device = network.newDevice("phone");
-    device.createDatabase();
+    ApiBridge.createDatabase(device);
     Collection people = device.collection();
     people.createIndex(Index.ascending("age"));
     List<List<Document>> batches =
@@ -102,7 +103,7 @@ final class CostScenarios {
   private void measureText(int length) {
     String size = label(length, "characters");
     MeteredDevice device = new MeteredNetwork().newDevice("phone");
-    device.createDatabase();
+    ApiBridge.createDatabase(device);
     Collection notes = device.collection();
     notes.updateOne(
         NOTE, Update.text("text", BulkDocuments.prose(length, 1)), UpdateOptions.upsert());
@@ -141,7 +142,7 @@ final class CostScenarios {
     String size = label(saves, "saves");
     MeteredNetwork network = new MeteredNetwork();
     MeteredDevice device = network.newDevice("phone");
-    device.createDatabase();
+    ApiBridge.createDatabase(device);
     Collection notes = device.collection();
     notes.insertOne(Document.of("_id", "note"));
     network.settle(); // A new store checks all its documents for packing once.
@@ -175,7 +176,7 @@ final class CostScenarios {
     MeteredNetwork network = new MeteredNetwork();
     MeteredDevice office = network.newDevice("office");
     MeteredDevice phone = network.newDevice("phone");
-    phone.join(office.createDatabase());
+    phone.join(ApiBridge.createDatabase(office));
     office.collection().createIndex(Index.ascending("open"));
     phone
         .pleach()
@@ -227,7 +228,7 @@ final class CostScenarios {
     MeteredDevice phone = network.newDevice("phone");
     MeteredDevice laptop = network.newDevice("laptop");
     for (int i = 0; i < databases; i++) {
-      laptop.join(phone.createDatabase());
+      laptop.join(ApiBridge.createDatabase(phone));
     }
     network.pass(Duration.ofMinutes(10));
     MeteredNetwork.Activity hour = network.pass(Duration.ofHours(1));

@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.cost;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ final class FirstWrite {
   /** Runs the program in the folder that the only argument names. */
   public static void main(String[] arguments) {
     Pleach pleach = Pleach.open(Path.of(arguments[0]));
-    pleach.createPrivateDatabase("owner").createCollection("items").insertOne(Document.of("n", 1));
+    ApiBridge.createPrivateDatabase(pleach, "owner").createCollection("items").insertOne(Document.of("n", 1));
     Runtime.getRuntime().halt(0);
   }
 }

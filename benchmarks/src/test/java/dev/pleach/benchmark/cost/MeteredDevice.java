@@ -2,6 +2,7 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.benchmark.support.StoreMeter;
 import dev.pleach.dag.member.Role;
@@ -76,7 +77,7 @@ final class MeteredDevice {
 
   /** Creates a private database with one empty collection. */
   Database createDatabase() {
-    Database database = pleach.createPrivateDatabase("owner");
+    Database database = ApiBridge.createPrivateDatabase(pleach, "owner");
     database.createCollection(COLLECTION);
     return database;
   }

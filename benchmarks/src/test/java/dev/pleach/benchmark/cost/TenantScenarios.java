@@ -2,6 +2,7 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.cost.MeteredDevice.Work;
 import dev.pleach.benchmark.support.TextTable;
 import dev.pleach.dag.DatabaseId;
@@ -178,7 +179,7 @@ final class TenantScenarios {
   private MeteredDevice signUp() {
     String user = "user" + users++;
     MeteredDevice phone = network.newDevice(user);
-    Database database = phone.createDatabase();
+    Database database = ApiBridge.createDatabase(phone);
     phone.collection().insertOne(Document.of("_id", "note", "text", "x".repeat(200)));
     database.hostAt(host.address(), user);
     return phone;

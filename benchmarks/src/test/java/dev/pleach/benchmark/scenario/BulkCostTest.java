@@ -2,6 +2,7 @@ package dev.pleach.benchmark.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import com.google.common.collect.Lists;
 import com.sun.management.ThreadMXBean;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -53,7 +54,7 @@ class BulkCostTest {
 
     try (Device device =
         Device.onNetwork(InMemNetwork.create(), folder, path -> meter.wrap(Device.sqlite(path)))) {
-      Collection people = device.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(device.pleach()).createCollection("people");
 
       CostPerDocument insert =
           measure(() -> Lists.partition(documents, BATCH_SIZE).forEach(people::insertMany));
@@ -74,7 +75,7 @@ class BulkCostTest {
     List<Document> documents = BulkDocuments.generate(2 * COUNT, false);
     double json = (double) BulkDocuments.jsonBytes(documents);
     try (Device device = Device.onNetwork(InMemNetwork.create(), folder, Device::sqlite)) {
-      Collection people = device.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(device.pleach()).createCollection("people");
       Lists.partition(documents, BATCH_SIZE).forEach(people::insertMany);
       assertThat(compactedBytes(device) / json).isLessThan(3.9);
 

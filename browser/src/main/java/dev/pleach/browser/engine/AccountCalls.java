@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles the calls that create a recoverable database, and recover the database.
+ * Handles the calls that recover a database.
  *
  * <p>A recovery secret must never be stored, but {@link CallDeduplicator} stores the result of each
  * write. The calling page therefore generates and holds the secret, and only a call without a
@@ -40,7 +40,6 @@ final class AccountCalls {
 
   Map<String, CallHandler> handlers() {
     return Map.of(
-        "createRecoverableDatabase", this::create,
         "recoveryLink",
             in -> links.withoutWarning(databases.database(in).invite().withSecret(secret(in))),
         "isRecoverable", this::isRecoverable,
@@ -49,12 +48,6 @@ final class AccountCalls {
 
   private static InviteSecret secret(Arguments in) {
     return InviteSecret.of(in.bytes("secret")).withKind(InviteSecret.Kind.RECOVERY);
-  }
-
-  private Value create(Arguments in) {
-    return DatabaseCalls.describe(
-        ApiBridge.createRecoverableDatabase(
-            pleach, in.optionalString("owner").orElse(""), secret(in)));
   }
 
   private Value isRecoverable(Arguments in) {

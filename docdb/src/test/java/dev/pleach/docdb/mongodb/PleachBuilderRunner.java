@@ -23,8 +23,8 @@ final class PleachBuilderRunner implements AutoCloseable {
 
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
-  private final Collection queried = pleach.database("builders").createCollection("queried");
-  private final Collection updated = pleach.database("builders").createCollection("updated");
+  private final Collection queried = pleach.publicDatabase("builders").createCollection("queried");
+  private final Collection updated = pleach.publicDatabase("builders").createCollection("updated");
 
   PleachBuilderRunner() {
     queried.insertMany(BuilderData.queried().stream().map(Document::parse).toList());

@@ -30,7 +30,7 @@ import org.bson.BsonArray;
 final class PleachRunner implements AutoCloseable {
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
-  private final Database database = pleach.database("cases");
+  private final Database database = pleach.publicDatabase("cases");
   private final JsonFields data;
   private int copyCount;
 

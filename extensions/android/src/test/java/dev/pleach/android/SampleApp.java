@@ -53,7 +53,7 @@ public final class SampleApp {
     Consumer<PleachOptions.Builder> loopback = options -> options.listen("/ip4/127.0.0.1/tcp/0");
     try (Pleach alice = Pleach.open(folder.resolve("alice"), new byte[] {1}, loopback);
         Pleach bob = Pleach.open(folder.resolve("bob"), loopback)) {
-      Database garden = alice.database("garden");
+      Database garden = alice.publicDatabase("garden");
       garden.createCollection("tasks");
       Task task = new Task();
       task.title = "trim the hedge";

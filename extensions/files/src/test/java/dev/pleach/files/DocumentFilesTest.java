@@ -3,6 +3,7 @@ package dev.pleach.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Collection;
@@ -29,7 +30,7 @@ class DocumentFilesTest {
   @TempDir private Path folder;
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
-  private final Database database = pleach.createDatabase();
+  private final Database database = ApiBridge.createDatabase(pleach);
   private final Collection plants = database.createCollection("plants");
 
   @AfterEach

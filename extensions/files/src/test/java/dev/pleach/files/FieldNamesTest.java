@@ -2,6 +2,7 @@ package dev.pleach.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Collection;
@@ -28,7 +29,7 @@ class FieldNamesTest {
   @TempDir private Path folder;
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
-  private final Database database = pleach.createDatabase();
+  private final Database database = ApiBridge.createDatabase(pleach);
   private final Collection items = database.createCollection("items");
   private final DocumentFiles files = DocumentFiles.of(pleach);
 

@@ -3,6 +3,7 @@ package dev.pleach.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Collection;
@@ -38,7 +39,7 @@ class StoppedImportTest {
   private final Store store = new FillingStore(InMemStore.create(), commitsLeft);
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(store, InMemKeyStore.create()).build());
-  private final Collection plants = pleach.createDatabase().createCollection("plants");
+  private final Collection plants = ApiBridge.createDatabase(pleach).createCollection("plants");
   private final List<ImportResult> stopped = new ArrayList<>();
 
   /** Fails like a full disk once a number of commits have succeeded. */

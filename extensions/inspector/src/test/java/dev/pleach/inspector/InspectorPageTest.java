@@ -3,6 +3,7 @@ package dev.pleach.inspector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
@@ -41,7 +42,7 @@ class InspectorPageTest {
         Pleach bob = InspectorTest.open(network);
         Chromium browser = Chromium.start(folder);
         BrowserTab tab = browser.open("about:blank")) {
-      Database garden = ann.createPrivateDatabase("Ann").setName("garden");
+      Database garden = ApiBridge.createPrivateDatabase(ann, "Ann").setName("garden");
       Collection todos = garden.createCollection("todos");
       todos.insertOne(Document.of("_id", "hedge", "title", "Trim the hedge", "hours", 2));
       Database joined =

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -121,7 +122,7 @@ class InspectorTest {
   @Test
   void documents_collectionThatIsNotSynced_startsNoDownload() throws IOException {
     try (Pleach other = open(network)) {
-      Database shared = other.createDatabase();
+      Database shared = ApiBridge.createDatabase(other);
       shared.createCollection("photos").insertOne(Document.of("_id", 1));
       Database joined = pleach.join(shared.invite(), "", List.of("nothing")).setName("shared");
       Awaitility.await().until(() -> joined.collectionNames().contains("photos"));

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
-import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
@@ -92,9 +93,9 @@ class MoveRecipeTest {
     south = startShard("south");
     phone = device("phone");
     new Random(1).nextBytes(photoBytes);
-    RecoverableDatabase closed = phone.pleach().createRecoverableDatabase("ann");
+    RecoverableDatabase closed = ApiBridge.createRecoverableDatabase(phone.pleach(), "ann");
     hostAndWrite(closed.database(), closed.recoveryInvite());
-    Database open = phone.pleach().createDatabase();
+    Database open = ApiBridge.createDatabase(phone.pleach());
     hostAndWrite(open, open.invite());
     awaitMoreAcknowledgements();
   }

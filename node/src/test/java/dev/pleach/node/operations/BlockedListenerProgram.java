@@ -3,6 +3,7 @@ package dev.pleach.node.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -64,8 +65,8 @@ final class BlockedListenerProgram {
   private BlockedListenerProgram(Pleach pleach, Pleach sender) {
     this.pleach = pleach;
     this.sender = sender;
-    this.jobs = pleach.createDatabase().createCollection("jobs");
-    this.notes = pleach.createDatabase().createCollection("notes");
+    this.jobs = ApiBridge.createDatabase(pleach).createCollection("jobs");
+    this.notes = ApiBridge.createDatabase(pleach).createCollection("notes");
   }
 
   public static void main(String[] arguments) {
@@ -171,7 +172,7 @@ final class BlockedListenerProgram {
 
   /** Drops a collection whose watch has kept only the ids of its events. */
   private void dropWatchedCollection() {
-    Database database = pleach.createDatabase();
+    Database database = ApiBridge.createDatabase(pleach);
     Collection drafts = database.createCollection("drafts");
     CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
     drafts
@@ -215,7 +216,7 @@ final class BlockedListenerProgram {
   }
 
   private Runnable fillTextWatch(String id, boolean isOwnEdit) {
-    Collection texts = pleach.createDatabase().createCollection("texts");
+    Collection texts = ApiBridge.createDatabase(pleach).createCollection("texts");
     StringBuilder typed = new StringBuilder(WIDE + "x".repeat(250_000));
     texts.insertOne(Document.of("_id", id, "text", typed.toString()));
     StringBuffer shown = new StringBuffer();

@@ -80,7 +80,7 @@ class ConcurrentQueriesTest {
             Pleach.open(
                 PleachOptions.builder(store, InMemKeyStore.create(SystemPorts.entropy()))
                     .build())) {
-      Database bank = pleach.database("bank");
+      Database bank = pleach.publicDatabase("bank");
       Collection accounts = bank.createCollection("accounts");
       for (int id = 0; id < ACCOUNTS; id++) {
         accounts.insertOne(

@@ -2,6 +2,7 @@ package dev.pleach.node.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -193,7 +194,7 @@ class OperatorConsistencyTest {
   private static List<List<String>> results(Store store) {
     try (store;
         Pleach pleach = Pleach.open(PleachOptions.builder(store, InMemKeyStore.create()).build())) {
-      return results(new LibraryCaller(pleach.createDatabase().createCollection("c")));
+      return results(new LibraryCaller(ApiBridge.createDatabase(pleach).createCollection("c")));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Collection;
@@ -252,9 +253,9 @@ class PostgresStandbyTest {
     Future<NodeProcess> standby =
         standbyOf("north", "north", address.split("/p2p/", 2)[0], "--host-for", secret);
     try (NodeRuntime device = device("phone")) {
-      Database blocked = device.pleach().createPrivateDatabase("bob");
-      Database deleted = device.pleach().createPrivateDatabase("eve");
-      Database allowed = device.pleach().createPrivateDatabase("ann");
+      Database blocked = ApiBridge.createPrivateDatabase(device.pleach(), "bob");
+      Database deleted = ApiBridge.createPrivateDatabase(device.pleach(), "eve");
+      Database allowed = ApiBridge.createPrivateDatabase(device.pleach(), "ann");
       blocked.hostAt(address, tokens.issue("bob"));
       deleted.hostAt(address, tokens.issue("eve"));
       allowed.hostAt(address, tokens.issue("ann"));

@@ -117,7 +117,7 @@ class StoreCommandsTest {
 
     assertThat(target.resolve("store")).doesNotExist();
     try (NodeRuntime node = open(target, store(name, "target"))) {
-      assertThat(node.pleach().database("shop").collection("orders").countDocuments()).isOne();
+      assertThat(node.pleach().publicDatabase("shop").collection("orders").countDocuments()).isOne();
     }
   }
 

@@ -43,13 +43,13 @@ class DeleteDatabaseSpaceTest {
 
   @Test
   void deleteDatabase_returnsTheStoreToWithinFivePercentOfItsFormerSize() throws IOException {
-    long before = sizeAfter(pleach -> fill(pleach.database("kept")));
-    long both = sizeAfter(pleach -> fill(pleach.database("deleted")));
+    long before = sizeAfter(pleach -> fill(pleach.publicDatabase("kept")));
+    long both = sizeAfter(pleach -> fill(pleach.publicDatabase("deleted")));
 
     long after =
         sizeAfter(
             pleach ->
-                pleach.deleteDatabase(pleach.database("deleted").id(), UnsentChanges.DISCARD));
+                pleach.deleteDatabase(pleach.publicDatabase("deleted").id(), UnsentChanges.DISCARD));
 
     System.out.printf("store bytes: %d, then %d, then %d%n", before, both, after);
     assertThat(both).isGreaterThan(before * 3 / 2);

@@ -40,7 +40,7 @@ class EraseOnFullDiskTest {
     try {
       int count;
       try (Pleach pleach = Pleach.open(disk, PleachOptions.Builder::offline)) {
-        Collection photos = pleach.database("album").createCollection("photos");
+        Collection photos = pleach.publicDatabase("album").createCollection("photos");
         assertThatThrownBy(
                 () -> IntStream.range(0, 1_000).forEach(id -> photos.insertOne(photo(id))))
             .hasMessageContaining("is full");
@@ -51,7 +51,7 @@ class EraseOnFullDiskTest {
         IntStream.range(0, ERASED / 2).forEach(id -> photos.insertOne(photo(count + id)));
       }
       try (Pleach pleach = Pleach.open(disk, PleachOptions.Builder::offline)) {
-        assertThat(pleach.database("album").collection("photos").countDocuments())
+        assertThat(pleach.publicDatabase("album").collection("photos").countDocuments())
             .isEqualTo(count - ERASED / 2);
       }
     } finally {
@@ -67,7 +67,7 @@ class EraseOnFullDiskTest {
   void erase_afterImportHasFilledTheDisk_makesSpaceForNewWrites() throws InterruptedException {
     assumeTrue(SmallDisk.mount(disk, "19m"), SmallDisk.SKIP_REASON);
     try (Pleach pleach = Pleach.open(disk, PleachOptions.Builder::offline)) {
-      Collection photos = pleach.database("album").createCollection("photos");
+      Collection photos = pleach.publicDatabase("album").createCollection("photos");
       assertThatThrownBy(() -> IntStream.range(0, 10).forEach(i -> photos.insertMany(batch(i))))
           .hasMessageContaining("is full");
 

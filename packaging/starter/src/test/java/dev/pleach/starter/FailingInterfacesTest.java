@@ -3,6 +3,7 @@ package dev.pleach.starter;
 import static net.bytebuddy.matcher.ElementMatchers.nameMatches;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Pleach;
 import java.net.NetworkInterface;
@@ -74,7 +75,7 @@ class FailingInterfacesTest {
               Pleach.open(
                   Path.of(args[0], "alice"), options -> options.listen("/ip4/0.0.0.0/tcp/0"));
           Pleach bob = Pleach.open(Path.of(args[0], "bob"), options -> options.listen())) {
-        Database database = alice.createDatabase();
+        Database database = ApiBridge.createDatabase(alice);
         database.createCollection("todos");
         bob.join(database.invite().link()).awaitCollection("todos", Duration.ofMinutes(1));
       }

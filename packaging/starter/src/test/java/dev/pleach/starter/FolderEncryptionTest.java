@@ -29,7 +29,7 @@ class FolderEncryptionTest {
   @TempDir private Path folder;
 
   private static Collection notes(Pleach pleach) {
-    return pleach.database("secret-database").createCollection("secret-collection");
+    return pleach.publicDatabase("secret-database").createCollection("secret-collection");
   }
 
   private static void write(Pleach pleach) {

@@ -3,6 +3,7 @@ package dev.pleach.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.docdb.Collection;
@@ -41,7 +42,7 @@ class LimitedRelayTest {
                 options -> options.transport(key -> Libp2pTransports.create(key, libp2p)));
         Pleach alice = open("alice", server);
         Pleach bob = open("bob", server)) {
-      Database ofAlice = alice.createDatabase();
+      Database ofAlice = ApiBridge.createDatabase(alice);
       Collection sent = ofAlice.createCollection("notes");
       Database ofBob = bob.join(ofAlice.invite());
       Collection received = ofBob.awaitCollection("notes", Duration.ofMinutes(1));

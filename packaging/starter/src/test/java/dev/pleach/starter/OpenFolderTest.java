@@ -64,7 +64,10 @@ class OpenFolderTest {
   }
 
   private static Collection todos(Pleach pleach) {
-    return pleach.database("garden").createCollection("todos");
+    return pleach
+        .findDatabase("garden")
+        .orElseGet(() -> pleach.publicDatabase("garden"))
+        .createCollection("todos");
   }
 
   private static void await(Collection todos, Filter filter) {
@@ -150,7 +153,7 @@ class OpenFolderTest {
         Pleach bob = open("bob")) {
       todos(alice).updateOne(Filter.all(), Update.inc("times", 1));
       todos(bob).updateOne(Filter.all(), Update.inc("times", 1));
-      bob.join(alice.database("garden").invite().link());
+      bob.join(alice.publicDatabase("garden").invite().link());
 
       await(todos(alice), Filter.eq("times", 2));
       await(todos(bob), Filter.eq("times", 2));
@@ -175,7 +178,7 @@ class OpenFolderTest {
       }
       try (Pleach alice = open("alice")) {
         todos(alice).updateOne(Filter.all(), Update.inc("times", 10));
-        bob.join(alice.database("garden").invite().link());
+        bob.join(alice.findDatabase("garden").orElseThrow().invite().link());
         await(todos(bob), Filter.eq("times", 11));
       }
     }
@@ -187,7 +190,7 @@ class OpenFolderTest {
       assertThat(todos(alice).countDocuments(Filter.eq("times", 1))).isOne();
       todos(alice).updateOne(Filter.all(), Update.inc("times", 100));
       try (Pleach bob = open("bob")) {
-        bob.join(alice.database("garden").invite().link());
+        bob.join(alice.findDatabase("garden").orElseThrow().invite().link());
         await(todos(alice), Filter.eq("times", 111));
         await(todos(bob), Filter.eq("times", 111));
       }
@@ -211,7 +214,7 @@ class OpenFolderTest {
 
     try (Pleach alice = open("alice");
         Pleach bob = open("bob")) {
-      bob.join(alice.database("garden").members().invite(InviteTerms.of(Role.WRITE)).link())
+      bob.join(alice.findDatabase("garden").orElseThrow().members().invite(InviteTerms.of(Role.WRITE)).link())
           .awaitCollection("todos", Duration.ofMinutes(1));
       todos(alice).updateOne(Filter.all(), Update.inc("times", 1));
       await(todos(bob), Filter.eq("times", 1));

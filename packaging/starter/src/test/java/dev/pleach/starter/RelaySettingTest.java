@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.dag.DatabaseId;
@@ -94,7 +95,7 @@ class RelaySettingTest {
   @Tag("long")
   void invitees_inviterIsAway_reachEachOtherAndInviteOthers() {
     Pleach alice = openWithRelay("alice");
-    String link = alice.createDatabase().invite().link();
+    String link = ApiBridge.createDatabase(alice).invite().link();
     alice.close();
 
     Database bobs = open("bob").join(link);
@@ -134,7 +135,7 @@ class RelaySettingTest {
         new HostTerms(
             (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 1_000_000, 1));
     String value = relay + "/host-token/secret";
-    Database alices = open("alice", options -> options.listen().relay(value)).createDatabase();
+    Database alices = ApiBridge.createDatabase(open("alice", options -> options.listen().relay(value)));
     assertThat(alices.hostAt(value).name()).isEqualTo("secret");
     Pleach bob = open("bob");
 
@@ -150,14 +151,14 @@ class RelaySettingTest {
 
   @Test
   void relayOfInvite_belongsOnlyToItsDatabase() {
-    Invite invite = openWithRelay("alice").createDatabase().invite();
+    Invite invite = ApiBridge.createDatabase(openWithRelay("alice")).invite();
     try (Pleach bob = open("bob")) {
       bob.join(invite);
     }
     Pleach bob = open("bob");
 
     assertThat(bob.relays()).containsExactly(RelayAddress.parse(relay));
-    assertThat(bob.createDatabase().invite().peers().toString()).doesNotContain(TOKEN);
+    assertThat(ApiBridge.createDatabase(bob).invite().peers().toString()).doesNotContain(TOKEN);
     bob.leaveDatabase(invite.database(), UnsentChanges.DISCARD);
     await().until(() -> bob.relays().isEmpty());
   }
@@ -184,7 +185,7 @@ class RelaySettingTest {
     Pleach alice = openWithRelay("alice");
     CompletableFuture<DatabaseAnnouncement> received = new CompletableFuture<>();
     server.watchAnnouncements(alice.replica().peerId(), received::complete);
-    alice.createDatabase().announce();
+    ApiBridge.createDatabase(alice).announce();
 
     await().until(received::isDone);
     assertThat(received.join().invite().peers().toString())
@@ -195,7 +196,7 @@ class RelaySettingTest {
   @Test
   void join_discoveryIsDisabled_usesNoRelay() {
     Pleach bob = open("bob", options -> options.listen().findsPeers(false));
-    bob.join(openWithRelay("alice").createDatabase().invite());
+    bob.join(ApiBridge.createDatabase(openWithRelay("alice")).invite());
 
     assertThat(bob.relays()).isEmpty();
   }

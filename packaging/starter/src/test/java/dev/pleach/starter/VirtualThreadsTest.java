@@ -89,7 +89,7 @@ class VirtualThreadsTest {
   }
 
   private static void serve(Pleach pleach, UndoManager undo, int user) {
-    pleach.database("basket " + user % 4);
+    pleach.publicDatabase("basket " + user % 4);
     Database shop = pleach.privateDatabase("shop");
     try (EphemeralValues presence = shop.topic("visitors").shareValues(Duration.ofMinutes(1))) {
       for (int request = 0; request < REQUESTS; request++) {

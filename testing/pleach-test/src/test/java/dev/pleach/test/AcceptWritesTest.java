@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import java.util.List;
@@ -17,7 +18,7 @@ class AcceptWritesTest extends MemberFixture {
   @ValueSource(booleans = {true, false})
   @Tag("long")
   void acceptWrites_devicesAddedInEveryWay_restoresAllWrites(boolean removesMember) {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice carol = add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
     List<TestDevice> devices =
@@ -47,7 +48,7 @@ class AcceptWritesTest extends MemberFixture {
 
   @Test
   void acceptWrites_memberHasCreatedTheCollection_restoresItsDocumentsWithOneCall() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
     network.partition(owner);
@@ -65,7 +66,7 @@ class AcceptWritesTest extends MemberFixture {
 
   @Test
   void acceptWrites_onTheRemovedDeviceAfterItsReturnAsAnAdmin_restoresItsWrites() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice bob = add("bob", Role.ADMIN);
     network.disconnectAll();
     insert(bob, "late");
@@ -82,7 +83,7 @@ class AcceptWritesTest extends MemberFixture {
 
   @Test
   void revokedWrites_createdAndDroppedCollections_namesOnlyTheDroppedCollection() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
     network.partition(owner);
@@ -101,8 +102,8 @@ class AcceptWritesTest extends MemberFixture {
   void revoke_creatorOfACollection_keepsTheWritesOfOthers(boolean hasKeyPerCollection) {
     fill(
         hasKeyPerCollection
-            ? owner.pleach().createPrivateDatabaseWithKeyPerCollection("owner")
-            : owner.pleach().createPrivateDatabase("owner"));
+            ? ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "owner")
+            : ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice carol = add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
     network.partition(owner);
@@ -123,7 +124,7 @@ class AcceptWritesTest extends MemberFixture {
 
   @Test
   void revoke_memberCreatesADroppedCollectionAgain_keepsTheDropUntilTheWritesAreAccepted() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
     database(owner).dropCollectionEverywhere("notes");

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -169,7 +170,7 @@ class AcceptanceTest {
   void deleteDatabase_removesTheReplicatorWithItsLastDatabase(boolean isPrivate) {
     try (Team team = new Team(isPrivate)) {
       TestDevice bob = team.join("bob");
-      DatabaseId other = bob.pleach().join(team.ann.pleach().createDatabase().invite()).id();
+      DatabaseId other = bob.pleach().join(ApiBridge.createDatabase(team.ann.pleach()).invite()).id();
       bob.restart();
       bob.pleach().deleteDatabase(team.id, UnsentChanges.DISCARD);
       assertThat(team.network.await(bob.pleach().replica().status()).replicators()).hasSize(1);
@@ -194,7 +195,7 @@ class AcceptanceTest {
       TestDevice bob = team.join("bob");
       team.database(team.ann).addReplicator(bob.address(), List.of("till"));
       team.collection(team.ann, "bank").insertOne(Document.of("_id", "secret"));
-      team.ann.pleach().join(bob.pleach().createDatabase().invite());
+      team.ann.pleach().join(ApiBridge.createDatabase(bob.pleach()).invite());
       team.connect();
       assertThat(team.collection(bob, "bank").findById("secret")).isEmpty();
     }

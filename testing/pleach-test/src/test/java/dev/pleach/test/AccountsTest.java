@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccountsTest extends MemberFixture {
   @BeforeEach
   void createDatabase() {
-    fill(owner.pleach().createPrivateDatabaseWithKeyPerCollection("owner"));
+    fill(ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "owner"));
   }
 
   private static Invite inviteBob(Database database) {

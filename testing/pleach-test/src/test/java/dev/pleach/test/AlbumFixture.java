@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -41,7 +42,7 @@ abstract class AlbumFixture {
 
   DatabaseId create(boolean isPrivate) {
     Database database =
-        isPrivate ? ann.pleach().createPrivateDatabase("ann") : ann.pleach().createDatabase();
+        isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach());
     database.setName("db");
     database.createCollection("notes").insertOne(Document.of("_id", "first"));
     database.createCollection("album");

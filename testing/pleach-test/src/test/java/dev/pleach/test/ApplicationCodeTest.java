@@ -8,6 +8,7 @@ import static dev.pleach.test.ShopApp.stock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
@@ -146,7 +147,7 @@ class ApplicationCodeTest {
 
   @Test
   void members_joinByInvite_andARemovedMemberIsNotCompared() {
-    Database annDatabase = ann.pleach().createPrivateDatabase("ann");
+    Database annDatabase = ApiBridge.createPrivateDatabase(ann.pleach(), "ann");
     annDatabase.createCollection("jobs").insertOne(Document.of("_id", 1));
     network.disconnectAll();
     Database bobDatabase =

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
@@ -43,7 +44,7 @@ class CacheIndependenceTest extends MemberFixture {
    * are too large for a row.
    */
   private void approveAndRemoveBob(int count, int largeCount) {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     notes(owner)
         .insertMany(
             IntStream.range(0, count)
@@ -197,7 +198,7 @@ class CacheIndependenceTest extends MemberFixture {
   @ValueSource(booleans = {false, true})
   @Tag("long")
   void watch_missingKeyArrives_reportsTheDecryptedEdit(boolean restarts) {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     notes(owner).insertOne(Document.of("_id", 0, "text", "x".repeat(70_000)));
     add("bob", Role.WRITE).stop();
     TestDevice admin = add("admin", Role.ADMIN);

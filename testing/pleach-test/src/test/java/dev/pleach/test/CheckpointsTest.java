@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
@@ -135,7 +136,7 @@ class CheckpointsTest {
 
   @Test
   void purgeAndErase_removeTheValuesFromTheCheckpoint() {
-    create(ann.pleach().createDatabase());
+    create(ApiBridge.createDatabase(ann.pleach()));
     notes(ann).updateOne(ID, Update.editText("memo", 10, 0, "!"));
     notes(ann).updateOne(ID, Update.set("memo", "second value"));
     add(ann, EDITS);
@@ -156,7 +157,7 @@ class CheckpointsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void damagedRootOrPages_areReportedAndRebuilt(int firstDamagedRow) {
-    create(ann.pleach().createDatabase());
+    create(ApiBridge.createDatabase(ann.pleach()));
     add(ann, 2 * EDITS);
     network.settle();
     restartWith(damaged(rows(TABLE).stream().skip(firstDamagedRow).toList()));
@@ -171,7 +172,7 @@ class CheckpointsTest {
 
   @Test
   void verify_checkpointWithAnotherValue_isReported() {
-    create(ann.pleach().createDatabase());
+    create(ApiBridge.createDatabase(ann.pleach()));
     add(ann, EDITS);
     network.settle();
     IndexRow root = rows(TABLE).get(0);
@@ -192,7 +193,7 @@ class CheckpointsTest {
   @ParameterizedTest
   @EnumSource
   void crashAtEachWriteOfTheUpgrade_losesNothing(CrashPoint point) {
-    create(ann.pleach().createDatabase());
+    create(ApiBridge.createDatabase(ann.pleach()));
     add(ann, EDITS);
     ann.crash();
     assertThat(rows(TABLE)).isEmpty();

@@ -27,11 +27,11 @@ class CloudFolderTest {
   }
 
   private static Collection notes(TestDevice device) {
-    return device.pleach().database("notes").createCollection("notes");
+    return device.pleach().publicDatabase("notes").createCollection("notes");
   }
 
   private void shareNotes() {
-    laptop.pleach().join(phone.pleach().database("notes").invite()).setName("notes");
+    laptop.pleach().join(phone.pleach().publicDatabase("notes").invite()).setName("notes");
     network.disconnectAll();
     network.devices().forEach(device -> device.onStart(pleach -> pleach.syncThrough(ADDRESS)));
     notes(phone);
@@ -56,7 +56,7 @@ class CloudFolderTest {
 
   @Test
   void write_whileOffline_arrivesAfterReconnecting() {
-    laptop.pleach().join(phone.pleach().database("notes").invite()).setName("notes");
+    laptop.pleach().join(phone.pleach().publicDatabase("notes").invite()).setName("notes");
 
     CloudFolder drive = network.cloudFolder(ADDRESS);
     network.disconnectAll();

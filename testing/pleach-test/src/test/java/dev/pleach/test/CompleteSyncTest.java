@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -312,7 +313,7 @@ class CompleteSyncTest {
   void sync_afterSignOut_isCompleteOnceTheSignOutIsDelivered() {
     TestDevice bob = team.join("bob");
     TestDevice cat = network.device("cat");
-    Database other = cat.pleach().createPrivateDatabase("cat");
+    Database other = ApiBridge.createPrivateDatabase(cat.pleach(), "cat");
     connectOnly(bob, cat);
     bob.pleach().join(other.members().invite(InviteTerms.of(Role.WRITE)));
     team.database(bob).members().signOut();

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
@@ -20,7 +21,7 @@ class ConflictHandlerKeyTest extends MemberFixture {
 
   @Test
   void resolveConflicts_writeIsNotDecryptedYet_waitsForItsKey() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("bob", Role.WRITE).stop();
     TestDevice admin = add("admin", Role.ADMIN);
     TestDevice relay = add("relay", Role.RELAY);

@@ -1,5 +1,6 @@
 package dev.pleach.test;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -47,7 +48,7 @@ abstract class DamagedFolderFixture {
   void create(boolean isCloudDrive) {
     folder = isCloudDrive ? new SharedFolder(ADDRESS, path -> {}) : new SharedFolder(ADDRESS);
     ann = device("ann");
-    invite = ann.pleach().createDatabase().invite();
+    invite = ApiBridge.createDatabase(ann.pleach()).invite();
     database(ann).createCollection("notes");
     records = "records/" + database(ann).scope("notes").secret().storageFolder() + "/";
     sync(ann);

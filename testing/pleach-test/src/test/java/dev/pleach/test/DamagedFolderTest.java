@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
@@ -36,7 +37,7 @@ class DamagedFolderTest {
   private boolean isPluggedIn = true;
   private int writesUntilUnplugged = Integer.MAX_VALUE;
   private final TestDevice ann = device("ann");
-  private final Invite invite = ann.pleach().createDatabase().invite();
+  private final Invite invite = ApiBridge.createDatabase(ann.pleach()).invite();
 
   @BeforeEach
   void createCollection() {

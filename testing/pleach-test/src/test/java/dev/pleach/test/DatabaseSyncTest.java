@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -165,7 +166,7 @@ class DatabaseSyncTest {
 
   @Test
   void sync_replicatorOfAPeerWithOtherDatabases_isNotAwaited() {
-    Database notes = ann.pleach().createDatabase();
+    Database notes = ApiBridge.createDatabase(ann.pleach());
     notes.createCollection("messages");
     Database joined = bob.pleach().join(notes.invite());
     network.await(bob.pleach().replica().addReplicator(host.address()));
@@ -177,7 +178,7 @@ class DatabaseSyncTest {
 
   @Test
   void sync_absentReplicatorHasSyncedTheDatabase_isPartial() {
-    Database notes = ann.pleach().createDatabase();
+    Database notes = ApiBridge.createDatabase(ann.pleach());
     notes.createCollection("messages");
     bob.pleach().join(notes.invite());
     host.pleach().join(notes.invite());
@@ -204,7 +205,7 @@ class DatabaseSyncTest {
 
   @Test
   void sync_throughAFolder_deliversTheDatabase() {
-    Database notes = ann.pleach().createDatabase();
+    Database notes = ApiBridge.createDatabase(ann.pleach());
     notes.createCollection("messages");
     write(notes);
     network.disconnectAll();
@@ -228,7 +229,7 @@ class DatabaseSyncTest {
   @ValueSource(booleans = {false, true})
   void sync_hostAtHasFailedOffline_isNotDeliveredUntilHostAtSucceeds(boolean isPrivate) {
     hosted("healthy");
-    (isPrivate ? ann.pleach().createPrivateDatabase("ann") : ann.pleach().createDatabase())
+    (isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach()))
         .setName("chat")
         .createCollection("messages");
     network.disconnectAll();
@@ -300,8 +301,8 @@ class DatabaseSyncTest {
     assertFails(promptly(local::sync), NO_COPY);
 
     local.backup(new ByteArrayOutputStream());
-    ann.pleach().createRecoverableDatabase("ann").database().createCollection("messages");
-    ann.pleach().createDatabase().createCollection("messages");
+    ApiBridge.createRecoverableDatabase(ann.pleach(), "ann").database().createCollection("messages");
+    ApiBridge.createDatabase(ann.pleach()).createCollection("messages");
 
     assertSynced(ann.pleach().sync(TIMEOUT));
   }

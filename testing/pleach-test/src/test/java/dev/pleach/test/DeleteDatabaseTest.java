@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -56,7 +57,7 @@ class DeleteDatabaseTest {
       assertThat(team.sum(team.ann, "bank")).isEqualTo(40);
       assertThat(storedDocuments(team, bob, scopes)).isEqualTo(isPrivate ? 1 : 0);
       assertThat(bob.pleach().deleteDatabase(team.id, UnsentChanges.KEEP)).isTrue();
-      assertThat(bob.pleach().database("shop").id()).isNotEqualTo(team.id);
+      assertThat(bob.pleach().publicDatabase("shop").id()).isNotEqualTo(team.id);
       bob.pleach().joinDatabase(team.id);
       team.network.meet(team.ann, bob);
       assertThat(team.sum(bob, "bank")).isEqualTo(40);
@@ -179,7 +180,7 @@ class DeleteDatabaseTest {
   void stopHostingAt_databaseOfTheOperator_isRefused() {
     try (Team team = new Team(false)) {
       TestDevice host = startHost(team);
-      Database database = team.ann.pleach().joinDatabase(host.pleach().createDatabase().id());
+      Database database = team.ann.pleach().joinDatabase(ApiBridge.createDatabase(host.pleach()).id());
       database.hostAt(host.address().text(), "ann");
 
       assertThatThrownBy(

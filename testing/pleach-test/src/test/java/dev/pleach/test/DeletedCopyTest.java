@@ -60,7 +60,7 @@ class DeletedCopyTest extends HostFixture {
     TestDevice bob = add("bob", Role.WRITE);
     TestDevice peer = isByOwner ? owner : bob;
     TestDevice writer = isByOwner ? bob : owner;
-    bob.pleach().join(owner.pleach().database("keeps the connection").invite());
+    bob.pleach().join(owner.pleach().publicDatabase("keeps the connection").invite());
     insert(writer, "note");
     network.settle();
     assertThat(database(writer).syncState().isSaved()).isTrue();

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -44,8 +45,7 @@ class DiskContainsTest {
     secret = HexFormat.of().formatHex(random);
     NetworkInspector.useSmallThresholds(network);
     ann = network.device("ann");
-    ann.pleach()
-        .createDatabase()
+    ApiBridge.createDatabase(ann.pleach())
         .createCollection("notes")
         .insertOne(Document.of("_id", "x", "memo", secret));
     for (int i = 0; i < 10; i++) {

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -19,7 +20,7 @@ class ErasureAfterFullDiskTest {
     TestNetwork.run(
         seed,
         network -> {
-          Database owner = network.device("ann").pleach().createPrivateDatabase("ann");
+          Database owner = ApiBridge.createPrivateDatabase(network.device("ann").pleach(), "ann");
           owner.createCollection("till").insertOne(Document.of("_id", "x"));
           TestDevice bob = network.device("bob");
           Database member =

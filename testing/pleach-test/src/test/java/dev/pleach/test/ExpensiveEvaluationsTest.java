@@ -49,7 +49,7 @@ class ExpensiveEvaluationsTest {
   private final TestNetwork network = TestNetwork.of(1);
   private final CountingTicker ticker = new CountingTicker();
   private final TestDevice server = device("server", ticker);
-  private final Database database = server.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(server.pleach());
   private final Collection orders = database.createCollection("orders");
 
   private final class CountingTicker implements Ticker {

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -69,7 +70,7 @@ class FailedRemovalTest {
 
     Trial(TestNetwork network) {
       this.network = network;
-      remote = network.device("ann").pleach().createDatabase();
+      remote = ApiBridge.createDatabase(network.device("ann").pleach());
       device = network.device("bob");
       NetworkInspector.onCommit(
           network,

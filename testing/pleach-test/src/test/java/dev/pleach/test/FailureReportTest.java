@@ -6,6 +6,7 @@ import static dev.pleach.test.ShopApp.shop;
 import static dev.pleach.test.ShopApp.stock;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -61,7 +62,7 @@ class FailureReportTest {
         "field 'count' is 2 on carol and 1 on dave",
         network -> {
           TestDevice ann = network.device("ann");
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database.createCollection("stock").insertOne(Document.of("_id", "spade", "count", 1));
           for (String name : List.of("bob", "carol", "dave")) {
             network
@@ -101,8 +102,8 @@ class FailureReportTest {
     assertFails(
         "ann has no database in common with another device",
         network -> {
-          network.device("ann").pleach().database("shop");
-          network.device("bob").pleach().database("shop");
+          network.device("ann").pleach().publicDatabase("shop");
+          network.device("bob").pleach().publicDatabase("shop");
           network.assertConverged();
         });
   }
@@ -201,7 +202,7 @@ class FailureReportTest {
     assertFails(
         "cat: is not a member of a private database: another device has used this invite",
         network -> {
-          Database annDatabase = network.device("ann").pleach().createPrivateDatabase("ann");
+          Database annDatabase = ApiBridge.createPrivateDatabase(network.device("ann").pleach(), "ann");
           annDatabase.createCollection("jobs");
           Invite invite = annDatabase.members().invite(InviteTerms.of(Role.WRITE));
           network.device("bob").pleach().join(invite);

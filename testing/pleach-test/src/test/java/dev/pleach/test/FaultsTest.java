@@ -6,6 +6,7 @@ import static dev.pleach.test.ShopApp.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -251,7 +252,7 @@ class FaultsTest {
 
   @Test
   void restore_ofARemovedMember_keepsItsDocumentsReadableAfterARestart() {
-    Database annDatabase = ann.pleach().createPrivateDatabase("ann");
+    Database annDatabase = ApiBridge.createPrivateDatabase(ann.pleach(), "ann");
     annDatabase.createCollection("jobs");
     TestDevice cat = network.device("cat");
     bob.pleach().join(annDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
@@ -69,7 +70,7 @@ class FolderAccidentsTest {
   private Invite createAlone(boolean isPrivate) {
     ann = device("ann");
     Database database =
-        isPrivate ? ann.pleach().privateDatabase("notes") : ann.pleach().createDatabase();
+        isPrivate ? ann.pleach().privateDatabase("notes") : ApiBridge.createDatabase(ann.pleach());
     database.createCollection("notes");
     Invite invite =
         isPrivate ? database.members().inviteOwnDevice(Optional.empty()) : database.invite();

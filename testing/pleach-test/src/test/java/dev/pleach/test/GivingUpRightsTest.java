@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
@@ -35,7 +36,7 @@ class GivingUpRightsTest extends MemberFixture {
 
   @BeforeEach
   void createDatabase() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     relay = network.device("relay");
     relay.pleach().join(invite("relay", Role.RELAY));
   }

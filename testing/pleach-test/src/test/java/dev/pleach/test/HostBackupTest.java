@@ -94,7 +94,7 @@ class HostBackupTest extends HostFixture {
   @Test
   void backup_withoutCollections_warns() throws IOException {
     for (Database empty :
-        List.of(owner.pleach().database("typo"), owner.pleach().privateDatabase("other"))) {
+        List.of(owner.pleach().publicDatabase("typo"), owner.pleach().privateDatabase("other"))) {
       assertThat(empty.backup(new ByteArrayOutputStream()).warnings())
           .singleElement()
           .asString()

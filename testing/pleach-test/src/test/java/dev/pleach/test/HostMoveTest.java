@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -81,7 +82,7 @@ class HostMoveTest extends HostFixture {
 
   @Test
   void move_publicDatabase_redirectsItsDevices() {
-    Database open = owner.pleach().createDatabase();
+    Database open = ApiBridge.createDatabase(owner.pleach());
     open.createCollection("notes");
     hostAt(open, host);
     TestDevice asleep = join(network.device("asleep"), open.invite());
@@ -98,8 +99,8 @@ class HostMoveTest extends HostFixture {
 
   @Test
   void stopHostingAt_publicDatabases_syncNeedsTheHostUntilTheLastOneHasMoved() {
-    Database first = owner.pleach().createDatabase();
-    Database second = owner.pleach().createDatabase();
+    Database first = ApiBridge.createDatabase(owner.pleach());
+    Database second = ApiBridge.createDatabase(owner.pleach());
     for (Database one : List.of(first, second)) {
       hostAt(one, host);
       hostAt(one, next);
@@ -161,7 +162,7 @@ class HostMoveTest extends HostFixture {
 
   @Test
   void leaveDatabase_newHostLacksAnAttachment_isRefused() throws IOException {
-    Database open = owner.pleach().createDatabase();
+    Database open = ApiBridge.createDatabase(owner.pleach());
     open.createCollection("notes");
     hostAt(open, host);
     hostAt(host.pleach().database(open.id()), next);
@@ -230,7 +231,7 @@ class HostMoveTest extends HostFixture {
   @EnumSource(UnsentChanges.class)
   void leaveAndDelete_hostedPublicDatabase_keepTheLastCopy(UnsentChanges unsent)
       throws IOException {
-    Database open = owner.pleach().createDatabase();
+    Database open = ApiBridge.createDatabase(owner.pleach());
     Attachment photo = put(owner);
     open.createCollection("notes").insertOne(Document.of("photo", photo));
     hostAt(open, host);

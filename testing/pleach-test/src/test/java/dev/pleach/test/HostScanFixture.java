@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
@@ -42,7 +43,7 @@ abstract class HostScanFixture {
   final TestDevice office = device("office");
   final TestDevice phone = device("phone");
   final TestDevice host = newHost("host");
-  private final DatabaseId id = office.pleach().createPrivateDatabase("office").id();
+  private final DatabaseId id = ApiBridge.createPrivateDatabase(office.pleach(), "office").id();
   Invite invite;
   private int others;
 

@@ -15,7 +15,7 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotHostedException;
-import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UserSettings;
 import dev.pleach.replica.Problem;
@@ -82,8 +82,8 @@ class HostedUsersTest {
   private Database signUp(TestDevice device, boolean isPrivate) {
     Database database =
         isPrivate
-            ? device.pleach().createPrivateDatabase(device.name())
-            : device.pleach().createDatabase();
+            ? ApiBridge.createPrivateDatabase(device.pleach(), device.name())
+            : ApiBridge.createDatabase(device.pleach());
     database.createCollection("notes").insertOne(Document.of("_id", "first"));
     hostAt(database, device.name());
     network.settle();
@@ -137,7 +137,7 @@ class HostedUsersTest {
     assertThat(hosting().databasesOf("bob")).containsExactlyInAnyOrder(first, second);
     assertThat(hosting().databasesOf("bo")).isEmpty();
     assertThat(hosting().userOf(other)).contains("ann");
-    assertThat(hosting().userOf(host.pleach().createDatabase().id())).isEmpty();
+    assertThat(hosting().userOf(ApiBridge.createDatabase(host.pleach()).id())).isEmpty();
     assertThat(hosting().user("bob").orElseThrow().databases()).isEqualTo(2);
     assertThat(hosting().user("carl")).isEmpty();
   }
@@ -268,7 +268,7 @@ class HostedUsersTest {
 
   @Test
   void block_newDeviceWithTheRecoveryLink_receivesNothingUntilUnblocked() {
-    RecoverableDatabase created = bob.pleach().createRecoverableDatabase("bob");
+    RecoverableDatabase created = ApiBridge.createRecoverableDatabase(bob.pleach(), "bob");
     created.database().createCollection("notes").insertOne(Document.of("_id", "first"));
     hostAt(created.database(), "bob");
     bob.stop();
@@ -348,7 +348,7 @@ class HostedUsersTest {
   @Tag("extended")
   void block_hostWithManyUnloadedDatabases_loadsNoneAndRefusesOnlyThatUser(boolean isPrivate) {
     for (int i = 0; i < 70; i++) {
-      host.pleach().createPrivateDatabase("operator").release();
+      ApiBridge.createPrivateDatabase(host.pleach(), "operator").release();
     }
     Database database = signUp(bob, isPrivate);
     Database other = signUp(ann, isPrivate);
@@ -411,7 +411,7 @@ class HostedUsersTest {
     Hosting hosting = slow.pleach().hosting();
     for (int steps = 0; steps < 10; steps++) {
       Database database =
-          isPrivate ? bob.pleach().createPrivateDatabase("bob") : bob.pleach().createDatabase();
+          isPrivate ? ApiBridge.createPrivateDatabase(bob.pleach(), "bob") : ApiBridge.createDatabase(bob.pleach());
       Queue<Runnable> deviceSteps = new ArrayDeque<>();
       var unused = ApiBridge.hostAt(database, slow.address().text(), "bob", deviceSteps::add);
       while (logins.isEmpty()) {
@@ -437,7 +437,7 @@ class HostedUsersTest {
 
   @Test
   void blockMoveAndDelete_userHasRequestedTheOperatorsDatabase_leaveThatDatabaseAlone() {
-    Database shared = host.pleach().createDatabase();
+    Database shared = ApiBridge.createDatabase(host.pleach());
     shared.createCollection("notes");
     Database anns = ann.pleach().join(shared.invite());
     anns.awaitCollection("notes", TIMEOUT);

@@ -25,7 +25,7 @@ class InDoubtRecoveryTest {
 
   private final TestNetwork network = TestNetwork.of(1);
   private final TestDevice device = network.device("ann");
-  private final Database shop = device.pleach().database("shop");
+  private final Database shop = device.pleach().publicDatabase("shop");
   private final Collection orders = shop.createCollection("orders");
   private final List<Object> events = new ArrayList<>();
 

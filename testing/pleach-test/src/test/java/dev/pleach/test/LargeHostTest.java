@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
@@ -49,13 +50,13 @@ class LargeHostTest {
                             1_000_000,
                             2 * MANY)));
     for (int i = 0; i < MANY; i++) {
-      host.pleach().createPrivateDatabase("other").release();
+      ApiBridge.createPrivateDatabase(host.pleach(), "other").release();
     }
     return host;
   }
 
   private Database hostNewDatabase(TestDevice host) {
-    Database database = phone.pleach().createPrivateDatabase("ann");
+    Database database = ApiBridge.createPrivateDatabase(phone.pleach(), "ann");
     database.createCollection("notes").insertOne(Document.of("_id", "first"));
     database.hostAt(host.address().text(), "ann");
     return database;
@@ -99,7 +100,7 @@ class LargeHostTest {
   @Test
   void syncState_deviceHasManyDatabasesAndTheHostLosesOne_isNotSaved() {
     for (int i = 0; i < MANY; i++) {
-      phone.pleach().createPrivateDatabase("local");
+      ApiBridge.createPrivateDatabase(phone.pleach(), "local");
     }
     Database lost = hostNewDatabase(north);
     Database kept = hostNewDatabase(north);
@@ -131,9 +132,9 @@ class LargeHostTest {
   void syncState_peerLosesTheOwnDatabaseOfALargeHost_isNotSaved() {
     TestDevice south = newLargeHost("south");
     for (int i = 0; i < MANY; i++) {
-      north.pleach().createPrivateDatabase("more than south").release();
+      ApiBridge.createPrivateDatabase(north.pleach(), "more than south").release();
     }
-    Database own = north.pleach().createPrivateDatabase("operator");
+    Database own = ApiBridge.createPrivateDatabase(north.pleach(), "operator");
     own.createCollection("notes").insertOne(Document.of("_id", "first"));
     own.hostAt(south.address().text(), "operator");
     network.settle();
@@ -154,7 +155,7 @@ class LargeHostTest {
     TestDevice node =
         network.device("node", options -> options.keepsAttachments(keepsAttachments.get()));
     for (int i = 0; i < MANY; i++) {
-      node.pleach().createDatabase().release();
+      ApiBridge.createDatabase(node.pleach()).release();
     }
     network.pass(Duration.ofMinutes(10));
 

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Invite;
@@ -213,7 +214,7 @@ class LateJoinTest extends HostFixture {
     owner.start();
     TestDevice other = startJoinOffline("other", second, Path.DIRECT);
     guest.start();
-    other.pleach().join(guest.pleach().createDatabase().invite());
+    other.pleach().join(ApiBridge.createDatabase(guest.pleach()).invite());
     network.heal();
     network.pass(Duration.ofSeconds(40));
 

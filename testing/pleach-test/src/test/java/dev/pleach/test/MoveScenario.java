@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.Attachment;
@@ -14,7 +15,7 @@ import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.MoveProgress;
 import dev.pleach.docdb.MoveResult;
-import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.WriteResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -56,8 +57,8 @@ final class MoveScenario implements AutoCloseable {
     north = shard("north");
     south = shard("south");
     phone = network.device("phone");
-    RecoverableDatabase closed = phone.pleach().createRecoverableDatabase("ann");
-    Database open = phone.pleach().createDatabase();
+    RecoverableDatabase closed = ApiBridge.createRecoverableDatabase(phone.pleach(), "ann");
+    Database open = ApiBridge.createDatabase(phone.pleach());
     databases.add(new Notes(closed.database(), closed.recoveryInvite(), hasPhotos));
     databases.add(new Notes(open, open.invite(), hasPhotos));
     network.settle();

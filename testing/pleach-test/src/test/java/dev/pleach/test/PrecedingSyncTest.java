@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static dev.pleach.docdb.Members.SYNC_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -285,7 +286,7 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
   void revoke_onlyARemovedMemberOfAnotherDatabaseIsConnected_isNotSynced() {
     member("bob", Role.WRITE);
     TestDevice cat = member("cat", Role.WRITE);
-    cat.pleach().join(owner.pleach().createDatabase().invite());
+    cat.pleach().join(ApiBridge.createDatabase(owner.pleach()).invite());
     connect(owner, cat);
     network.settle();
     members(owner).revoke("cat");

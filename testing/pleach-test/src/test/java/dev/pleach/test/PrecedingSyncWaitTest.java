@@ -4,6 +4,7 @@ import static dev.pleach.docdb.Members.SYNC_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -124,7 +125,7 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
   void revoke_anotherDatabaseHasALongTransfer_returnsAfterTheSync() {
     hostedMember("bob");
     TestDevice cat = network.device("cat");
-    Database other = owner.pleach().createDatabase();
+    Database other = ApiBridge.createDatabase(owner.pleach());
     other.createCollection("photos");
     Database joined = cat.pleach().join(other.invite());
     connect(owner, host, cat);
@@ -145,12 +146,12 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
     TestDevice bob = hostedMember("bob");
     TestDevice deadHost = newHost("dead", 1_000_000);
     connect(owner, deadHost);
-    Database dead = owner.pleach().createPrivateDatabase("owner");
+    Database dead = ApiBridge.createPrivateDatabase(owner.pleach(), "owner");
     hostAt(dead, deadHost);
     deadHost.stop();
     dead.createCollection("notes").insertOne(Document.of("_id", "unsent"));
     for (int i = 0; i < 300; i++) {
-      owner.pleach().createPrivateDatabase("owner").createCollection("notes");
+      ApiBridge.createPrivateDatabase(owner.pleach(), "owner").createCollection("notes");
     }
     insert(bob, "saved");
     visitHost(bob);

@@ -120,7 +120,7 @@ class PrivateDatabaseOptionsTest {
   void privateDatabase_nameIsTakenWhileTheLinkIsShown_reportsTheInvalidLink() {
     Pleach pleach = network.device("alice").pleach();
     DatabaseOptions options =
-        DatabaseOptions.defaults().withRecoveryLink(link -> pleach.database("garden"));
+        DatabaseOptions.defaults().withRecoveryLink(link -> pleach.publicDatabase("garden"));
 
     assertThatThrownBy(() -> pleach.privateDatabase("garden", options))
         .hasMessageContaining("discard the link");

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
@@ -42,7 +43,7 @@ class PurgeRegressionTest {
         network -> {
           TestDevice ann = network.device("ann");
           TestDevice bob = network.device("bob");
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database
               .createCollection("notes")
               .insertOne(Document.of("_id", "note", "text", "old", "rank", 0));
@@ -68,7 +69,7 @@ class PurgeRegressionTest {
         network -> {
           TestDevice ann = network.device("ann");
           TestDevice bob = network.device("bob");
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database.createCollection("notes").insertOne(Document.of("_id", "note", "text", "old"));
           bob.pleach().join(database.invite(), "bob", List.of("*"));
           network.settle();
@@ -96,7 +97,7 @@ class PurgeRegressionTest {
           TestDevice ann = network.device("ann");
           TestDevice bob = network.device("bob");
           network.disconnectAll();
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database.createCollection("notes").insertOne(Document.of("_id", "note", "text", "old"));
           ann.pleach().syncThrough("folder:shared");
           network.settle();
@@ -122,7 +123,7 @@ class PurgeRegressionTest {
               new HostTerms(
                   (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 4_000, 1);
           TestDevice host = network.device("host").onStart(pleach -> pleach.hostFor(terms));
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database
               .createCollection("notes")
               .insertOne(Document.of("_id", "note", "pin", "first pin"));
@@ -155,7 +156,7 @@ class PurgeRegressionTest {
               new HostTerms(
                   (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 4_000, 1);
           TestDevice host = network.device("host").onStart(pleach -> pleach.hostFor(terms));
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database
               .createCollection("notes")
               .insertOne(Document.of("_id", "note", "pin", "first pin", "rank", 0));
@@ -179,7 +180,7 @@ class PurgeRegressionTest {
         1,
         network -> {
           TestDevice ann = network.device("ann");
-          Database database = ann.pleach().createDatabase();
+          Database database = ApiBridge.createDatabase(ann.pleach());
           database.createCollection("notes").insertOne(Document.of("_id", "note", "text", "old"));
           network.device("bob").pleach().join(database.invite(), "bob", List.of("*"));
           Replica replica = ann.pleach().replica();
@@ -199,7 +200,7 @@ class PurgeRegressionTest {
           TestDevice bob = network.device("bob");
           TestDevice cat = network.device("cat");
           TestDevice dan = network.device("dan");
-          Database database = ann.pleach().createPrivateDatabase("ann");
+          Database database = ApiBridge.createPrivateDatabase(ann.pleach(), "ann");
           database
               .createCollection("notes")
               .insertOne(Document.of("_id", "note", "pin", "first", "rank", 0));

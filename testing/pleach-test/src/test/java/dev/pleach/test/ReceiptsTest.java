@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -347,7 +348,7 @@ class ReceiptsTest extends AlbumFixture {
 
   @Test
   void deleteDatabase_readerHasLostACollection_completes() {
-    Database database = ann.pleach().createPrivateDatabaseWithKeyPerCollection("ann");
+    Database database = ApiBridge.createPrivateDatabaseWithKeyPerCollection(ann.pleach(), "ann");
     List<String> names = List.of("kept", "lost");
     names.forEach(name -> database.createCollection(name).insertOne(Document.of("_id", 1)));
     Invite invite =

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
@@ -11,7 +12,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.port.PeerId;
 import java.io.ByteArrayInputStream;
@@ -34,7 +35,7 @@ class RecoveryLinkTest extends MemberFixture {
   private final TestDevice replacement = network.device("replacement");
 
   private static String create(Pleach pleach) {
-    RecoverableDatabase created = pleach.createRecoverableDatabase("Alice");
+    RecoverableDatabase created = ApiBridge.createRecoverableDatabase(pleach, "Alice");
     Database database = created.database();
     String recoveryLink = created.recoveryInvite().link();
     fill(database);

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.PeerId;
@@ -22,7 +23,7 @@ class RecoveryWithoutLinkTest extends MemberFixture {
 
   @BeforeEach
   void createDatabase() {
-    fill(owner.pleach().createPrivateDatabase("Alice"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "Alice"));
     writer = add("writer", Role.WRITE);
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.simulator.CrashPoint;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RelayFullDiskTest extends MemberFixture {
   @Test
   void newCollection_relayCouldNotStoreItsJoin_isRelayedOnceTheDiskHasSpace() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice bob = add("bob", Role.WRITE);
     TestDevice relay = add("relay", Role.RELAY);
     network.partition(bob);

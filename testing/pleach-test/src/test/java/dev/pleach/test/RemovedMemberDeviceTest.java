@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RemovedMemberDeviceTest extends MemberFixture {
   @Test
   void join_whileSeveralAdminsAreConnected_takesEffect() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("bob", Role.ADMIN);
     add("dan", Role.ADMIN);
     TestDevice phone = add("cat", Role.WRITE);
@@ -31,7 +32,7 @@ class RemovedMemberDeviceTest extends MemberFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void signOut_whileTheMemberIsRemoved_outlastsTheReinstatement(boolean knowsOfRemoval) {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice tablet = add("bob", Role.WRITE);
     if (!knowsOfRemoval) {
       network.partition(tablet);
@@ -54,7 +55,7 @@ class RemovedMemberDeviceTest extends MemberFixture {
 
   @Test
   void join_afterVoidJoinAsAdmin_leavesItsErasureVoid() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice admin = add("admin", Role.ADMIN);
     network.partition(owner);
     TestDevice added =

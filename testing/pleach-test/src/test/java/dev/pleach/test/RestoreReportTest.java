@@ -37,15 +37,15 @@ class RestoreReportTest {
   void restore_onANewDevice_restoresTheName() throws IOException {
     TestDevice phone = team.network.device("phone");
     assertThat(restore(phone).warnings()).isEmpty();
-    assertThat(phone.pleach().database("shop").id()).isEqualTo(team.id);
+    assertThat(phone.pleach().findDatabase("shop").orElseThrow().id()).isEqualTo(team.id);
   }
 
   @Test
   void restore_nameIsTaken_warns() throws IOException {
     TestDevice phone = team.network.device("phone");
-    DatabaseId other = phone.pleach().database("shop").id();
+    DatabaseId other = phone.pleach().publicDatabase("shop").id();
     assertThat(restore(phone).warnings()).singleElement().asString().contains("'shop'");
-    assertThat(phone.pleach().database("shop").id()).isEqualTo(other);
+    assertThat(phone.pleach().publicDatabase("shop").id()).isEqualTo(other);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
@@ -46,7 +47,7 @@ class RetentionTest {
   }
 
   private void share() {
-    Database database = ann.pleach().createPrivateDatabase("ann");
+    Database database = ApiBridge.createPrivateDatabase(ann.pleach(), "ann");
     database.createCollection("notes");
     bob.pleach().join(database.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
     network.settle();
@@ -236,7 +237,7 @@ class RetentionTest {
 
   @Test
   void deleteDatabase_collectionIsErased_removesItsRetention() {
-    Database database = ann.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(ann.pleach());
     database.createCollection("notes").setRetention(MONTH);
     database.eraseCollection("notes");
     ann.pleach().deleteDatabase(database.id(), UnsentChanges.DISCARD);

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -156,7 +157,7 @@ class RevertTest {
             .toList();
     assertThatThrownBy(() -> database.revert(List.of(commits.get(0), commits.get(2))))
         .hasMessageContaining("not consecutive");
-    assertThatThrownBy(() -> team.ann.pleach().createDatabase().revert(commits))
+    assertThatThrownBy(() -> ApiBridge.createDatabase(team.ann.pleach()).revert(commits))
         .hasMessageContaining("not in this database");
     till.purgeHistory(account);
     assertThatThrownBy(() -> database.revert(commits.subList(2, 3))).hasMessageContaining("purged");

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
@@ -43,7 +44,7 @@ class RevokedPurgeTest extends MemberFixture {
 
   @BeforeEach
   void addMembers() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     bob = add("bob", Role.ADMIN);
     carol = add("carol", Role.WRITE);
   }

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -44,7 +45,7 @@ class RoleTableTest extends MemberFixture {
   @ParameterizedTest
   @MethodSource("parties")
   void operations_ofParty_matchTheTable(String party) throws IOException {
-    fill(owner.pleach().createPrivateDatabaseWithKeyPerCollection("founder"));
+    fill(ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "founder"));
     database(owner).createCollection("granted").insertOne(Document.of("_id", "first"));
     database(owner).createCollection("dropped");
     invite("guest", Role.READ);

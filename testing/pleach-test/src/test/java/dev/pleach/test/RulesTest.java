@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
@@ -54,7 +55,7 @@ class RulesTest {
 
   private void create(CollectionRules rules) {
     owner = newDevice("owner");
-    id = owner.pleach().createPrivateDatabaseWithKeyPerCollection("owner").id();
+    id = ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "owner").id();
     database(owner).createCollection("orders").insertOne(ORDER);
     database(owner).setRules("orders", rules);
   }
@@ -352,8 +353,8 @@ class RulesTest {
   @Test
   void databasePerGroup_memberOfOneGroup_receivesOnlyThatDatabase() {
     Pleach pleach = newDevice("office").pleach();
-    Database north = pleach.createPrivateDatabase("Office");
-    Database south = pleach.createPrivateDatabase("Office");
+    Database north = ApiBridge.createPrivateDatabase(pleach, "Office");
+    Database south = ApiBridge.createPrivateDatabase(pleach, "Office");
     Invite forAnn = north.members().invite(InviteTerms.of(Role.WRITE).withName("Ann"));
     south.createCollection("orders").insertOne(Document.of("note", "only south"));
     TestDevice ann = newDevice("ann");

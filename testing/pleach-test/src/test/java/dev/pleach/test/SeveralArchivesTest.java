@@ -71,7 +71,7 @@ class SeveralArchivesTest extends HostFixture {
   void restore_stream_restoresUsersDocumentsAndAttachments() throws IOException {
     Attachment photo = photoOfLostPhone();
     Attachment own = put(host);
-    host.pleach().database("own").createCollection("photos").insertOne(Document.of("photo", own));
+    host.pleach().publicDatabase("own").createCollection("photos").insertOne(Document.of("photo", own));
     owner.stop();
     List<HostedUser> users = host.pleach().hostedUsers();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -281,7 +281,7 @@ class SeveralArchivesTest extends HostFixture {
   void backupAndRestore_manyDatabases_loadOnlyAPartOfTheDatabases() throws IOException {
     int count = 500;
     for (int i = 0; i < count; i++) {
-      host.pleach().database("database" + i).release();
+      host.pleach().publicDatabase("database" + i).release();
     }
     host.restart();
     List<Integer> loaded = new ArrayList<>();

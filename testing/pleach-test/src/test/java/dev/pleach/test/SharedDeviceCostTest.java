@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import com.sun.management.ThreadMXBean;
 import dev.pleach.dag.member.Role;
 import java.lang.management.ManagementFactory;
@@ -20,7 +21,7 @@ class SharedDeviceCostTest extends MemberFixture {
 
   @Test
   void signIn_afterManyEarlierSignIns_allocatesAboutAsMuch() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("host", Role.RELAY);
     add("user 0", Role.WRITE).stop();
     add("user 1", Role.ADMIN).stop();

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -57,7 +58,7 @@ class SlowLinkTest {
       this.network = network;
       office = network.device("office").pleach();
       phone = network.device("phone").pleach();
-      Database database = office.createDatabase();
+      Database database = ApiBridge.createDatabase(office);
       there = database.createCollection("notes");
       there.insertOne(Document.of("_id", "note"));
       invite = database.invite();

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -46,7 +47,7 @@ class StatusListenersTest {
 
   private Database create(boolean isPrivate) {
     Database database =
-        isPrivate ? ann.pleach().createPrivateDatabase("ann") : ann.pleach().createDatabase();
+        isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach());
     database.createCollection("messages").insertOne(Document.of("text", "hello"));
     return watch(database);
   }

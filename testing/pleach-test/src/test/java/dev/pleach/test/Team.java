@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -24,7 +25,7 @@ final class Team implements AutoCloseable {
 
   Team(boolean isPrivate) {
     Database database =
-        isPrivate ? ann.pleach().createPrivateDatabase("ann") : ann.pleach().createDatabase();
+        isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach());
     id = database.id();
     database.createCollection("till").insertOne(Document.of("_id", "x", "sum", 100));
     database.createCollection("bank").insertOne(Document.of("_id", "x", "sum", 0));

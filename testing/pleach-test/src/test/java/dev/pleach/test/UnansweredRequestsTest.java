@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
@@ -43,7 +44,7 @@ class UnansweredRequestsTest {
   private final TestNetwork network = TestNetwork.of(1);
   private final Pleach server = network.device("server").pleach();
   private final Pleach phone = network.device("phone").pleach();
-  private final Database office = server.createDatabase();
+  private final Database office = ApiBridge.createDatabase(server);
   private final Collection there = office.createCollection("jobs");
   private final Random random = new Random(1);
   private Collection here;

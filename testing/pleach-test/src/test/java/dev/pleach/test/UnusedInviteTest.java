@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
 import dev.pleach.replica.StorageSync;
@@ -25,7 +26,7 @@ class UnusedInviteTest extends MemberFixture {
 
   @BeforeEach
   void createDatabase() {
-    fill(owner.pleach().createPrivateDatabase("owner"));
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
   }
 
   private Invite inviteBob() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Database;
@@ -62,7 +63,7 @@ class UserMoveTest {
   void move_shardsReplicateOneCollection_namesTheReplicator(boolean isOnOldShard) {
     TestDevice owner = isOnOldShard ? north : south;
     PeerAddress other = (isOnOldShard ? south : north).address();
-    Database prices = owner.pleach().createDatabase();
+    Database prices = ApiBridge.createDatabase(owner.pleach());
     prices.createCollection("prices");
     prices.addReplicator(other, List.of("prices"));
     network.settle();
@@ -76,7 +77,7 @@ class UserMoveTest {
 
   @Test
   void move_newShardMovesAUserToTheOldShard_namesTheOtherMove() {
-    Database bobs = network.device("bob").pleach().createPrivateDatabase("bob");
+    Database bobs = ApiBridge.createPrivateDatabase(network.device("bob").pleach(), "bob");
     bobs.hostAt(south.address().text(), "bob");
     ThrowingCallable opposite = () -> hosting(south).move("bob", north.address().text(), "bob");
 
@@ -154,7 +155,7 @@ class UserMoveTest {
 
   @Test
   void move_bothShardsHaveAnotherDatabase_syncsOnlyThoseOfTheUser() {
-    Database other = network.device("bob").pleach().createDatabase();
+    Database other = ApiBridge.createDatabase(network.device("bob").pleach());
     other.createCollection("notes").insertOne(Document.of("_id", "note-of-bob"));
     other.hostAt(north.address().text(), "bob");
     south.pleach().join(new Invite(other.id(), List.of()));

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
@@ -165,7 +166,7 @@ class WaitsTest {
   }
 
   private Database joinPrivateDatabase() {
-    Database created = team.ann.pleach().createPrivateDatabase("ann");
+    Database created = ApiBridge.createPrivateDatabase(team.ann.pleach(), "ann");
     return bob.pleach().join(created.members().invite(InviteTerms.of(Role.WRITE)));
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -69,7 +70,7 @@ class WriteOrderModelTest {
   }
 
   private static Database create(TestDevice device) {
-    Database database = device.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(device.pleach());
     NAMES.forEach(database::createCollection);
     return database;
   }

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -42,7 +43,7 @@ class WriteOrderTest {
   private final TestNetwork network = TestNetwork.of(1);
   private final TestDevice office = network.device("office");
   private final TestDevice phone = network.device("phone");
-  private final Database database = office.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(office.pleach());
   private final Collection jobs = database.createCollection("jobs");
   private final List<CompletableFuture<?>> started = new ArrayList<>();
 
@@ -163,7 +164,7 @@ class WriteOrderTest {
             options ->
                 options.scheduler(
                     new SlowScheduler(options.build().scheduler().orElseThrow(), isSlow)));
-    Collection target = slow.pleach().createDatabase().createCollection("jobs");
+    Collection target = ApiBridge.createDatabase(slow.pleach()).createCollection("jobs");
     target.insertOne(job(1, 1));
     isSlow.set(true);
     start(

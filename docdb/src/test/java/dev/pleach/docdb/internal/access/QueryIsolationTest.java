@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
@@ -28,7 +29,7 @@ class QueryIsolationTest {
   private static final int COUNT = 100;
 
   private final Node node = Node.isolated();
-  private final Database database = node.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(node.pleach());
   private final Collection accounts = database.createCollection("accounts");
   private final AtomicLong commits = new AtomicLong();
 

@@ -44,7 +44,7 @@ class AggregationProperties {
   @BeforeContainer
   static void insertDocuments() {
     node = Node.isolated();
-    collection = node.pleach().createDatabase().createCollection("all");
+    collection = ApiBridge.createDatabase(node.pleach()).createCollection("all");
     List<Document> samples = DocumentArbitraries.documents().list().ofSize(80).sample();
     collection.insertMany(
         IntStream.range(0, 80).mapToObj(i -> samples.get(i).with("_id", i)).toList());

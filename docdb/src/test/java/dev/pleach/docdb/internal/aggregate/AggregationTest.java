@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the edge cases of aggregation stages and the rejection of invalid stages. */
 class AggregationTest {
   private final Node node = Node.isolated();
-  private final Database database = node.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(node.pleach());
   private final Collection defects = database.createCollection("defects");
 
   @AfterEach

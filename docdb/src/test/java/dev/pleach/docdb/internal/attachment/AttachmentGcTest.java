@@ -91,7 +91,7 @@ class AttachmentGcTest {
   }
 
   private Collection todos() {
-    return (pleach.databases().isEmpty() ? pleach.createDatabase() : pleach.databases().get(0))
+    return (pleach.databases().isEmpty() ? ApiBridge.createDatabase(pleach) : pleach.databases().get(0))
         .createCollection("todos");
   }
 
@@ -194,7 +194,7 @@ class AttachmentGcTest {
   @Test
   void attachment_inAPrivateDatabaseThatWasLeft_isRetainedEvenInALegacyStore() throws IOException {
     Attachment photo = attach();
-    Database privateDatabase = pleach.createPrivateDatabase("Ann");
+    Database privateDatabase = ApiBridge.createPrivateDatabase(pleach, "Ann");
     privateDatabase.createCollection("album").insertOne(Document.of("photo", photo));
     pleach.leaveDatabase(privateDatabase.id());
     todos().deleteOne(HEDGE);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -123,7 +124,7 @@ class AttachmentTest {
   }
 
   private Collection share(Attachment attachment) {
-    Database database = alice.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(alice.pleach());
     Collection aliceTodos = database.createCollection("todos");
     aliceTodos.insertOne(Document.of("_id", "hedge", "photo", attachment));
     bob.replicateWith(alice);
@@ -154,7 +155,7 @@ class AttachmentTest {
   @Test
   void attachmentInADocument_canBeOpenedFromTheDocument() throws IOException {
     Pleach pleach = alice.pleach();
-    Collection todos = pleach.createDatabase().createCollection("todos");
+    Collection todos = ApiBridge.createDatabase(pleach).createCollection("todos");
     Path file = Files.write(folder.resolve("hedge.jpg"), bytes(100_000));
     todos.insertOne(Document.of("_id", "hedge"));
 

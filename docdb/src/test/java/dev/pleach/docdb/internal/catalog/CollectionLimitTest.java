@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Database;
@@ -29,7 +30,7 @@ class CollectionLimitTest {
 
   @BeforeEach
   void createCollections() {
-    id = alice.pleach().createDatabase().id();
+    id = ApiBridge.createDatabase(alice.pleach()).id();
     LOCAL_NAMES.forEach(
         name -> database().createCollection(name).insertOne(Document.of("_id", name)));
   }

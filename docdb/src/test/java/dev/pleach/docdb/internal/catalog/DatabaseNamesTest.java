@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -37,19 +38,19 @@ class DatabaseNamesTest {
     Set<DatabaseId> ids =
         IntStream.range(0, 16)
             .parallel()
-            .mapToObj(i -> node.pleach().database("garden").id())
+            .mapToObj(i -> node.pleach().publicDatabase("garden").id())
             .collect(Collectors.toSet());
 
-    assertThat(ids).containsExactly(node.restart().pleach().database("garden").id());
-    assertThat(node.pleach().database("Garden").id()).isNotIn(ids);
+    assertThat(ids).containsExactly(node.restart().pleach().publicDatabase("garden").id());
+    assertThat(node.pleach().publicDatabase("Garden").id()).isNotIn(ids);
     assertThat(node.pleach().databases()).hasSize(2);
   }
 
   @Test
   void name_withComposedOrDecomposedAccents_opensTheSameDatabase() {
     Pleach pleach = node.pleach();
-    assertThat(pleach.database("caf\u00e9").id()).isEqualTo(pleach.database("cafe\u0301").id());
-    assertThat(pleach.database("the\u0301").id()).isEqualTo(pleach.database("th\u00e9").id());
+    assertThat(pleach.publicDatabase("caf\u00e9").id()).isEqualTo(pleach.publicDatabase("cafe\u0301").id());
+    assertThat(pleach.publicDatabase("the\u0301").id()).isEqualTo(pleach.publicDatabase("th\u00e9").id());
   }
 
   @Test
@@ -72,7 +73,7 @@ class DatabaseNamesTest {
 
   @Test
   void privateDatabase_nameOfPublicDatabase_throwsAndChangesNothing() {
-    DatabaseId id = node.pleach().database("garden").id();
+    DatabaseId id = node.pleach().publicDatabase("garden").id();
     assertThatThrownBy(() -> node.pleach().privateDatabase("garden"))
         .hasMessageContaining("'garden' is public");
 
@@ -81,7 +82,7 @@ class DatabaseNamesTest {
         .hasMessageContaining("'garden' is public");
 
     assertThat(node.pleach().databases()).isEmpty();
-    assertThat(node.pleach().database("garden").id()).isEqualTo(id);
+    assertThat(node.pleach().publicDatabase("garden").id()).isEqualTo(id);
   }
 
   @Test
@@ -118,49 +119,49 @@ class DatabaseNamesTest {
         .hasMessageContaining("'garden' is private");
 
     assertThat(node.pleach().databases()).isEmpty();
-    assertThat(node.pleach().database("garden").id()).isEqualTo(id);
+    assertThat(node.pleach().privateDatabase("garden").id()).isEqualTo(id);
   }
 
   @Test
   void privateDatabase_canBeNamedAndRenamed() {
-    Database privateDatabase = node.pleach().createPrivateDatabase("ann");
+    Database privateDatabase = ApiBridge.createPrivateDatabase(node.pleach(), "ann");
     assertThat(privateDatabase.name()).isEmpty();
 
     privateDatabase.setName("flats").setName("houses").setName("houses");
 
-    assertThat(node.restart().pleach().database("houses").id()).isEqualTo(privateDatabase.id());
+    assertThat(node.restart().pleach().findDatabase("houses").orElseThrow().id()).isEqualTo(privateDatabase.id());
     assertThat(node.database(privateDatabase.id()).name()).contains("houses");
-    assertThat(node.pleach().database("flats").id()).isNotEqualTo(privateDatabase.id());
+    assertThat(node.pleach().publicDatabase("flats").id()).isNotEqualTo(privateDatabase.id());
   }
 
   @Test
   void setName_nameOfAnotherDatabase_throwsUntilThatDatabaseIsLeft() {
-    Database first = node.pleach().database("garden");
-    Database second = node.pleach().createDatabase();
+    Database first = node.pleach().publicDatabase("garden");
+    Database second = ApiBridge.createDatabase(node.pleach());
 
     assertThatThrownBy(() -> second.setName("garden")).hasMessageContaining("'garden'");
     node.pleach().leaveDatabase(first.id());
 
-    assertThat(second.setName("garden").id()).isEqualTo(node.pleach().database("garden").id());
+    assertThat(second.setName("garden").id()).isEqualTo(node.pleach().publicDatabase("garden").id());
   }
 
   @Test
   void databaseThatWasLeft_isReopenedByItsName() {
-    Database garden = node.pleach().database("garden");
+    Database garden = node.pleach().publicDatabase("garden");
     garden.createCollection("todos").insertOne(Document.of("_id", 1));
     node.pleach().leaveDatabase(garden.id());
 
-    Collection todos = node.restart().pleach().database("garden").createCollection("todos");
+    Collection todos = node.restart().pleach().publicDatabase("garden").createCollection("todos");
 
     assertThat(todos.countDocuments(Filter.all())).isOne();
   }
 
   @Test
-  void database_linkOrAddressAsName_throws() {
-    Database garden = node.pleach().database("pleach1");
+  void publicDatabase_linkOrAddressAsName_throws() {
+    Database garden = node.pleach().publicDatabase("pleach1");
 
     for (String text : List.of(garden.address(), garden.invite().link())) {
-      assertThatThrownBy(() -> node.pleach().database(text))
+      assertThatThrownBy(() -> node.pleach().publicDatabase(text))
           .hasMessageContaining("join")
           .hasMessageNotContaining(text);
     }

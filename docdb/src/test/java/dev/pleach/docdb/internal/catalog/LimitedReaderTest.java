@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -44,7 +45,7 @@ class LimitedReaderTest {
   private final Node alice = newNode();
   private final Node eve = newNode().restartWithoutRule();
   private final Database ownerDatabase =
-      alice.pleach().createPrivateDatabaseWithKeyPerCollection("Alice");
+      ApiBridge.createPrivateDatabaseWithKeyPerCollection(alice.pleach(), "Alice");
   private final Collection jobs = createCollectionWithDocument("jobs");
   private final Collection pay = createCollectionWithDocument("pay");
 
@@ -144,7 +145,7 @@ class LimitedReaderTest {
 
   @Test
   void invite_databaseWithSingleKey_throwsAndNamesRemedy() {
-    Database singleKeyDatabase = alice.pleach().createPrivateDatabase("Alice");
+    Database singleKeyDatabase = ApiBridge.createPrivateDatabase(alice.pleach(), "Alice");
     singleKeyDatabase.createCollection("jobs");
     InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));
     assertThatThrownBy(() -> singleKeyDatabase.members().invite(terms))

@@ -69,7 +69,7 @@ class ManyDatabasesTest {
 
   private void addIdleDatabases() {
     for (int i = 0; i <= DatabaseRegistry.ALWAYS_LOADED_MAX; i++) {
-      Database database = host.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(host.pleach());
       // The call waits for the search for stored collections, during which a database is not idle.
       assertThat(ApiBridge.otherStoredScopes(database)).isEmpty();
       database.release();
@@ -119,8 +119,8 @@ class ManyDatabasesTest {
 
   @Test
   void releasedDatabases_areUnloaded_andRestartLoadsNone() {
-    Database retained = host.pleach().database("kept");
-    Database released = host.pleach().database("released");
+    Database retained = host.pleach().publicDatabase("kept");
+    Database released = host.pleach().publicDatabase("released");
     Collection todos = released.createCollection("todos");
     todos.createIndex(Index.of(List.of("n")));
     todos.insertOne(Document.of("_id", "a", "n", 1));
@@ -144,7 +144,7 @@ class ManyDatabasesTest {
 
   @Test
   void unloadedDatabase_receivesNewCollectionsAndAttachments() throws IOException {
-    Database aliceData = alice.pleach().createDatabase();
+    Database aliceData = ApiBridge.createDatabase(alice.pleach());
     host.join(aliceData).release();
     addIdleDatabases();
     host.restart();
@@ -165,7 +165,7 @@ class ManyDatabasesTest {
 
   @Test
   void database_changedSinceUnloadCheckpoint_isLoadedAtStartup() {
-    Database aliceData = alice.pleach().createDatabase();
+    Database aliceData = ApiBridge.createDatabase(alice.pleach());
     host.join(aliceData).release();
     addIdleDatabases();
     advanceTimeUntilLoadedAre();
@@ -190,7 +190,7 @@ class ManyDatabasesTest {
     Node bob = newNode();
     network.cut(alice.peerId(), bob.peerId());
     for (Database aliceData :
-        List.of(alice.pleach().createDatabase(), alice.pleach().createPrivateDatabase("Alice"))) {
+        List.of(ApiBridge.createDatabase(alice.pleach()), ApiBridge.createPrivateDatabase(alice.pleach(), "Alice"))) {
       assertThat(hostAs("alice", aliceData).name()).isEqualTo("alice");
       Collection todos = aliceData.createCollection("todos");
       insertAndAwaitReplication(todos, documentWithText("a", 1));
@@ -215,8 +215,8 @@ class ManyDatabasesTest {
   @Test
   void memberLog_unloaded_stillAuthorizesWrites() {
     IntStream.rangeClosed(0, DatabaseRegistry.ALWAYS_LOADED_MAX)
-        .forEach(i -> host.pleach().createPrivateDatabase("Host").release());
-    Database hostDatabase = host.pleach().createPrivateDatabase("Host");
+        .forEach(i -> ApiBridge.createPrivateDatabase(host.pleach(), "Host").release());
+    Database hostDatabase = ApiBridge.createPrivateDatabase(host.pleach(), "Host");
     Collection todos = hostDatabase.createCollection("todos");
     todos.insertOne(documentWithText("a", 1));
     Invite invite = hostDatabase.members().invite(InviteTerms.of(Role.WRITE));
@@ -236,16 +236,16 @@ class ManyDatabasesTest {
   @Test
   void hostAt_wrongTokenOrTooManyDatabases_throwsWithReason() {
     enableHosting();
-    Database first = alice.pleach().createDatabase();
+    Database first = ApiBridge.createDatabase(alice.pleach());
     assertThatThrownBy(() -> hostAs("wrong", first))
         .isInstanceOf(NotHostedException.class)
         .hasMessageContaining("does not know the token");
     assertThat(host.pleach().databaseCount()).isZero();
 
     hostAs("alice", first);
-    hostAs("alice", alice.pleach().createDatabase());
+    hostAs("alice", ApiBridge.createDatabase(alice.pleach()));
     assertThat(hostAs("alice", first).databases()).isEqualTo(2);
-    Database third = alice.pleach().createDatabase();
+    Database third = ApiBridge.createDatabase(alice.pleach());
     assertThatThrownBy(() -> hostAs("alice", third)).hasMessageContaining("2 databases");
 
     host.pleach().leaveDatabase(first.id());
@@ -254,7 +254,7 @@ class ManyDatabasesTest {
 
   @Test
   void hostAt_existingDatabaseWithoutUser_isAssignedToFirstRequester() {
-    Database aliceData = alice.pleach().createDatabase();
+    Database aliceData = ApiBridge.createDatabase(alice.pleach());
     host.join(aliceData);
     enableHosting();
 
@@ -267,7 +267,7 @@ class ManyDatabasesTest {
   @Test
   void edits_overQuota_stayLocalUntilErasureFreesSpace() {
     enableHosting();
-    Database aliceData = alice.pleach().createDatabase();
+    Database aliceData = ApiBridge.createDatabase(alice.pleach());
     hostAs("alice", aliceData);
     Collection notes = aliceData.createCollection("notes");
     insertAndAwaitReplication(notes, documentWithText("a", 60_000));

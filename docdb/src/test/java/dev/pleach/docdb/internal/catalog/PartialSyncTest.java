@@ -6,6 +6,7 @@ import static dev.pleach.docdb.CollectionState.HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -51,7 +52,7 @@ class PartialSyncTest {
   private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node server = new Node(network);
   private final Node phone = new Node(network);
-  private final Database serverDatabase = withCollections(server.pleach().createDatabase());
+  private final Database serverDatabase = withCollections(ApiBridge.createDatabase(server.pleach()));
   private DatabaseId id = serverDatabase.id();
 
   @AfterEach
@@ -281,7 +282,7 @@ class PartialSyncTest {
 
   @Test
   void privateDatabase_joinedWithPatterns_syncsOnlyTheSelectionFromTheStart() {
-    Database privateDatabase = withCollections(server.pleach().createPrivateDatabase("ann"));
+    Database privateDatabase = withCollections(ApiBridge.createPrivateDatabase(server.pleach(), "ann"));
     id = privateDatabase.id();
     Invite invite = privateDatabase.members().invite(InviteTerms.of(Role.READ));
     phone.pleach().join(invite, "phone", List.of("jobs")).awaitCollection("jobs", TIMEOUT);

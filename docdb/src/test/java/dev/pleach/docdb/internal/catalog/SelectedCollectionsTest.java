@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -37,7 +38,7 @@ class SelectedCollectionsTest {
 
   @Test
   void addReplicator_collectionNotSelected_isNotSynced() {
-    Database aliceDatabase = alice.pleach().createDatabase();
+    Database aliceDatabase = ApiBridge.createDatabase(alice.pleach());
     aliceDatabase.createCollection("photos").insertOne(json("{'_id':'p'}"));
     aliceDatabase.createCollection("todos").insertOne(json("{'_id':'t'}"));
     Database bobDatabase = bob.join(aliceDatabase);
@@ -53,7 +54,7 @@ class SelectedCollectionsTest {
 
   @Test
   void addReplicator_unknownCollectionOrEmptySelection_throws() {
-    Database aliceDatabase = alice.pleach().createDatabase();
+    Database aliceDatabase = ApiBridge.createDatabase(alice.pleach());
     PeerAddress bobAddress = bob.pleach().replica().listenAddresses().get(0);
     assertThatThrownBy(() -> aliceDatabase.addReplicator(bobAddress, List.of("todoz")))
         .isInstanceOf(UnknownCollectionException.class)

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Database;
@@ -69,7 +70,7 @@ class CustomSchedulerTest {
   void blockingCall_onAnIdleScheduler_waitsLongerThanTheLimit() {
     runsTasks = true;
     try (Pleach pleach = open()) {
-      Database database = pleach.createDatabase();
+      Database database = ApiBridge.createDatabase(pleach);
       afterTimeout =
           () -> {
             if (timeouts == 100) {

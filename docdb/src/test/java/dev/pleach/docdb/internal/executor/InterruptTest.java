@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.BackupOptions;
@@ -38,7 +39,7 @@ class InterruptTest {
           PleachOptions.builder(InMemStore.create(), InMemKeyStore.create())
               .scheduler(scheduler)
               .build());
-  private final Database database = pleach.createDatabase();
+  private final Database database = ApiBridge.createDatabase(pleach);
   private final Collection stock = database.createCollection("stock");
   private final UndoManager undo = database.undoManager();
 

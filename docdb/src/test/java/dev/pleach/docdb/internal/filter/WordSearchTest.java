@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -154,7 +155,7 @@ class WordSearchTest {
   void find_randomNotesAndSearches_equalsFullScan() {
     Random random = new Random(1);
     try (Node node = Node.isolated()) {
-      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      Collection notes = ApiBridge.createDatabase(node.pleach()).createCollection("notes");
       notes.insertMany(IntStream.range(0, 100).mapToObj(i -> randomNote(random, i)).toList());
       notes.createIndex(Index.text("title"));
       notes.createIndex(Index.ascending("n"));
@@ -191,7 +192,7 @@ class WordSearchTest {
   @Tag("long")
   void stream_anotherThreadEditsOtherWords_returnsTheSnapshot() {
     try (Node node = Node.isolated()) {
-      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      Collection notes = ApiBridge.createDatabase(node.pleach()).createCollection("notes");
       notes.createIndex(Index.text("title"));
       List<Document> all =
           IntStream.range(0, 600)
@@ -225,7 +226,7 @@ class WordSearchTest {
   @Test
   void textIndex_survivesRestart_andDefinesSearchedFieldsForAllFilters() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection defects = database.createCollection("defects");
       defects.insertOne(Document.of("_id", 1, "title", "Damp wall"));
       defects.insertOne(Document.of("_id", 2, "room", "damp wall"));
@@ -258,7 +259,7 @@ class WordSearchTest {
   @Test
   void find_broadPrefixesAndDocumentOverWordLimit_findsAllMatches() {
     try (Node node = Node.isolated()) {
-      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      Collection notes = ApiBridge.createDatabase(node.pleach()).createCollection("notes");
       notes.createIndex(Index.text("title"));
       notes.insertOne(Document.of("title", numberedWords("w", TextIndex.WORDS_MAX + 1)));
       notes.insertOne(

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Value;
@@ -63,7 +64,7 @@ class BackupsTest {
   }
 
   private Database create(boolean isPrivate) {
-    Database database = isPrivate ? pleach.createPrivateDatabase("Ann") : pleach.createDatabase();
+    Database database = isPrivate ? ApiBridge.createPrivateDatabase(pleach, "Ann") : ApiBridge.createDatabase(pleach);
     database.createCollection("todos").insertOne(Document.of("_id", "hedge").with("n", 0));
     return database;
   }
@@ -109,7 +110,7 @@ class BackupsTest {
    */
   @Test
   void backup_duringWrites_isAConsistentSnapshot() throws IOException {
-    Database database = pleach.createDatabase();
+    Database database = ApiBridge.createDatabase(pleach);
     Collection accounts = database.createCollection("accounts");
     String padding = "x".repeat(24_000);
     accounts.insertMany(
@@ -282,7 +283,7 @@ class BackupsTest {
     byte[] bytes = database.collection("todos").exportDocument("hedge");
     for (Collection wrongCollection :
         List.of(
-            database.createCollection("notes"), other.createDatabase().createCollection("todos"))) {
+            database.createCollection("notes"), ApiBridge.createDatabase(other).createCollection("todos"))) {
       assertThatThrownBy(() -> wrongCollection.importDocument(bytes))
           .isInstanceOf(InvalidArchiveException.class)
           .hasMessageContaining("the collection that exported them");
@@ -307,7 +308,7 @@ class BackupsTest {
     InMemStore damaged = InMemStore.create();
     try (Pleach node =
         Pleach.open(PleachOptions.builder(damaged, InMemKeyStore.create()).build())) {
-      Database album = node.database("album");
+      Database album = node.publicDatabase("album");
       var photo = node.attachments().put(new ByteArrayInputStream(new byte[100_000]), "image/png");
       album.createCollection("photos").insertOne(Document.of("photo", photo));
       List<IndexRow> rows = new ArrayList<>();

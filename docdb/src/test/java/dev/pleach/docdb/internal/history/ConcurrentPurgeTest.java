@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -94,8 +95,8 @@ class ConcurrentPurgeTest {
   private void share(String fields, Role... roles) {
     Database database =
         roles.length == 0
-            ? ann.node.pleach().createDatabase()
-            : ann.node.pleach().createPrivateDatabase("ann");
+            ? ApiBridge.createDatabase(ann.node.pleach())
+            : ApiBridge.createPrivateDatabase(ann.node.pleach(), "ann");
     database
         .createCollection("jobs")
         .insertOne(json("{'_id':'j','former':'value'," + fields + "}"));

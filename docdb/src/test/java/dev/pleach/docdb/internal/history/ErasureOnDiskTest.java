@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.SystemPorts;
@@ -155,7 +156,7 @@ class ErasureOnDiskTest {
     Device alice = new Device();
     Device bob = new Device();
     Device offline = new Device();
-    Database database = alice.pleach.createDatabase();
+    Database database = ApiBridge.createDatabase(alice.pleach);
     Collection people = insertMarkers(alice, database);
     RemoteStorage shared = RemoteStorageProvider.openAny("folder:" + folder.resolve("shared"));
     StorageSync sync = alice.pleach.replica().viaPublic(shared);
@@ -198,7 +199,7 @@ class ErasureOnDiskTest {
     Device alice = new Device();
     Device writer = new Device();
     Device relay = new Device();
-    Database database = alice.pleach.createPrivateDatabase("Alice");
+    Database database = ApiBridge.createPrivateDatabase(alice.pleach, "Alice");
     Collection people = database.createCollection("people");
     people.insertOne(Document.of("_id", "meier"));
     database.createCollection("whole").insertOne(Document.of("_id", "any"));

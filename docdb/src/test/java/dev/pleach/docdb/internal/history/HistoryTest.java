@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
@@ -34,7 +35,7 @@ class HistoryTest {
   @Test
   void history_reportsTheAuthorAndValueOfEachRevision() {
     try (Node node = Node.isolated()) {
-      Collection defects = node.pleach().createPrivateDatabase("Alice").createCollection("defects");
+      Collection defects = ApiBridge.createPrivateDatabase(node.pleach(), "Alice").createCollection("defects");
       defects.insertOne(Document.of("_id", "door", "state", "open"));
       List<Cid> seen = defects.heads("door");
       defects.updateOne(Filter.all(), Update.set("room.floor", 2));

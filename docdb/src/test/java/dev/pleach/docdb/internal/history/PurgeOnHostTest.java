@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
@@ -38,7 +39,7 @@ class PurgeOnHostTest {
   private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node host = new Node(network).restartStoringAttachments();
   private final Node phone = new Node(network);
-  private final Database database = phone.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(phone.pleach());
   private final Collection notes = database.createCollection("notes");
 
   PurgeOnHostTest() {

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
@@ -103,7 +104,7 @@ class ResolveTest {
     InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node bob = new Node(network)) {
-      Database database = alice.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(alice.pleach());
       Collection one = database.createCollection("tasks");
       Collection other = bob.join(database).createCollection("tasks");
       one.insertOne(Document.of("_id", 1, "tags", List.of("a")));

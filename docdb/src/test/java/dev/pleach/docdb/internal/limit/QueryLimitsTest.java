@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Value;
@@ -51,7 +52,7 @@ class QueryLimitsTest {
               .clocks(this::readClock, () -> 0)
               .offline()
               .build());
-  private final Database database = pleach.createDatabase();
+  private final Database database = ApiBridge.createDatabase(pleach);
   private final Collection items = database.createCollection("c");
 
   record Item(int id) {}

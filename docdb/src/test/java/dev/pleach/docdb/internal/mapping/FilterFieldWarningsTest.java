@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -24,7 +25,7 @@ class FilterFieldWarningsTest {
   record Line(String name) {}
 
   private final Node node = Node.isolated();
-  private final Collection documents = node.pleach().createDatabase().createCollection("items");
+  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("items");
   private final PrintStream standardError = System.err;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 

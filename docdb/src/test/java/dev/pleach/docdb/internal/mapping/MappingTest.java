@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Conflict;
@@ -42,7 +43,7 @@ class MappingTest {
   record Bill(BillId id, Money sum, List<Money> parts) {}
 
   private final Node node = Node.isolated();
-  private final Database database = node.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(node.pleach());
   private final Collection documents = database.createCollection("bills");
   private final Bill rent = new Bill(new BillId("r1"), new Money(900), List.of(new Money(1)));
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -152,7 +153,7 @@ class OperandTypesTest {
   private static final Filter IS_FIRST = Filter.eq("_id", 1);
 
   private final Node node = Node.isolated();
-  private final Collection documents = node.pleach().createDatabase().createCollection("objects");
+  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("objects");
   private final TypedCollection<AllTypes> objects = documents.as(MAPPING);
 
   @AfterAll

@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;
@@ -133,7 +134,7 @@ class SealedMappingTest {
   void updateOne_otherWriteRemovedSharedField_restoresField() {
     try (Node node = Node.isolated()) {
       TypedCollection<Order> orders =
-          node.pleach().createDatabase().createCollection("orders").as(ORDERS);
+          ApiBridge.createDatabase(node.pleach()).createCollection("orders").as(ORDERS);
       orders.insertOne(ORDER);
       orders.updateOne(
           Filter.eq("payment._subtype", "Card"), Update.set("payment", ORDERS.toValue(new Free())));

@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;
@@ -47,7 +48,7 @@ class TimeMappingTest {
             Duration.ofSeconds(Long.MAX_VALUE, 999_999_999));
     try (Node node = Node.isolated()) {
       TypedCollection<Call> calls =
-          node.pleach().createDatabase().createCollection("calls").as(CALLS);
+          ApiBridge.createDatabase(node.pleach()).createCollection("calls").as(CALLS);
       ascending.forEach(one -> calls.insertOne(new Call(-ascending.indexOf(one), TOKYO, one)));
       assertThat(calls.find().sort(Sort.ascending("length")).toList())
           .map(Call::length)

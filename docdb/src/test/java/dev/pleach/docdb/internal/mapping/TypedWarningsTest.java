@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
@@ -35,7 +36,7 @@ class TypedWarningsTest {
   private static final Filter NOT_ARCHIVED = Filter.eq("archived", false);
 
   private final Node node = Node.isolated();
-  private final Collection documents = node.pleach().createDatabase().createCollection("tasks");
+  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("tasks");
   private final PrintStream standardError = System.err;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -84,8 +85,8 @@ class MessagesTest {
 
   @Test
   void publish_databaseTopic_reachesOnlyPeersOfThatDatabase() throws InterruptedException {
-    Database sharedDatabase = alice.pleach().createDatabase();
-    Database otherDatabase = bob.pleach().createDatabase();
+    Database sharedDatabase = ApiBridge.createDatabase(alice.pleach());
+    Database otherDatabase = ApiBridge.createDatabase(bob.pleach());
     BlockingQueue<String> receivedInOtherDatabase = subscribe(otherDatabase.topic("typing"));
     BlockingQueue<String> receivedOnPublicTopic = subscribe(bob.pleach().topic("typing"));
     BlockingQueue<String> receivedByMember = subscribe(bob.join(sharedDatabase).topic("typing"));
@@ -107,7 +108,7 @@ class MessagesTest {
 
   @Test
   void ephemeralValues_setRemoveAndClose_areVisibleToOtherPeers() throws InterruptedException {
-    Database database = alice.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(alice.pleach());
     Database atBob = bob.join(database);
     // Example: presence
     EphemeralValues here = database.topic("here").shareValues(Duration.ofSeconds(30));

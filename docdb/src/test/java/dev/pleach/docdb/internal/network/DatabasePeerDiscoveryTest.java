@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -40,7 +41,7 @@ class DatabasePeerDiscoveryTest {
 
   @Test
   void peersOfOneDatabase_discoverEachOtherAndSyncWithoutTheInitialPeer() {
-    Database database = alice.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(alice.pleach());
     Database bobDatabase = bob.join(database);
     Database carolDatabase = carol.join(database);
     bob.replicateWith(alice);
@@ -55,8 +56,8 @@ class DatabasePeerDiscoveryTest {
 
   @Test
   void peersWithoutASharedDatabase_doNotConnect() {
-    bob.join(alice.pleach().createDatabase());
-    carol.pleach().createDatabase();
+    bob.join(ApiBridge.createDatabase(alice.pleach()));
+    ApiBridge.createDatabase(carol.pleach());
     bob.replicateWith(alice);
     carol.replicateWith(alice);
     awaitPeers(alice, 2);

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -73,7 +74,7 @@ class DatabaseTopicsTest {
 
   @Test
   void collectionsAndDocuments_needNoTopicsOfTheirOwn() {
-    Database database = pleach.createDatabase();
+    Database database = ApiBridge.createDatabase(pleach);
     for (int i = 0; i < 70; i++) {
       database.createCollection("c" + i).insertOne(Document.of("_id", i));
     }
@@ -85,7 +86,7 @@ class DatabaseTopicsTest {
   @Test
   void manyDatabases_haveABoundedNumberOfTopics() {
     for (int i = 0; i < 70; i++) {
-      pleach.createDatabase();
+      ApiBridge.createDatabase(pleach);
     }
     assertThat(topicCount()).isEqualTo(64);
   }

@@ -45,7 +45,7 @@ class IndexProperties {
   @BeforeContainer
   static void insertDocuments() {
     node = Node.isolated();
-    collection = node.pleach().createDatabase().createCollection("all");
+    collection = ApiBridge.createDatabase(node.pleach()).createCollection("all");
     Arbitrary<Document> anyDocument = DocumentArbitraries.documents();
     List<Document> samples = anyDocument.list().ofSize(300).sample();
     documents =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Collection;
@@ -47,7 +48,7 @@ class IndexTest {
   @BeforeEach
   void open() {
     node = Node.isolated();
-    people = node.pleach().createDatabase().createCollection("people");
+    people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
     List<Document> all = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       all.add(Document.of("_id", i).with("city", CITIES.get(i % 3)).with("age", i / 3));
@@ -146,7 +147,7 @@ class IndexTest {
     try (FastForwardScheduler scheduler = new FastForwardScheduler();
         Pleach before =
             Pleach.open(PleachOptions.builder(store, keys).scheduler(scheduler).build())) {
-      Collection many = before.createDatabase().createCollection("many");
+      Collection many = ApiBridge.createDatabase(before).createCollection("many");
       many.insertMany(
           IntStream.range(0, documents).mapToObj(i -> Document.of("_id", i, "n", i)).toList());
       // This call runs on the engine thread, so the index definition is queued before the build can

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -39,7 +40,7 @@ class OrderedIdsTest {
   @Test
   void nextId_clockSetBackAndUnrelatedIdsPresent_preservesOrder() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection chat = database.createCollection("chat");
       Stream.of("t-0z", "t-ffffffffffffffff-ffffffffffffffff", "zebra", 7)
           .forEach(id -> chat.insertOne(Document.of("_id", id)));

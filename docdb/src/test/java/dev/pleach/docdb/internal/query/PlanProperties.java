@@ -187,7 +187,7 @@ class PlanProperties {
   void everyPlan_equalsAScan(@ForAll long seed) {
     random = new Random(seed);
     try (Node node = Node.isolated()) {
-      Collection collection = node.pleach().createDatabase().createCollection("all");
+      Collection collection = ApiBridge.createDatabase(node.pleach()).createCollection("all");
       List<Index> indexes =
           some(
               3,

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -36,7 +37,7 @@ class QueryCostTest {
   @BeforeAll
   static void fill() {
     node = Node.isolated();
-    Database database = node.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(node.pleach());
     tasks = database.createCollection("tasks");
     Random random = new Random(1);
     tasks.insertMany(

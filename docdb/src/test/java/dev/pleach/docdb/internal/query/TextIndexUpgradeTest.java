@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
@@ -32,7 +33,7 @@ class TextIndexUpgradeTest {
   private static final Index ASCENDING = Index.ascending("title");
 
   private final Node node = Node.isolated().restartWithoutRule();
-  private final Database database = node.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(node.pleach());
   private final Collection original = database.createCollection("tools");
 
   @BeforeEach

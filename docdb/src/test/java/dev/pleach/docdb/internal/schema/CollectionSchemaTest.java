@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
@@ -64,7 +65,7 @@ class CollectionSchemaTest {
   @Test
   void setSchema_documentationExample_rejectsTheInsert() {
     try (Node node = Node.isolated()) {
-      Collection people = node.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
       assertRejected(() -> insertAfterSetSchema(people), "'age': expected at least 0, got -3");
     }
   }
@@ -89,7 +90,7 @@ class CollectionSchemaTest {
   @Test
   void write_violatingTheSchema_isRejectedEntirely() {
     try (Node node = Node.isolated()) {
-      Collection people = node.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
       people.setSchema(PERSON);
       assertThat(people.schema()).isEqualTo(PERSON);
       people.insertOne(anna());
@@ -119,7 +120,7 @@ class CollectionSchemaTest {
   @Test
   void insertMany_spanningSeveralCommits_isValidatedBeforeTheFirstCommit() {
     try (Node node = Node.isolated()) {
-      Collection people = node.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
       people.setSchema(PERSON);
       List<Document> many =
           new ArrayList<>(Collections.nCopies(300, Document.of("name", "x".repeat(250_000))));
@@ -132,7 +133,7 @@ class CollectionSchemaTest {
   @Test
   void bulkWrite_schemaViolation_reportsTheViolation() {
     try (Node node = Node.isolated()) {
-      Collection people = node.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
       people.setSchema(PERSON);
       assertThatThrownBy(
               () ->
@@ -149,7 +150,7 @@ class CollectionSchemaTest {
   @Test
   void setSchema_existingViolations_areListedAndOtherFieldsStayEditable() {
     try (Node node = Node.isolated()) {
-      Collection people = node.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
       Document old =
           Document.of("_id", "old", "name", "O", "notes", List.of("a", "b")).with("age", -1);
       people.insertMany(List.of(anna(), old));
@@ -171,7 +172,7 @@ class CollectionSchemaTest {
   @Test
   void setSchema_calledAgain_replacesThePreviousSchema() {
     try (Node node = Node.isolated()) {
-      Collection people = node.pleach().createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(node.pleach()).createCollection("people");
       people.insertOne(anna());
       people.setSchema(Document.parse("{\"required\": [\"email\"]}"));
       assertThat(people.schemaViolations()).hasSize(1);
@@ -194,7 +195,7 @@ class CollectionSchemaTest {
   @Test
   void schema_survivesARestartAndIsRemovedWithItsCollection() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection people = database.createCollection("people");
       people.insertOne(Document.of("_id", 1));
       people.setSchema(PERSON);
@@ -247,7 +248,7 @@ class CollectionSchemaTest {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
     try (Store store = RocksStores.open(RocksStoreOptions.of(directory));
         Pleach pleach = Pleach.open(PleachOptions.builder(store, keys).build())) {
-      Collection people = pleach.createDatabase().createCollection("people");
+      Collection people = ApiBridge.createDatabase(pleach).createCollection("people");
       people.insertOne(Document.of("_id", 1));
       people.setSchema(PERSON);
     }

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.BulkWriteOptions;
@@ -106,7 +107,7 @@ class SchemaProperties {
       @ForAll("documents") List<Document> early,
       @ForAll("documents") List<Document> late) {
     try (Node node = Node.isolated()) {
-      Collection collection = node.pleach().createDatabase().createCollection("c");
+      Collection collection = ApiBridge.createDatabase(node.pleach()).createCollection("c");
       insert(collection, "early", early);
       Document source = Document.of(((Value.MapValue) schemaValue).entries());
       collection.setSchema(source);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
@@ -66,7 +67,7 @@ class SchemaVersionTest {
   @Test
   void version_survivesRestart_andMustBePositiveInteger() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Document schema = json("{'version':2,'required':['name']}");
       database.createCollection("jobs").setSchema(schema);
       Collection jobs = node.restart().database(database.id()).collection("jobs");
@@ -86,7 +87,7 @@ class SchemaVersionTest {
     InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node eve = new Node(network)) {
-      Database ownerDatabase = alice.pleach().createPrivateDatabaseWithKeyPerCollection("Alice");
+      Database ownerDatabase = ApiBridge.createPrivateDatabaseWithKeyPerCollection(alice.pleach(), "Alice");
       Collection jobs = ownerDatabase.createCollection("jobs");
       jobs.insertOne(json("{'_id':1,'name':'tap'}"));
       InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));
@@ -110,7 +111,7 @@ class SchemaVersionTest {
   @Test
   void replaceOne_versionedSchema_preservesFieldsNotInSchema() {
     try (Node node = Node.isolated()) {
-      Collection jobs = node.pleach().createDatabase().createCollection("jobs");
+      Collection jobs = ApiBridge.createDatabase(node.pleach()).createCollection("jobs");
       Document schema =
           json(
               "{'properties':{'gone':{},'free':{},'at':{'$ref':'#/$defs/a'},"

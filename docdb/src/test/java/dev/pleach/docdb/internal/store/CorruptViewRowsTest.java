@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.DocumentId;
@@ -160,7 +161,7 @@ class CorruptViewRowsTest {
 
   @BeforeEach
   void insertPeople() {
-    people = pleach.createDatabase().createCollection("people");
+    people = ApiBridge.createDatabase(pleach).createCollection("people");
     people.createIndex(Index.ascending("city").then("age"));
     people.insertMany(allPeople());
   }

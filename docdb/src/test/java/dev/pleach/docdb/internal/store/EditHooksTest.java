@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
@@ -35,7 +36,7 @@ class EditHooksTest {
   private final Pleach pleach =
       Pleach.open(
           PleachOptions.builder(store, InMemKeyStore.create(SystemPorts.entropy())).build());
-  private final Database database = pleach.createDatabase();
+  private final Database database = ApiBridge.createDatabase(pleach);
   private final Collection notes = database.createCollection("notes");
   private final DocumentName name = database.scope("notes").document("a");
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
@@ -46,7 +47,7 @@ class WriteRuleVersionTest {
   @BeforeEach
   void receiveDocumentFromPeer() {
     try (Node owner = new Node(network)) {
-      Database database = owner.pleach().createPrivateDatabase("Owner");
+      Database database = ApiBridge.createPrivateDatabase(owner.pleach(), "Owner");
       id = database.id();
       Collection ownerGoods = database.createCollection("goods");
       ownerGoods.insertOne(Document.of("_id", "rose"));

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -17,7 +18,7 @@ class UndoExampleTest {
   @Test
   void redo_afterUndo_restoresTheEdit() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection notes = database.createCollection("notes");
       notes.insertOne(Document.of("_id", "letter", "text", "Dear "));
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -62,7 +63,7 @@ class UndoProperties {
   @Property(tries = 12, shrinking = ShrinkingMode.OFF)
   void singleWriter_undoRestoresPreviousState_andRedoRestoresNextState(@ForAll long seed) {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection all = database.createCollection("c");
       UndoManager undo = database.undoManager().setDepth(1_000);
       Random random = new Random(seed);

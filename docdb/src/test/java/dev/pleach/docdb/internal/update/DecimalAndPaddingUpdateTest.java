@@ -4,6 +4,7 @@ import static dev.pleach.docdb.PackageAccess.changeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -99,7 +100,7 @@ class DecimalAndPaddingUpdateTest {
       })
   void undoAndRedo_restoreEachVersion(String steps) {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection accounts = database.createCollection("accounts");
       accounts.insertOne(json("{'_id':1}"));
       UndoManager undo = database.undoManager();
@@ -129,7 +130,7 @@ class DecimalAndPaddingUpdateTest {
   @Test
   void revert_ofTheOnlyDecimalIncrement_restoresTheInteger() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Collection accounts = database.createCollection("accounts");
       accounts.insertOne(json("{'_id':1,'f':10}"));
       database.revert(accounts.updateOne(Filter.all(), parse("inc f 0.25d")));

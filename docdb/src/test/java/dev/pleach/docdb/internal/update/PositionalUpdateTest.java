@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class PositionalUpdateTest {
   private static final Node NODE = Node.isolated();
-  private static final Database DATABASE = NODE.pleach().createDatabase();
+  private static final Database DATABASE = ApiBridge.createDatabase(NODE.pleach());
   private static int collectionCount;
 
   private Collection todos;

@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static dev.pleach.docdb.PackageAccess.changeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -124,7 +125,7 @@ class TypedValueMergeTest {
   @Test
   void typedValuesAndIds_afterRestart_areFoundByFilters() {
     try (Node node = Node.isolated()) {
-      Database database = node.pleach().createDatabase();
+      Database database = ApiBridge.createDatabase(node.pleach());
       Document document =
           json(
               "{'_id':{'$oid':'5d505646cf6d4fe581014ab2'},'at':"

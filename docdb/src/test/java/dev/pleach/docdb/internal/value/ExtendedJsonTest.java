@@ -4,6 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -90,7 +91,7 @@ class ExtendedJsonTest {
     assertThat(Document.parse(document.toJson())).isEqualTo(document);
     assertThat(Document.of(document.fields())).isEqualTo(document);
     try (Node node = Node.isolated()) {
-      Collection collection = node.pleach().createDatabase().createCollection("c");
+      Collection collection = ApiBridge.createDatabase(node.pleach()).createCollection("c");
       collection.insertOne(document);
       assertThat(collection.findById(1)).hasValue(document);
     }

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class LiveResultTest {
   private final Node node = Node.isolated();
-  private final Database database = node.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(node.pleach());
   private final Collection defects = database.createCollection("defects");
   private final RecordingResultListener screen = new RecordingResultListener();
 
@@ -176,7 +177,7 @@ class LiveResultTest {
   @Test
   void watch_listenerThrowsError_deliversLaterResults() throws InterruptedException {
     try (Node own = Node.isolated()) {
-      Collection items = own.pleach().createDatabase().createCollection("items");
+      Collection items = ApiBridge.createDatabase(own.pleach()).createCollection("items");
       BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
       items
           .find()

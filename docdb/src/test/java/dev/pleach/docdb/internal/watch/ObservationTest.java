@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -37,7 +38,7 @@ class ObservationTest {
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
   void observeAll_documentInsertedDuringInitialScan_isReportedOnce(int tasksBefore) {
     try (Node node = Node.isolated()) {
-      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      Collection notes = ApiBridge.createDatabase(node.pleach()).createCollection("notes");
       notes.insertOne(Document.of("_id", "a"));
       Scheduler scheduler = node.pleach().replica().scheduler();
       List<Value> reportedIds = new CopyOnWriteArrayList<>();

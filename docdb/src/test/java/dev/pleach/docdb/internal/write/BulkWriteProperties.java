@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.write;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.BulkWriteResult;
 import dev.pleach.docdb.Collection;
@@ -29,7 +30,7 @@ import net.jqwik.api.lifecycle.AfterContainer;
  */
 class BulkWriteProperties {
   private static final Node NODE = Node.isolated();
-  private static final Database DATABASE = NODE.pleach().createDatabase();
+  private static final Database DATABASE = ApiBridge.createDatabase(NODE.pleach());
   private static int collectionCount;
 
   @AfterContainer

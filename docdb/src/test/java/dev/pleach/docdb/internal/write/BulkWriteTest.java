@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that {@link BulkWrite} repeats no write that may have taken effect. */
 class BulkWriteTest {
   private final Node node = Node.isolated();
-  private final Database database = node.pleach().createDatabase();
+  private final Database database = ApiBridge.createDatabase(node.pleach());
   private final Collection items = database.createCollection("items");
 
   @AfterEach

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.demo;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.docdb.Database;
 import dev.pleach.node.internal.runtime.NodeAdapters;
@@ -32,7 +33,6 @@ public final class PageDemo implements AutoCloseable {
    * @param folder the parent folder of the node's data directory
    * @param npmPackage the folder that contains the files of the npm package
    */
-  @SuppressWarnings("deprecation") // Each run creates another database, even in a used folder.
   public PageDemo(Path folder, InetAddress host, Path npmPackage) {
     SignalOptions options = SignalOptions.on(new InetSocketAddress(host, 0));
     signals =
@@ -49,7 +49,7 @@ public final class PageDemo implements AutoCloseable {
       closeServers();
       throw e;
     }
-    list = node.pleach().createDatabase();
+    list = ApiBridge.createDatabase(node.pleach());
     list.createCollection("todos");
     list.createCollection("notes");
   }

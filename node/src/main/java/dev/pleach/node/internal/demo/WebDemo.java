@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.demo;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -47,14 +48,13 @@ public final class WebDemo implements AutoCloseable {
   }
 
   /** Starts two nodes that connect to each other over the named transport. */
-  @SuppressWarnings("deprecation") // Each run creates another database, even in a used folder.
   public void startTwo(String transport, List<String> servers) {
     List<String> signals =
         transport.equals(NodeAdapters.WEBRTC) && servers.isEmpty()
             ? List.of(signalServer())
             : servers;
     NodeRuntime alice = node("alice", transport, signals);
-    Database database = alice.pleach().createDatabase();
+    Database database = ApiBridge.createDatabase(alice.pleach());
     Collection todos = database.createCollection(TODOS);
     Invite invite = alice.withSignals(new Invite(database.id(), alice.replica().listenAddresses()));
     page("alice", database, todos, pool(alice, invite, List.of()), invite);

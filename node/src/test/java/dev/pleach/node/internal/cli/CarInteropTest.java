@@ -3,6 +3,7 @@ package dev.pleach.node.internal.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -52,7 +53,7 @@ class CarInteropTest {
     DataDirectory directory = DataDirectory.of(data);
     try (Store store = directory.openStore();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
-      Collection todos = pleach.createDatabase().createCollection("todos");
+      Collection todos = ApiBridge.createDatabase(pleach).createCollection("todos");
       for (int i = 0; i < 50; i++) {
         todos.insertOne(Document.of("_id", "t" + i).with("n", i));
       }

@@ -3,6 +3,7 @@ package dev.pleach.node.internal.cli;
 import static java.nio.file.attribute.PosixFilePermissions.fromString;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
@@ -42,13 +43,13 @@ class ExportImportTest {
         withPleach(
             folder.resolve("one"),
             pleach -> {
-              Database database = pleach.createDatabase();
+              Database database = ApiBridge.createDatabase(pleach);
               Collection todos = database.createCollection("todos");
               for (int i = 0; i < 30; i++) {
                 todos.insertOne(Document.of("_id", "t" + i).with("n", i));
                 todos.updateOne(Filter.eq("_id", "t" + i), Update.inc("n", 1));
               }
-              pleach.createDatabase().createCollection("others").insertOne(Document.of("_id", "x"));
+              ApiBridge.createDatabase(pleach).createCollection("others").insertOne(Document.of("_id", "x"));
               return database.address();
             });
   }
@@ -170,7 +171,7 @@ class ExportImportTest {
         withPleach(
             folder.resolve("one"),
             pleach -> {
-              Database database = pleach.createPrivateDatabase("Alice");
+              Database database = ApiBridge.createPrivateDatabase(pleach, "Alice");
               database.createCollection("plans").insertOne(Document.of("_id", "hedge"));
               return database.address();
             });

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -42,7 +43,7 @@ class ImportEndpointTest {
   private final Store store = new FillingStore(InMemStore.create(), commitsLeft);
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(store, InMemKeyStore.create()).build());
-  private final Collection plants = pleach.createDatabase().createCollection("plants");
+  private final Collection plants = ApiBridge.createDatabase(pleach).createCollection("plants");
   private final AdminServer server =
       AdminServer.start(
           HostPort.parse("127.0.0.1:0"),

@@ -85,13 +85,13 @@ class DataDirectoryTest {
     try (Store store = SqliteStore.open(folder.resolve("pleach.db"));
         Pleach program =
             Pleach.open(PleachOptions.builder(store, FileKeyStore.in(folder)).build())) {
-      program.database("garden").createCollection("todos").insertOne(Document.of("_id", 1));
+      program.publicDatabase("garden").createCollection("todos").insertOne(Document.of("_id", 1));
     }
 
     assertThatThrownBy(() -> DataDirectory.of(folder).withPassword(new byte[] {1}))
         .hasMessageContaining("SQLite");
     try (NodeRuntime node = NodeRuntime.open(folder, NodeAdapters.defaults(List.of()), List.of())) {
-      assertThat(node.pleach().database("garden").collection("todos").countDocuments()).isOne();
+      assertThat(node.pleach().publicDatabase("garden").collection("todos").countDocuments()).isOne();
     }
     StoreOpener.ofDefaultStore(DataDirectory.of(folder)).openExisting().close();
 

@@ -1,12 +1,13 @@
 package dev.pleach.test.model;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.RecoverableDatabase;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.test.TestDevice;
 import java.math.BigDecimal;
 import java.util.List;
@@ -84,14 +85,14 @@ final class Setup {
     boolean hasKeyPerCollection = run.has(Feature.THEFT) && run.randomFor("keys").chance(0.3);
     if (run.has(Feature.RECOVERY)) {
       RecoverableDatabase created =
-          pleach.createRecoverableDatabase(Run.OWNER, hasKeyPerCollection);
+          ApiBridge.createRecoverableDatabase(pleach, Run.OWNER, hasKeyPerCollection);
       run.model.recoveryLink = Optional.of(created.recoveryInvite());
       return created.database();
     }
     if (hasKeyPerCollection) {
-      return pleach.createPrivateDatabaseWithKeyPerCollection(Run.OWNER);
+      return ApiBridge.createPrivateDatabaseWithKeyPerCollection(pleach, Run.OWNER);
     }
-    return run.isPrivate() ? pleach.createPrivateDatabase(Run.OWNER) : pleach.createDatabase();
+    return run.isPrivate() ? ApiBridge.createPrivateDatabase(pleach, Run.OWNER) : ApiBridge.createDatabase(pleach);
   }
 
   private static void insert(Run run, DocumentLocation location) {

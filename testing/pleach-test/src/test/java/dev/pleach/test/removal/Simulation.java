@@ -1,5 +1,6 @@
 package dev.pleach.test.removal;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
@@ -66,7 +67,7 @@ final class Simulation {
             + (host.isPresent() ? ", with a host" : ""));
     TestDevice first = start(random, options -> {});
     Pleach pleach = first.pleach();
-    Database database = isPrivate ? pleach.createPrivateDatabase("owner") : pleach.createDatabase();
+    Database database = isPrivate ? ApiBridge.createPrivateDatabase(pleach, "owner") : ApiBridge.createDatabase(pleach);
     databaseId = database.id();
     add(first, true);
   }

@@ -4,6 +4,7 @@ import static dev.pleach.test.year.Operation.ABSENT;
 import static dev.pleach.test.year.Operation.EXISTS;
 import static dev.pleach.test.year.Operation.ONCE;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.year.ClubApp.Expense;
@@ -46,7 +47,7 @@ class ClubYear extends Year<ClubApp> {
 
   @Override
   void setUp() {
-    members.createDatabase();
+    ApiBridge.createDatabase(members);
     openBook();
     members.inviteAll();
   }

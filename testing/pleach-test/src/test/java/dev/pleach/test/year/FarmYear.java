@@ -1,5 +1,6 @@
 package dev.pleach.test.year;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Diagnosis;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.SyncState;
@@ -43,7 +44,7 @@ class FarmYear extends Year<FarmApp> {
 
   @Override
   void setUp() {
-    staff.createDatabase();
+    ApiBridge.createDatabase(staff);
     work.fillDatabase(staff.office());
     staff.hire();
     meet(devices.all());

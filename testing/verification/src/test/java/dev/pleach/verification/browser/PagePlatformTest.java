@@ -2,6 +2,7 @@ package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Document;
@@ -65,7 +66,7 @@ class PagePlatformTest {
         second.await(TestSite.TITLES, "eggs,milk");
 
         assertThat(open(first, "memory: true")).isEqualTo("opened");
-        first.run("await pleach.createDatabase()");
+        first.run("await ApiBridge.createDatabase(pleach)");
         assertThat(first.run("return (await pleach.databases()).length")).isEqualTo("1");
         second.run("pleach.close()");
         assertThat(open(second, OTHER_KEY)).startsWith("WrongKey: ").contains("another key");

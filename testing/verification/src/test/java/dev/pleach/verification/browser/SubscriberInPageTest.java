@@ -2,6 +2,7 @@ package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
 import dev.pleach.dag.member.Role;
@@ -105,7 +106,7 @@ class SubscriberInPageTest {
     host.hostFor(
         new HostTerms(
             (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 1 << 24, 1));
-    Database database = office.createPrivateDatabase("office");
+    Database database = ApiBridge.createPrivateDatabase(office, "office");
     database
         .createCollection("jobs")
         .insertMany(

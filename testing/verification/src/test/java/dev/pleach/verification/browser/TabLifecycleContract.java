@@ -2,6 +2,7 @@ package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.build.browser.ScriptRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ abstract class TabLifecycleContract<T extends ScriptRunner> {
         """
         window.pleach = await %s
         const [known] = await pleach.databases()
-        window.todos = (known ?? await pleach.createDatabase()).collection('todos')
+        window.todos = (known ?? await ApiBridge.createDatabase(pleach)).collection('todos')
         if (!known) await todos.insertOne({ _id: 1, n: 0 })
         """
             .formatted(openExpression()));

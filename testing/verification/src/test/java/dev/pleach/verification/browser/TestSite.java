@@ -3,6 +3,7 @@ package dev.pleach.verification.browser;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.docdb.ApiBridge;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pleach.build.browser.BrowserTab;
@@ -75,7 +76,7 @@ final class TestSite implements AutoCloseable {
             List.of(),
             List.of(),
             options -> options.keepsAttachments(true));
-    database = node.pleach().createDatabase();
+    database = ApiBridge.createDatabase(node.pleach());
     todos = database.createCollection("todos");
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/", this::handle);

@@ -3,6 +3,7 @@ package dev.pleach.verification.browser;
 import static dev.pleach.verification.browser.TabLifecycleContract.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,7 @@ class WebKitLifecycleTest {
       site.replaceFile(
           "storage.js", Files.readString(TestSite.PACKAGE.resolve("storage.js")) + MEMORY_FILES);
       String write =
-          "return (await (await pleach.createDatabase()).collection('a').insertOne({ _id: 1 })).insertedId";
+          "return (await (await ApiBridge.createDatabase(pleach)).collection('a').insertOne({ _id: 1 })).insertedId";
       for (String page : new String[] {"first", "second"}) {
         tab.navigate(site.origin() + "/" + page);
         tab.run("window.page = '" + page + "'; " + TestSite.OPEN);

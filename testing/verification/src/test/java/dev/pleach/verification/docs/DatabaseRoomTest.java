@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
 import dev.pleach.dag.Digest;
@@ -100,7 +101,7 @@ class DatabaseRoomTest {
   @Test
   void join_peerWaitsInTheTopicOfEarlierPages_syncs() {
     Pleach page = open(withQuery("").withTokens(FOR_ALL), false);
-    Database garden = page.createDatabase();
+    Database garden = ApiBridge.createDatabase(page);
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
     joinTopic(page, Digest.sha256(garden.address().getBytes(UTF_8)).hex());
 
@@ -117,7 +118,7 @@ class DatabaseRoomTest {
     serverSeconds.set(kind.equals("expired") ? EXPIRY + 1 : EXPIRY);
     Pleach device = open(withQuery(kind.equals("missing") ? "" : "?token=" + token), true);
     device.setOnline(false);
-    Database garden = device.createDatabase();
+    Database garden = ApiBridge.createDatabase(device);
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
     List<SyncReason> reasons = new CopyOnWriteArrayList<>();
     // In one case, the database loses its room to further databases.
@@ -141,7 +142,7 @@ class DatabaseRoomTest {
     WebRtcOptions webRtc =
         isInAddress ? withQuery("?token=" + FOR_TOPIC) : withQuery("").withTokens(FOR_TOPIC);
     Pleach device = open(webRtc, true);
-    Database garden = device.createDatabase();
+    Database garden = ApiBridge.createDatabase(device);
 
     // The server answers in order, so it has refused the database when it admits the topic.
     ReplicationPool topic = joinTopic(device, "hedge");
@@ -161,7 +162,7 @@ class DatabaseRoomTest {
     WebRtcOptions webRtc = withQuery("?token=" + FOR_ALL);
     Pleach crowded = open(webRtc, true);
     crowded.setOnline(false);
-    Database garden = crowded.createDatabase();
+    Database garden = ApiBridge.createDatabase(crowded);
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
     List<Database> others = Stream.generate(crowded::createDatabase).limit(64).toList();
 
@@ -188,7 +189,7 @@ class DatabaseRoomTest {
       PoolOptions filter = PoolOptions.defaults().withPeers(acceptedId::equals);
       device.replica().replicate(new Topic("topic of " + statusOf(device).peer()), filter);
     }
-    Database garden = alice.createDatabase();
+    Database garden = ApiBridge.createDatabase(alice);
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
 
     // Alice and Bob meet in the room first, so they would connect before the accepted peer does.
@@ -209,7 +210,7 @@ class DatabaseRoomTest {
   void syncState_tokenOnlyForListenAddress_reportsNoRefusal() {
     WebRtcOptions webRtc = withQuery("").withTokens(KEY.issue("our-room", EXPIRY, 2, "two"));
     Pleach listener = open(webRtc.withListen(new PeerAddress("/pleach-room/our-room")), true);
-    Database garden = listener.createDatabase();
+    Database garden = ApiBridge.createDatabase(listener);
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
 
     // The server has refused the room of the database before a peer can connect.
@@ -225,8 +226,8 @@ class DatabaseRoomTest {
   void replicate_databasesOccupyAllRooms_joinsTheTopic() {
     Pleach device =
         open(withQuery("?token=" + FOR_ALL).withLimit(WebRtcOptions.Limit.ROOMS_MAX, 2), true);
-    device.createDatabase();
-    device.createDatabase();
+    ApiBridge.createDatabase(device);
+    ApiBridge.createDatabase(device);
 
     ReplicationPool topic = joinTopic(device, "hedge");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
 import dev.pleach.build.manual.CodeBlocks;
@@ -151,7 +152,7 @@ class WebPageTutorialTest {
                 options -> options.listen("/ip4/127.0.0.1/tcp/0/ws"));
         Shell shell = new Shell(folder);
         Chromium browser = Chromium.start(Files.createDirectory(folder.resolve("first")))) {
-      Database database = application.createDatabase();
+      Database database = ApiBridge.createDatabase(application);
       database.createCollection("todos").insertOne(Document.of("title", "from Java"));
       createPage(shell, database.invite().link());
       Files.writeString(

@@ -87,7 +87,7 @@ class RedeploymentTest {
           Store store = RocksStores.open(RocksStoreOptions.of(Path.of("bob")));
           Pleach bob = Pleach.open(Path.of("bob"), options -> options.store(store))) {
         alice.syncThrough("folder:" + Files.createDirectory(Path.of("shared")).toAbsolutePath());
-        Database garden = alice.database("garden");
+        Database garden = alice.publicDatabase("garden");
         garden.createCollection("todos").insertOne(Document.of("title", "water the hedge"));
         Database copy = bob.join(garden.invite());
         await()

@@ -2,6 +2,7 @@ package dev.pleach.verification.homes;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
@@ -136,7 +137,7 @@ final class ScriptedNode {
   }
 
   private String create() {
-    Database database = pleach.createDatabase();
+    Database database = ApiBridge.createDatabase(pleach);
     todos = Optional.of(database.createCollection("todos"));
     return database.address();
   }

@@ -3,6 +3,7 @@ package dev.pleach.verification.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.file.FileKeyStore;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
@@ -78,7 +79,7 @@ class MessengerWithDatabaseTest {
     String address;
     try (Device alice = new Device(folder.resolve("alice"));
         Device bob = new Device(folder.resolve("bob"))) {
-      Database database = alice.pleach.createDatabase();
+      Database database = ApiBridge.createDatabase(alice.pleach);
       database.createCollection("todos").insertOne(Document.of("_id", "hedge"));
       address = database.address();
       Group group = alice.messenger.join(GROUP, Set.of(bob.id()));

@@ -30,7 +30,7 @@ class ImportOnTestNetworkTest {
       throws IOException {
     try (TestNetwork network = TestNetwork.of(1)) {
       Pleach pleach = network.device("phone").pleach();
-      Collection book = pleach.database("club").createCollection("book");
+      Collection book = pleach.publicDatabase("club").createCollection("book");
       book.insertOne(Document.of("_id", "a", "n", 1));
       Path file =
           Files.writeString(

@@ -2,6 +2,7 @@ package dev.pleach.inspector.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.AuthorId;
@@ -31,7 +32,7 @@ class CommitGroupTest {
 
   private final Pleach pleach =
       Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
-  private final Collection notes = pleach.createDatabase().createCollection("notes");
+  private final Collection notes = ApiBridge.createDatabase(pleach).createCollection("notes");
 
   @BeforeEach
   void insertNote() {

@@ -3,6 +3,7 @@ package dev.pleach.inspector.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -38,7 +39,7 @@ class PageDataTest {
   void open() {
     pleach =
         Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
-    database = pleach.createDatabase();
+    database = ApiBridge.createDatabase(pleach);
     orders = database.createCollection("orders");
     orders.insertMany(List.of(Document.of("_id", 1), Document.of("_id", 2), Document.of("_id", 3)));
   }

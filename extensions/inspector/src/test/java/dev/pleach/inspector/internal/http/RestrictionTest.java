@@ -34,7 +34,7 @@ class RestrictionTest {
     call("create", "'private':true,'databaseName':'club'");
     pleach.privateDatabase("club").createCollection("notes");
     pleach.privateDatabase("club").createCollection("plans");
-    pleach.database("park");
+    pleach.publicDatabase("park");
   }
 
   @AfterAll
@@ -95,7 +95,7 @@ class RestrictionTest {
   }
 
   private static Member bob() {
-    return pleach.database("club").members().list().stream()
+    return pleach.findDatabase("club").orElseThrow().members().list().stream()
         .filter(member -> member.name().equals("Bob"))
         .findAny()
         .orElseThrow();
