@@ -3,13 +3,13 @@
 
 /** The calls that store nothing. */
 const READ_ONLY = new Set([
-  'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
-  'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
+  'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'schemaViolations', 'spans', 'cursor', 'indexOf',
+  'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'joinFailure', 'revokedLocalWrites', 'share',
   'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
   'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
   'findDatabase', 'hasKeyPerCollection', 'diagnose', 'sync', 'scansHosts', 'scanProgress', 'inspect',
-  'recoveryLink', 'preparePrivateDatabase' // A receipt would store the secret in the results of these calls.
+  'preparePrivateDatabase' // A receipt would store the secret in the result of this call.
 ])
 
 /** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */

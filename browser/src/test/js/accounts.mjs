@@ -16,6 +16,18 @@ const whenSaved = database => new Promise((resolve, reject) => {
   const stop = database.observeSyncState(({ isSaved }) => isSaved && resolve(stop()), reject)
 })
 
+async function createRecoverable (pleach) {
+  let recoveryLink
+  const database = await pleach.privateDatabase(crypto.randomUUID(), { memberName: 'Alice', onRecoveryLink: link => { recoveryLink = link } })
+  return { database, recoveryLink }
+}
+
+/** Returns the secret of a link, which follows the format byte and the id of the database. See docs/spec/invites.md. */
+function secretOf (link) {
+  const bits = [...link.slice('pleach:'.length)].map(letter => 'abcdefghijklmnopqrstuvwxyz234567'.indexOf(letter).toString(2).padStart(5, '0'))
+  return Buffer.from(bits.join('').match(/.{8}/g).map(byte => parseInt(byte, 2))).subarray(33, 65)
+}
+
 function assertNotStored (site, secret, link) {
   assert.ok(isStored(site, 'todos'), 'the files must be searchable')
   for (const form of [secret, secret.toString('base64').slice(0, 40), link.slice(-60, -10)]) assert.ok(!isStored(site, form))
@@ -94,7 +106,7 @@ test('privateDatabase reports invalid arguments, a taken name and an outdated en
   for (const args of [[], ['', { onRecoveryLink }], ['a', 'Alice'], ['a', { onRecoveryLink: true }], ['a', { owner: 'Alice' }]]) {
     await assert.rejects(pleach.privateDatabase(...args), { kind: 'InvalidArgument' })
   }
-  await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink: () => pleach.database('a') }), { kind: 'InvalidState', message: /discard the link/ })
+  await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink: () => pleach.publicDatabase('a') }), { kind: 'InvalidState', message: /discard the link/ })
   await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink }), { kind: 'InvalidState', message: /is public/ })
   assert.ok((await pleach.databases()).every(one => !one.isPrivate))
 
@@ -124,10 +136,9 @@ test('a key per collection limits a reader to the collections of the invite', OP
 
 test('a recovery link survives takeovers, is never stored, and recovers the data from a host', OPTIONS, async t => {
   const [lost, fresh] = [await connect(t), await connect(t)]
-  const calls = t.mock.method(lost.client, 'call').mock
   lost.loseResults(1).then(lost.restart)
-  const { database, recoveryLink } = await lost.pleach.createRecoverableDatabase('Alice')
-  const secret = Buffer.from(calls.calls[0].arguments[1].secret)
+  const { database, recoveryLink } = await createRecoverable(lost.pleach)
+  const secret = secretOf(recoveryLink)
   assert.equal((await lost.pleach.databases()).filter(one => one.isPrivate).length, 1)
   await database.collection('todos').insertOne({ _id: 'hedge' })
   assertNotStored(lost, secret, recoveryLink)
@@ -153,7 +164,7 @@ test('a recovery link survives takeovers, is never stored, and recovers the data
 
 test('a takeover does not resume a recovery after a sign-out or a deletion', OPTIONS, async t => {
   const [first, second] = [await connect(t), await connect(t)]
-  const recover = async () => second.pleach.join((await first.pleach.createRecoverableDatabase()).recoveryLink)
+  const recover = async () => second.pleach.join((await createRecoverable(first.pleach)).recoveryLink)
   const [signedOut, deleted] = [await recover(), await recover()]
   await signedOut.signOut()
   await deleted.delete({ discardUnsent: true })
@@ -167,7 +178,7 @@ test('a recovery that another tab has ended stays ended, even if the engine stop
   const otherTab = await second.addTab()
   second.drops = data => data.observation !== undefined
   const recover = async () => {
-    const { database, recoveryLink } = await first.pleach.createRecoverableDatabase('Alice')
+    const { database, recoveryLink } = await createRecoverable(first.pleach)
     await second.pleach.join(recoveryLink)
     return database
   }
@@ -193,7 +204,7 @@ test('a device signs out, and joins another existing member', OPTIONS, async t =
   const network = new TestNetwork()
   t.after(() => network.close())
   const [owner, laptop, tablet] = [await network.open(), await network.open(), await network.open()]
-  const database = await owner.createPrivateDatabase('Alice')
+  const database = await owner.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   const todos = await database.createCollection('todos')
   const signInAndWrite = async (peer, link, _id) => {
     const joined = await peer.join(link)
@@ -219,7 +230,7 @@ test('a device signs out, and joins another existing member', OPTIONS, async t =
   }
   assert.equal(await database.isRecoverable(), false)
   await assert.rejects(database.signOut(), { kind: 'NotAllowed' })
-  for (const call of [() => database.inviteDevice(), () => owner.createRecoverableDatabase({}), () => owner.eraseAttachment('a')]) {
+  for (const call of [() => database.inviteDevice(), () => owner.eraseAttachment('a')]) {
     await assert.rejects(call, { kind: 'InvalidArgument' })
   }
 })
@@ -235,7 +246,7 @@ test('sync answers for one database, although the device was removed from anothe
   const [alice, bob] = [await open({ memory: true, peers: [url] }), await open({ memory: true, peers: [url] })]
   t.after(() => Promise.all([alice.close(), bob.close()]))
   const share = async () => {
-    const database = await alice.createPrivateDatabase('Alice')
+    const database = await alice.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
     await database.createCollection('todos')
     await database.hostAt(url, token)
     return [database, await addWriter(database, bob, 'Bob')]
@@ -258,7 +269,7 @@ test('sync answers for one database, although the device was removed from anothe
 test('a removal keeps the write that only the host has, unless the sync is skipped', OPTIONS, async t => {
   const [alice, bob] = [await open({ memory: true, peers: [url] }), await open({ memory: true, peers: [url] })]
   t.after(() => Promise.all([alice.close(), bob.close()]))
-  const database = await alice.createPrivateDatabase('Alice')
+  const database = await alice.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   const todos = await database.createCollection('todos')
   await database.hostAt(url, token)
   const ofBob = await addWriter(database, bob, 'Bob')
@@ -285,7 +296,7 @@ test('reads and writes continue while a sign-out waits for an absent peer', OPTI
   const network = new TestNetwork()
   t.after(() => network.close())
   const [alice, bob] = [await network.open(), await network.open()]
-  const database = await alice.createPrivateDatabase('Alice')
+  const database = await alice.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   await database.createCollection('todos')
   const ofBob = await addWriter(database, bob, 'Bob')
   await alice.close()
@@ -304,7 +315,7 @@ test('a collection and an attachment are erased once, despite a takeover', OPTIO
   const site = await connect(t)
   const { pleach } = site
   assert.equal(await (await pleach.databases())[0].name(), null)
-  const database = await pleach.database('garden')
+  const database = await pleach.publicDatabase('garden')
   assert.deepEqual([await database.name(), await database.isRecoverable()], ['garden', false])
   const people = database.collection('people')
   const photo = await pleach.putAttachment(new Uint8Array(1_500_000).map((_, i) => i % 251))
@@ -327,7 +338,7 @@ test('a collection and an attachment are erased once, despite a takeover', OPTIO
 test('a host deletes its copy after the page has downloaded the attachments', OPTIONS, async t => {
   const [first, second] = [await open({ memory: true }), await open({ folder: path.join(folder, 'second') })]
   t.after(() => [first, second].forEach(peer => peer.close()))
-  const database = await first.createPrivateDatabase('Alice')
+  const database = await first.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   const photo = await first.putAttachment('hedge'.repeat(10_000))
   await database.collection('todos').insertOne({ photo })
   const link = await database.inviteOwnDevice()
@@ -342,13 +353,13 @@ test('a host deletes its copy after the page has downloaded the attachments', OP
   await copy.stopHostingAt(url, token, { discardUnsent: true })
 
   assert.equal((await second.getAttachment(photo)).size, 50_000)
-  const after = await (await second.createDatabase()).hostAt(url, token)
+  const after = await (await second.publicDatabase(crypto.randomUUID())).hostAt(url, token)
   assert.equal(after.databases, before.databases)
 })
 
 test('a refusal names the option of the package that overrides the refusal', OPTIONS, async t => {
   const [first, second] = [await connect(t), await connect(t)]
-  const database = await first.pleach.createDatabase()
+  const database = await first.pleach.publicDatabase(crypto.randomUUID())
   await database.collection('todos').insertOne({ _id: 1 })
   await database.hostAt(url, token)
   const partial = await second.pleach.join(await database.invite(), { collections: [] })

@@ -40,7 +40,7 @@ test('an exception from the constructor of a WebSocket is a failure to connect',
   await pleach.addPeer('ws://127.0.0.1:1')
   while (!(await pleach.status()).addresses[0].lastError) await new Promise(resolve => setImmediate(resolve))
   assert.match((await pleach.status()).addresses[0].lastError, cause)
-  const database = await pleach.createDatabase()
+  const database = await pleach.publicDatabase(crypto.randomUUID())
   await assert.rejects(database.hostAt('ws://127.0.0.1:2', 'token'), { kind: 'Transport', message: cause })
 })
 
@@ -96,7 +96,7 @@ test('a stack overflow in a background task rejects the pending calls, and the p
   t.mock.method(console, 'error', () => {})
   const pleach = await open({ memory: true })
   t.after(() => pleach.close())
-  const database = await pleach.createDatabase()
+  const database = await pleach.publicDatabase(crypto.randomUUID())
   const pending = database.awaitCollection('absent')
   const { setImmediate } = globalThis
   const isEngineTask = task => Object.hasOwn(task, 'prototype') // The message channel passes arrow functions.

@@ -12,7 +12,7 @@ import { read, write } from '../../../target/npm/values.js'
 const [folder, url, token, http] = process.argv.slice(2)
 const [alice, bob] = await Promise.all(['alice', 'bob'].map(name => open({ folder: path.join(folder, name) })))
 after(() => [alice, bob].forEach(peer => peer.close()))
-const database = await alice.database('features')
+const database = await alice.publicDatabase('features')
 const ids = documents => documents.map(document => document._id)
 
 /** Starts an observation, and returns a function that waits until the latest event satisfies a condition. */
@@ -30,7 +30,7 @@ function observer (start) {
 }
 
 test('a name and a room always give the same database', async () => {
-  assert.equal((await alice.database('features')).address, database.address)
+  assert.equal((await alice.publicDatabase('features')).address, database.address)
   const secret = 'café with a long random secret'
   assert.equal((await alice.room(secret)).address, (await bob.room(secret.normalize('NFD'))).address)
 })
@@ -38,20 +38,20 @@ test('a name and a room always give the same database', async () => {
 test('a restored database can take the name of a new database', async t => {
   const [lost, fresh] = [await open({ memory: true }), await open({ memory: true })]
   t.after(() => Promise.all([lost.close(), fresh.close()]))
-  await (await lost.database('todos')).collection('todos').insertOne({ _id: 1 })
-  const current = await fresh.database('todos')
+  await (await lost.publicDatabase('todos')).collection('todos').insertOne({ _id: 1 })
+  const current = await fresh.publicDatabase('todos')
   const { databases: [restored], warnings } = await fresh.restore((await lost.backup()).archive)
   assert.match(warnings.join(), /without its name/)
   await current.setName('former')
   await restored.setName('todos')
-  assert.deepEqual(ids(await (await fresh.database('todos')).collection('todos').find()), [1])
+  assert.deepEqual(ids(await (await fresh.publicDatabase('todos')).collection('todos').find()), [1])
 })
 
 test('awaitInSync after a join waits for the documents of new collections', async t => {
   const network = new TestNetwork()
   t.after(() => network.close())
   const [owner, guest] = [await network.open(), await network.open()]
-  const original = await owner.createDatabase()
+  const original = await owner.publicDatabase(crypto.randomUUID())
   await original.collection('todos').insertOne({ _id: 1 })
   const copy = await guest.join(await original.invite())
   await guest.awaitInSync()
@@ -62,7 +62,7 @@ test('a subscriber writes as a full device does', { timeout: 120_000 }, async t 
   const network = new TestNetwork()
   t.after(() => network.close())
   const [office, phone] = [await network.open(), await network.open()]
-  const original = await office.createDatabase()
+  const original = await office.publicDatabase(crypto.randomUUID())
   const all = original.collection('orders')
   await all.insertMany(Array.from({ length: 12 }, (_, _id) => ({ _id, n: 1, note: 'key', isMine: _id >= 10 })))
   const partial = await phone.join(await original.invite(), { collections: [] })
@@ -198,7 +198,7 @@ test('search and collations work with and without an index', async () => {
 })
 
 test('a backup restores a deleted private database with its attachments', async () => {
-  const diary = await alice.createDatabase({ closed: true, owner: 'Alice' })
+  const diary = await alice.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   await diary.collection('days').insertOne({ _id: await diary.collection('days').nextId(), photo: await alice.putAttachment('x'.repeat(2e6)) })
   const { archive, warnings } = await diary.backup()
   assert.deepEqual(warnings, [])
@@ -211,7 +211,7 @@ test('a backup restores a deleted private database with its attachments', async 
 })
 
 test('a hosted database serves subscriptions, and receives offline writes later', { timeout: 120_000 }, async () => {
-  const shop = await alice.database('shop')
+  const shop = await alice.publicDatabase('shop')
   const orders = shop.collection('orders')
   await orders.insertMany([1, 2, 3, 4].map(_id => ({ _id, region: _id % 2 })))
   await assert.rejects(shop.hostAt(url, 'wrong'), { kind: 'NotHosted' })
@@ -257,7 +257,7 @@ function operatorCases (collection) {
 }
 
 test('pipelines give the same results as on a JVM', async () => {
-  const reports = await alice.database('reports')
+  const reports = await alice.publicDatabase('reports')
   const cases = []
   for (const set of ['shop', 'rentals']) {
     for (const [name, documents] of Object.entries(read(resource(`${set}/data.json`)))) await reports.collection(name).insertMany(documents)

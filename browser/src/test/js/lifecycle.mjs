@@ -17,7 +17,7 @@ test('writes whose results were lost are applied once, and return their original
     todos.insertOne({ _id: 2, n: 0 }).then(result => result.insertedId),
     todos.updateOne({ _id: 2 }, { $inc: { n: 1 } }).then(result => result.modifiedCount),
     todos.findOneAndDelete({ _id: 1 }),
-    pleach.createDatabase().then(database => database.isClosed)
+    pleach.publicDatabase('second').then(database => database.isPrivate)
   ])
   await lost
   await restart()
@@ -166,7 +166,7 @@ test('a client is closed if the next engine has another store', async () => {
   const channel = { postMessage () {}, close () {} }
   const client = new Client(channel)
   channel.onmessage({ data: { engine: 'first', storeId: 'deleted' } })
-  const write = client.call('createDatabase')
+  const write = client.call('publicDatabase', { name: 'todos' })
   channel.onmessage({ data: { engine: 'second', storeId: 'new' } })
   await assert.rejects(write, { kind: 'Cleared' })
 })
@@ -191,7 +191,7 @@ test('requests during a check share the next check', async () => {
 
 test('close() ends pending and later calls, and stops observations without an error', async () => {
   const pleach = await open({ folder: process.argv[2] })
-  const todos = (await pleach.createDatabase()).collection('todos')
+  const todos = (await pleach.publicDatabase(crypto.randomUUID())).collection('todos')
   const photo = await pleach.putAttachment('egg')
   assert.equal(await pleach.isPersistent(), true)
   const failures = []

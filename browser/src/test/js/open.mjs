@@ -21,7 +21,7 @@ test('peers in memory are separate, and create no files', async context => {
   const before = fs.readdirSync('.')
   const peers = [await open({ memory: true }), await open({ memory: true })]
   context.after(() => peers.forEach(peer => peer.close()))
-  const todos = (await peers[0].createDatabase()).collection('todos')
+  const todos = (await peers[0].publicDatabase(crypto.randomUUID())).collection('todos')
   const documents = Array.from({ length: 12 }, (_, _id) => ({ _id, bytes: crypto.getRandomValues(new Uint8Array(60_000)) }))
   await todos.insertMany(documents)
   await peers[0].compact()
@@ -42,7 +42,7 @@ test('an old version of Node is rejected with the required version', async conte
 test('a test network merges the edits of a disconnected peer', async context => {
   const network = createNetwork(context)
   const [alice, bob, stranger] = await Promise.all([network.open(), network.open(), network.open()])
-  const database = await alice.createDatabase({ closed: true, owner: 'Alice' })
+  const database = await alice.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   const atAlice = database.collection('todos')
   await atAlice.insertOne({ _id: 1, times: 0 })
   const atBob = await (await bob.join(await database.invite({ role: 'write' }))).awaitCollection('todos')
@@ -68,7 +68,7 @@ test('an encrypted peer hides its data, and needs the same key to reopen and syn
   const [folder, encryptionKey] = ['encrypted', randomKey()]
   const first = await network.open({ folder, encryptionKey })
   const { peer } = await first.status()
-  const people = (await first.createDatabase()).collection('people')
+  const people = (await first.publicDatabase(crypto.randomUUID())).collection('people')
   await people.createIndex({ name: 1 })
   await people.insertOne({ name: 'Rumpelstiltskin' })
   await first.compact()
@@ -112,7 +112,7 @@ const awaitSyncState = (database, condition) => new Promise((resolve, reject) =>
 test('an upsert revives no deleted document that its peer never saw', { timeout: 120_000 }, async context => {
   const network = createNetwork(context)
   const [alice, bob] = await Promise.all([network.open(), network.open()])
-  const database = await alice.createDatabase()
+  const database = await alice.publicDatabase(crypto.randomUUID())
   const own = database.collection('counters')
   await own.insertOne({ _id: 'other' })
   const copy = await (await bob.join(await database.invite())).awaitCollection('counters')
@@ -135,7 +135,7 @@ test('a peer that is far behind lists its documents in several parts, and catche
   const network = createNetwork(context)
   const [alice, bob] = await Promise.all([network.open(), network.open()])
   const items = (from, length) => Array.from({ length }, (_, index) => ({ _id: from + index }))
-  const database = await alice.createDatabase()
+  const database = await alice.publicDatabase(crypto.randomUUID())
   await database.collection('items').insertMany(items(0, 140))
   const copy = await (await bob.join(await database.invite())).awaitCollection('items')
   await network.awaitInSync()
@@ -150,7 +150,7 @@ test('a peer that is far behind lists its documents in several parts, and catche
 test('the sync state reports unsent documents and attachments, and a removal', { timeout: 120_000 }, async context => {
   const network = createNetwork(context)
   const [alice, bob] = await Promise.all([network.open(), network.open()])
-  const owned = await alice.createDatabase({ closed: true, owner: 'Alice' })
+  const owned = await alice.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   await owned.collection('todos').insertOne({ _id: 1 })
   const { remedy, ...alone } = await owned.syncState()
   assert.match(remedy, /Check the network/)

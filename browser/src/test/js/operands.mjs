@@ -6,7 +6,7 @@ import { Decimal, open } from '../../../target/npm/node.js'
 import { read, write } from '../../../target/npm/values.js'
 
 const pleach = await open({ memory: true })
-const database = await pleach.createDatabase()
+const database = await pleach.publicDatabase(crypto.randomUUID())
 after(() => pleach.close())
 
 const assertRejected = (call, message) => assert.rejects(async () => call(), { kind: 'InvalidArgument', message })
@@ -260,7 +260,7 @@ test('undefined in a recorded call never widens a condition', async t => {
   const counts = { refused: 0, accepted: 0, asNull: 0 }
   const orRefusal = effects => effects.catch(e => { if (!/^Invalid/.test(e.kind)) throw e })
   for (const set of ['shop', 'rentals']) {
-    const recorded = await pleach.createDatabase()
+    const recorded = await pleach.publicDatabase(crypto.randomUUID())
     const data = read(resource(`${set}/data.json`))
     for (const [name, documents] of Object.entries(data)) await recorded.collection(name).insertMany(documents)
     for (const call of resource(`${set}/cases.jsonl`).trim().split('\n').map(read)) {

@@ -8,7 +8,7 @@ import { write } from '../../../target/npm/values.js'
 
 const folder = process.argv[2]
 const pleach = await open({ folder })
-const database = await pleach.createDatabase()
+const database = await pleach.publicDatabase(crypto.randomUUID())
 after(() => pleach.close())
 
 const assertRejected = (call, message) => assert.rejects(async () => call(), { kind: 'InvalidArgument', message })
@@ -33,9 +33,8 @@ test('objects whose contents are not in their fields are rejected', async () => 
 
 test('mistyped options are rejected', async () => {
   const todos = database.collection('options')
-  await assertRejected(() => pleach.createDatabase({ close: true }), /no option 'close'; valid options: closed, owner/)
-  await assertRejected(() => pleach.createDatabase({ closed: 'true' }), /'closed' of createDatabase must be true or false, got 'true'/)
-  await assertRejected(() => pleach.createDatabase({ owner: 'A' }), /use privateDatabase\(name, \{ memberName \}\)/)
+  await assertRejected(() => pleach.privateDatabase('a', { member: 'A' }), /no option 'member'; valid options: memberName, keyPerCollection/)
+  await assertRejected(() => pleach.privateDatabase('a', { keyPerCollection: 'true' }), /'keyPerCollection' of privateDatabase must be true or false, got 'true'/)
   await assertRejected(() => todos.updateOne({}, { $set: { a: 1 } }, { upsrt: true }), /'upsrt'; valid options: upsert/)
   await assertRejected(() => todos.bulkWrite([{ updateOne: { filter: {}, update: {}, upsrt: true } }]), /'upsrt'/)
   await assertRejected(() => todos.find({}, { limt: 1 }), /'limt'/)
@@ -48,7 +47,7 @@ test('mistyped options are rejected', async () => {
 })
 
 test('invites expire at the requested time', async () => {
-  const closed = await pleach.createDatabase({ closed: true, owner: 'Alice' })
+  const closed = await pleach.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   await assertRejected(() => closed.invite({ role: 'write', collection: ['todos'] }), /'collection'/)
   await closed.invite({ role: 'read', name: 'always', expires: null })
   await closed.invite({ role: 'read', name: 'dated', expires: new Date('2200-01-02') })
@@ -78,7 +77,7 @@ test('compaction removes erased data from the files', async () => {
   assert.ok(files().includes('Rumpelstiltskin'))
   await assertRejected(() => people.erase(), /a filter must be an object/)
   assert.deepEqual(await people.erase({ _id: 1 }), { erasedCount: 1 })
-  assert.deepEqual(await people.forgetHistory({}), { forgottenCount: 1 })
+  assert.deepEqual(await people.purgeHistory({}), { purgedCount: 1 })
   await pleach.compact()
   assert.ok(!files().includes('Rumpelstiltskin'))
   assert.deepEqual(await people.find(), [{ _id: 2, name: 'Bob' }])
@@ -89,27 +88,24 @@ test('compaction removes erased data from the files', async () => {
   assert.deepEqual((await pleach.status()).purgeProblems, [])
 })
 
-test('the standard names and the deprecated names give the same results', async () => {
-  await assertRejected(() => pleach.createPrivateDatabase({ owner: 'Alice' }), /name of the owner.*got an object/)
-  const diary = await pleach.createPrivateDatabase('Alice')
-  assert.deepEqual([diary.isPrivate, diary.isClosed, database.isPrivate], [true, true, false])
-  assert.deepEqual([await diary.joinFailure(), await diary.trouble()], [null, null])
-  assert.deepEqual([await diary.revokedLocalWrites(), await diary.ownUncounted()], [{}, {}])
+test('a new private database has no failed join and no revoked writes, and lists its schema violations', async () => {
+  const diary = await pleach.privateDatabase('diary')
+  assert.deepEqual([diary.isPrivate, database.isPrivate], [true, false])
+  assert.equal(await diary.joinFailure(), null)
+  assert.deepEqual(await diary.revokedLocalWrites(), {})
   const days = diary.collection('days')
   await days.insertOne({ _id: 1 })
   await days.setSchema({ required: ['title'] })
   assert.deepEqual((await days.schemaViolations()).map(({ _id }) => _id), [1])
-  assert.deepEqual(await days.misfits(), await days.schemaViolations())
 })
 
 test('publicDatabase opens one public database for a name, and refuses a private database', async () => {
   const board = await pleach.publicDatabase('board')
   assert.deepEqual([board.isPrivate, await board.name()], [false, 'board'])
   assert.equal((await pleach.publicDatabase('board')).address, board.address)
-  assert.equal((await pleach.database('board')).address, board.address)
   const secrets = await pleach.privateDatabase('secrets')
   await assert.rejects(pleach.publicDatabase('secrets'), { kind: 'InvalidState', message: /is private/ })
-  assert.equal((await pleach.database('secrets')).address, secrets.address)
+  assert.equal((await pleach.findDatabase('secrets')).address, secrets.address)
 })
 
 test('declareComplete ends the initial sync when the only complete copy is lost', async () => {
@@ -132,19 +128,18 @@ test('declareComplete ends the initial sync when the only complete copy is lost'
 })
 
 test('a collection can be evicted, or dropped everywhere', async () => {
-  const own = await pleach.createDatabase()
+  const own = await pleach.publicDatabase(crypto.randomUUID())
   for (const name of ['evicted', 'dropped']) await own.collection(name).insertOne({ _id: 1 })
   assert.equal(await own.evictCollection('evicted'), false)
   assert.equal(await own.evictCollection('evicted', { discardUnsent: true }), true)
   await own.dropCollectionEverywhere('dropped')
   await assert.rejects(own.evictCollection('absent'), { kind: 'UnknownCollection' })
   await assert.rejects(own.dropCollectionEverywhere('absent'), { kind: 'UnknownCollection' })
-  assert.equal(await own.dropCollection('absent'), false)
   assert.deepEqual(await own.collections(), [])
 })
 
 test('a history names the writing member and the purging admin', async () => {
-  const days = (await pleach.createPrivateDatabase('Alice')).collection('days')
+  const days = (await pleach.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })).collection('days')
   await days.insertOne({ _id: 1, title: 'first' })
   await days.updateOne({ _id: 1 }, { $set: { title: 'second' } })
   assert.deepEqual(await days.purgeHistory({}), { purgedCount: 1 })

@@ -69,7 +69,7 @@ export async function connect (t) {
   await site.restart()
   await site.client.open()
   site.pleach = new Pleach(site.client, () => {})
-  site.todos = (await site.pleach.createDatabase()).collection('todos')
+  site.todos = (await site.pleach.publicDatabase(crypto.randomUUID())).collection('todos')
   await site.todos.insertOne({ _id: 1, n: 0 })
   return site
 }

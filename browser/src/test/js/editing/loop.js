@@ -184,7 +184,7 @@ export const tests = {
   async binding_engineClosedDuringTyping_continuesOnNextEngine ({ open, id }) {
     const first = await open('takeover')
     const second = await open('takeover')
-    const text = (await second.database('notes')).collection('notes').text(id, 'text')
+    const text = (await second.publicDatabase('notes')).collection('notes').text(id, 'text')
     const editor = await openEditor(text)
     let closing
     for (let retain = 0; retain < 10; retain++) {

@@ -9,7 +9,7 @@ export const open = options => network.open({ ...options, folder: undefined })
 /** Defines the variables of prelude.d.ts, and returns an invite to the database. */
 export async function defineVariables () {
   const pleach = await open()
-  const database = await pleach.createDatabase()
+  const database = await pleach.publicDatabase(crypto.randomUUID())
   const todos = database.collection('todos')
   await todos.insertOne({ _id: 'hedge', title: 'water the hedge', notes: 'The hedge needs water twice a week.' })
   await database.collection('orders').insertMany([{ _id: 'oslo', region: 'north' }, { _id: 'rome', region: 'south' }])

@@ -39,7 +39,7 @@ export class PleachDevices {
     const devices = new PleachDevices()
     const { network, peers, databases } = devices
     for (let i = 0; i < count; i++) peers.push(await network.open())
-    databases.push(await peers[0].createDatabase())
+    databases.push(await peers[0].publicDatabase(crypto.randomUUID()))
     await devices.notes(0).insertOne({ _id: 'first' })
     for (const peer of peers.slice(1)) databases.push(await peer.join(await databases[0].invite()))
     await network.awaitInSync()

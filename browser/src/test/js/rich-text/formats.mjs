@@ -394,7 +394,7 @@ test('an image does not recreate a deleted document that had no text', async ({ 
 })
 
 test('a reader cannot edit before getting the role of a writer', async ({ name }) => {
-  const owner = await devices.peers[0].createDatabase({ closed: true })
+  const owner = await devices.peers[0].privateDatabase(crypto.randomUUID())
   await owner.collection('notes').text(name, 'body').insert(0, '\na')
   const database = await devices.peers[1].join(await owner.invite({ role: 'read', name: 'Bob' }))
   const text = (await database.awaitCollection('notes')).text(name, 'body')

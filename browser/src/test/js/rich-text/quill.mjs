@@ -13,7 +13,7 @@ const { bindQuill } = await import('pleach/quill')
 const { TestNetwork } = await import('pleach/testing')
 
 const network = new TestNetwork()
-const notes = (await (await network.open()).createDatabase()).collection('notes')
+const notes = (await (await network.open()).publicDatabase(crypto.randomUUID())).collection('notes')
 const errors = []
 after(() => network.close())
 afterEach(() => assert.deepEqual(errors.splice(0), []))

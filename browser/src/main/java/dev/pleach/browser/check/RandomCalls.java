@@ -106,7 +106,7 @@ public final class RandomCalls {
       case 9 -> call(nextInt(2) == 0 ? "createIndex" : "dropIndex", Document.of("paths", paths()));
       case 10 ->
           call(
-              nextInt(2) == 0 ? "erase" : "forgetHistory",
+              nextInt(2) == 0 ? "erase" : "purgeHistory",
               Document.of("filter", nextInt(2) == 0 ? filter() : Document.of("_id", nextInt(IDS))));
       default ->
           call(

@@ -1,8 +1,6 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.InviteSecret;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
@@ -14,40 +12,30 @@ import java.util.Optional;
 /**
  * Handles the calls that recover a database.
  *
- * <p>A recovery secret must never be stored, but {@link CallDeduplicator} stores the result of each
- * write. The calling page therefore generates and holds the secret, and only a call without a
- * receipt returns the link.
+ * <p>A recovery secret must never be stored, so the calling page holds the link until the recovery
+ * has ended, and passes the link to each new engine.
  */
 final class AccountCalls {
   private final Pleach pleach;
   private final DatabaseCalls databases;
   private final ObservationRegistry observations;
-  private final InviteLinks links;
   private final PendingRecoveries recoveries;
 
   AccountCalls(
       Pleach pleach,
       DatabaseCalls databases,
       ObservationRegistry observations,
-      InviteLinks links,
       PendingRecoveries recoveries) {
     this.pleach = pleach;
     this.databases = databases;
     this.observations = observations;
-    this.links = links;
     this.recoveries = recoveries;
   }
 
   Map<String, CallHandler> handlers() {
     return Map.of(
-        "recoveryLink",
-            in -> links.withoutWarning(databases.database(in).invite().withSecret(secret(in))),
         "isRecoverable", this::isRecoverable,
         "resumeRecovery", this::resumeRecovery);
-  }
-
-  private static InviteSecret secret(Arguments in) {
-    return InviteSecret.of(in.bytes("secret")).withKind(InviteSecret.Kind.RECOVERY);
   }
 
   private Value isRecoverable(Arguments in) {

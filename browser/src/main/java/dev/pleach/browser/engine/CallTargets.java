@@ -30,7 +30,7 @@ final class CallTargets {
           "bulkWrite",
           "restore",
           "erase",
-          "forgetHistory",
+          "purgeHistory",
           "mergeText",
           "editText",
           "editTextAt",

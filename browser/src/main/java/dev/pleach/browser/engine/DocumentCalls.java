@@ -40,7 +40,7 @@ final class DocumentCalls {
         Map.entry("nextId", in -> Value.of(collection(in).nextId())),
         Map.entry("schema", in -> collection(in).schema().toValue()),
         Map.entry("setSchema", this::setSchema),
-        Map.entry("misfits", this::schemaViolations));
+        Map.entry("schemaViolations", this::schemaViolations));
   }
 
   Map<String, CallHandler.Async> asyncHandlers() {

@@ -44,8 +44,8 @@ final class ErasingCalls implements AutoCloseable {
         in -> Value.of(collections.apply(in).deletedIds(in.document("filter"))),
         "eraseAttachment",
         this::eraseAttachment,
-        "forgetHistory",
-        this::forgetHistory,
+        "purgeHistory",
+        this::purgeHistory,
         "retention",
         this::retention,
         "setRetention",
@@ -68,9 +68,9 @@ final class ErasingCalls implements AutoCloseable {
     return CallHandler.noResult();
   }
 
-  private Value forgetHistory(Arguments in) {
+  private Value purgeHistory(Arguments in) {
     Document filter = in.document("filter");
-    return Document.of("forgottenCount", collections.apply(in).purgeHistory(filter)).toValue();
+    return Document.of("purgedCount", collections.apply(in).purgeHistory(filter)).toValue();
   }
 
   private Value retention(Arguments in) {

@@ -49,7 +49,7 @@ final class InspectorCalls {
         "address", database.address(),
         "key", ApiBridge.keyOf(database.id()),
         "name", database.name().orElse(""),
-        "isClosed", database.isPrivate(),
+        "isPrivate", database.isPrivate(),
         "syncedCollections", database.syncedCollections(),
         "localCollections", localCollections(database));
   }

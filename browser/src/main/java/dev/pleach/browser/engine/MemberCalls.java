@@ -42,9 +42,9 @@ final class MemberCalls {
         in -> links.of(members(in).inviteOwnDevice(validFor(in))),
         "inviteDevice",
         in -> links.of(members(in).inviteDevice(in.string("member"), validFor(in))),
-        "trouble",
+        "joinFailure",
         in -> CallResults.stringOrNull(members(in).joinFailure()),
-        "ownUncounted",
+        "revokedLocalWrites",
         in -> Document.of(members(in).revokedLocalWrites()).toValue());
   }
 

@@ -64,7 +64,7 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(databases.handlers());
     calls.putAll(new PrivateDatabaseCalls(pleach, databases, links).handlers());
     calls.putAll(new MemberCalls(databases::database, observations, links).handlers());
-    calls.putAll(new AccountCalls(pleach, databases, observations, links, recoveries).handlers());
+    calls.putAll(new AccountCalls(pleach, databases, observations, recoveries).handlers());
     calls.putAll(new QueryCalls(databases::collection, observations).handlers());
     calls.putAll(documents.handlers());
     calls.putAll(new HistoryCalls(databases::collection).handlers());

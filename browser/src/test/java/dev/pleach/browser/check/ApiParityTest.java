@@ -67,27 +67,9 @@ class ApiParityTest {
                 .toList());
   }
 
-  @Test
-  void namesThatJavaDeprecates_areDeprecatedInThePackage() throws IOException {
-    String current =
-        Files.readString(DECLARATIONS).replaceAll("(?s)@deprecated.*?\\*/\\R[^\\n]*", "");
-    List<String> deprecated =
-        TYPES.stream()
-            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-            .filter(method -> method.isAnnotationPresent(Deprecated.class))
-            .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName())
-            .map(name -> name.replace("Members.", "Database."))
-            .filter(name -> !name.equals("Pleach.room")) // room(secret) is not deprecated
-            .toList();
-    assertThat(declaredMembers(current)).doesNotContainAnyElementsOf(deprecated);
-  }
-
   private static Stream<String> methods(Class<?> type) {
     return Stream.of(type.getDeclaredMethods())
-        .filter(
-            method ->
-                Modifier.isPublic(method.getModifiers())
-                    && !method.isAnnotationPresent(Deprecated.class))
+        .filter(method -> Modifier.isPublic(method.getModifiers()))
         .map(method -> type.getSimpleName() + "." + method.getName().replaceFirst("Async$", ""));
   }
 

@@ -3,27 +3,26 @@ package dev.pleach.browser.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
-import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Json;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a recovery that a page resumes too late. accounts.mjs tests the other account calls. */
 @Tag("interop")
 class AccountCallsTest {
-  private static final String SECRET = "'secret': " + Json.write(Value.of(new byte[32]));
-
   @Test
   void resumeRecovery_deviceHasRecoveredAndSignedOut_doesNotRecoverAgain() throws Exception {
     InMemNetwork network = InMemNetwork.create();
     try (SimulatedPage first = new SimulatedPage(network);
         SimulatedPage second = new SimulatedPage(network)) {
-      String created = first.call("createRecoverableDatabase", SECRET);
+      String name = "'name': 'account', 'token': 'first'";
+      String draft = first.call("preparePrivateDatabase", name);
+      String fields = draft.substring(1, draft.length() - 1);
+      String created = first.call("storePrivateDatabase", name + ", " + fields);
       String database = Document.parse(created).text("address").orElseThrow();
       first.select(database, "");
       second.select(database, "");
-      String invite = "'invite': '" + first.callForString("recoveryLink", SECRET) + "'";
+      String invite = "'invite': '" + Document.parse(draft).text("link").orElseThrow() + "'";
       assertThat(second.call("join", invite)).contains("\"isRecovery\":true");
       second.call("resumeRecovery", invite + ", 'observation': 'early'");
       second.awaitEvent("early: []");

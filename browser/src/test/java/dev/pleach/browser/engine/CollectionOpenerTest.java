@@ -43,7 +43,7 @@ class CollectionOpenerTest {
   @Test
   void run_whileWriteWaitsForItsCollection_onlyOtherQueriesOvertake() {
     String[] later = {
-      "update open", "count open", "insert b", "commitTransaction", "dropCollection a"
+      "update open", "count open", "insert b", "commitTransaction", "evictCollection a"
     };
     call("find a", "insert open", "insert a", "find open");
     call(later);

@@ -16,7 +16,7 @@ class PageEngineTest {
 
   @BeforeEach
   void create() {
-    page.create("");
+    page.create();
   }
 
   @AfterEach
@@ -47,10 +47,9 @@ class PageEngineTest {
             page.callAsync("update", "'filter': {'_id': 1}, 'update': {'$mul': {'n': 2}}"));
     assertThat(call("find", "")).isEqualTo("[{\"_id\":1,\"n\":6}]");
     assertThat(answers).allMatch(CompletableFuture::isDone);
-    assertThat(call("dropCollection", "")).isEqualTo("true");
-    assertThat(call("dropCollection", "")).isEqualTo("false");
+    assertThat(call("evictCollection", "")).isEqualTo("false");
     assertThat(call("find", "")).as("the unsent document is kept").contains("6");
-    assertThat(call("dropCollection", "'discardUnsent': true")).isEqualTo("true");
+    assertThat(call("evictCollection", "'discardUnsent': true")).isEqualTo("true");
     assertThat(call("find", "")).as("no peer has the documents").isEqualTo("[]");
   }
 

@@ -29,7 +29,7 @@ class SharingTest {
   }
 
   private void share() {
-    String database = alice.create("");
+    String database = alice.create();
     alice.call("insert", "'documents': [{'_id': 1}]");
     bob.call("join", "'invite': '" + alice.callForString("share", "") + "'");
     bob.select(database, "notes");
@@ -45,11 +45,11 @@ class SharingTest {
   }
 
   @Test
-  void forgetHistory_marksEarlierVersionsAndRefusesToRestoreThem() {
-    alice.create("");
+  void purgeHistory_marksEarlierVersionsAndRefusesToRestoreThem() {
+    alice.create();
     alice.call("insert", "'documents': [{'_id': 1, 'n': 1}]");
     alice.call("update", "'filter': {}, 'update': {'$set': {'n': 2}}");
-    alice.call("forgetHistory", "'filter': {}");
+    alice.call("purgeHistory", "'filter': {}");
     Document first =
         new Arguments(Document.parse("{\"all\":" + alice.call("history", "'id': 1") + "}"))
             .documents("all")
@@ -79,7 +79,7 @@ class SharingTest {
 
   @Test
   void rules_areSetAndRead() {
-    alice.create("'closed': true, 'owner': 'Alice'");
+    alice.createPrivate("Alice");
     alice.call("setRules", "'name': 'notes', 'rules': {'creatorOnly': true}");
     assertThat(alice.call("setRules", "'name': 'notes', 'rules': {'creator': true}"))
         .startsWith("InvalidArgument");
@@ -88,7 +88,7 @@ class SharingTest {
 
   @Test
   void retention_isSetReadAndRemoved() {
-    alice.create("");
+    alice.create();
     alice.call("setRetention", "'seconds': 3600, 'smallValues': true");
     assertThat(alice.call("setRetention", "'seconds': 0")).startsWith("InvalidArgument");
     assertThat(alice.call("retention", "")).isEqualTo("{\"seconds\":3600,\"smallValues\":true}");
@@ -103,7 +103,7 @@ class SharingTest {
     alice.call("mergeText", text + "'seen': '', 'text': 'milk'");
     bob.call("observeText", text + "'observation': 'o'");
     bob.awaitEvent("o: [{\"insert\":\"milk\"}]");
-    assertThat(alice.call("forgetHistory", "'filter': {}")).isEqualTo("{\"forgottenCount\":1}");
+    assertThat(alice.call("purgeHistory", "'filter': {}")).isEqualTo("{\"purgedCount\":1}");
     alice.call("mergeText", text + "'seen': 'milk', 'text': 'oat milk'");
     bob.awaitEvent("o: [{\"insert\":\"oat milk\"}]");
     bob.call("mergeText", text + "'seen': 'oat milk', 'text': 'oat milk!'");
@@ -117,7 +117,7 @@ class SharingTest {
 
   @Test
   void watchText_documentOutsideSubscriptions_startsWithFetchedText() throws Exception {
-    String database = alice.create("");
+    String database = alice.create();
     alice.call("insert", "'documents': [{'_id': 1, 'text': 'milk'}]");
     bob.call("join", "'collections': [], 'invite': '" + alice.callForString("share", "") + "'");
     bob.select(database, "other");
@@ -133,14 +133,14 @@ class SharingTest {
 
   @Test
   void awaitCollection_noPeerHasIt_failsAfterTimeout() {
-    bob.create("");
+    bob.create();
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 10"))
         .startsWith("UnknownCollection: ");
   }
 
   @Test
   void members_areInvitedAndRemoved() throws Exception {
-    String database = alice.create("'closed': true, 'owner': 'Alice'");
+    String database = alice.createPrivate("Alice");
     alice.call("insert", "'documents': [{'_id': 1}]");
     alice.call("observeMembers", "'observation': 'm'");
     assertThat(alice.nextEvent()).contains("\"name\":\"Alice\"", "\"role\":\"owner\"");
@@ -149,7 +149,7 @@ class SharingTest {
     bob.call("join", "'invite': '" + link + "', 'device': 'phone'");
     bob.select(database, "notes");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 60000")).isEqualTo("\"notes\"");
-    assertThat(bob.call("trouble", "")).isEqualTo("null");
+    assertThat(bob.call("joinFailure", "")).isEqualTo("null");
     assertThat(bob.call("insert", "'documents': [{'_id': 2}]")).startsWith("NotAllowed: ");
     assertThat(alice.call("grant", "'member': 'Bob', 'role': 'write'")).contains("\"warnings\":[]");
     assertThat(members(alice).get(1).text("role")).contains("write");
@@ -162,7 +162,7 @@ class SharingTest {
     assertThat(alice.call("removeDevice", "'peer': '" + phone.text("peer").orElseThrow() + "'"))
         .contains("\"isFinal\":true");
     assertThat(alice.call("revoke", "'member': 'Bob'")).contains("\"isFinal\":true");
-    assertThat(alice.call("ownUncounted", "")).isEqualTo("{}");
+    assertThat(alice.call("revokedLocalWrites", "")).isEqualTo("{}");
     assertThat(alice.call("invite", "'role': 'boss'"))
         .startsWith("InvalidArgument: there is no role 'boss': use one of relay, read, write");
     assertThat(alice.callForString("inviteOwnDevice", "'validForEver': true"))

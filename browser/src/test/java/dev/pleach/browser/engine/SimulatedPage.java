@@ -42,10 +42,19 @@ final class SimulatedPage implements AutoCloseable {
             + (collection.isEmpty() ? "" : ", \"collection\": \"" + collection + "\"");
   }
 
-  /** Creates a database for all further calls, and returns its address. */
-  String create(String arguments) {
-    String created = call("createDatabase", arguments);
-    String database = Document.parse(created).text("address").orElseThrow();
+  /** Creates a public database for all further calls, and returns its address. */
+  String create() {
+    return select(call("publicDatabase", "'name': 'database'"));
+  }
+
+  /** Creates a private database for all further calls, and returns its address. */
+  String createPrivate(String memberName) {
+    return select(
+        call("privateDatabase", "'name': 'database', 'memberName': '" + memberName + "'"));
+  }
+
+  private String select(String description) {
+    String database = Document.parse(description).text("address").orElseThrow();
     select(database, "notes");
     return database;
   }

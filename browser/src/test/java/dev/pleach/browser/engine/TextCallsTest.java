@@ -16,7 +16,7 @@ class TextCallsTest {
 
   @BeforeEach
   void create() {
-    page.create("");
+    page.create();
   }
 
   @AfterEach
