@@ -177,7 +177,6 @@ async function checkRemovals() {
   await POST('/v2/collection/retention', { body: { ...todos, period: '30d' } });
   for (const dryRun of [true, false]) {
     await POST('/v2/doc/purge-history', { body: { ...todos, filter: {}, dryRun } });
-    await POST('/v2/doc/forget-history', { body: { ...todos, filter: {}, dryRun } });
     await POST('/v2/doc/erase', { body: { ...todos, filter: {}, dryRun } });
     await POST('/v2/collection/erase', { body: { ...todos, dryRun } });
   }

@@ -50,10 +50,6 @@ public final class PeersRun {
   private void run() throws IOException {
     List<History> traces = options.traces().stream().map(History::read).toList();
     reportUnusedTraces(traces);
-    if (options.namesHashing()) {
-      progress.println(
-          "skipped because it is an internal step: hashing; run the JMH benchmark InternalHistoryBenchmark.hash");
-    }
     Path folder = PeerInstaller.folder();
     PeerInstaller.writeScripts(folder);
     if (options.installs()) {

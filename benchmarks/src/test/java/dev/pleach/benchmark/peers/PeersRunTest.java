@@ -49,17 +49,6 @@ class PeersRunTest {
   }
 
   @Test
-  void options_formerInternalColumns_areAccepted() {
-    PeersOptions options =
-        PeersOptions.of(
-            PeersRun.COMMAND.parse(
-                List.of("--rows", "repeated", "--peers", "json-joy,hashing,pleach-from-bytes")));
-    assertThat(options.workloads()).containsExactly(Workload.REPEATED);
-    assertThat(options.peers()).containsExactly(PeerLibrary.PLEACH, PeerLibrary.JSON_JOY);
-    assertThat(options.namesHashing()).isTrue();
-  }
-
-  @Test
   void verifier_reorderedText_isAcceptedOnlyForInsertsAtOnePosition() {
     assertThat(RoundRunner.verifier("ab", Workload.LIVE.allowsAnyOrder(List.of())))
         .accepts("ab")

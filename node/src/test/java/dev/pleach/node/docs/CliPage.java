@@ -83,9 +83,6 @@ public final class CliPage {
             + "** "
             + prose(command.usageMessage().description()));
     List<String> items = new ArrayList<>();
-    if (command.aliases().length > 0) {
-      items.add("Alias: " + codeList(List.of(command.aliases())) + ".");
-    }
     Stream.concat(
             parameters(command).filter(parameter -> !parameter.description().isEmpty()),
             options(command).stream().filter(option -> !isShared(option)))
@@ -152,11 +149,10 @@ public final class CliPage {
         .toList();
   }
 
-  /** Omits the long names after the first long name, which are former names. */
   private static Argument option(OptionSpec option) {
     String names =
         Stream.concat(
-                Stream.of(option.names()).filter(name -> name.startsWith("--")).limit(1),
+                Stream.of(option.names()).filter(name -> name.startsWith("--")),
                 Stream.of(option.names()).filter(name -> !name.startsWith("--")))
             .collect(joining(", "));
     String value = option.arity().min() == 0 ? " [" + label(option) + "]" : " " + label(option);

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;

@@ -3,12 +3,12 @@ package dev.pleach.node.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.crdt.Patch;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;

@@ -2,12 +2,12 @@ package dev.pleach.node.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;

@@ -117,7 +117,8 @@ class StoreCommandsTest {
 
     assertThat(target.resolve("store")).doesNotExist();
     try (NodeRuntime node = open(target, store(name, "target"))) {
-      assertThat(node.pleach().publicDatabase("shop").collection("orders").countDocuments()).isOne();
+      assertThat(node.pleach().publicDatabase("shop").collection("orders").countDocuments())
+          .isOne();
     }
   }
 

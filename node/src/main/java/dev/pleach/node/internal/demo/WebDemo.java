@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.demo;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;

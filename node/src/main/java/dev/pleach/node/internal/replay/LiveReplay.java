@@ -21,9 +21,9 @@ import dev.pleach.node.internal.process.ScratchFolder;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.Policy;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -135,7 +135,7 @@ public final class LiveReplay {
   private static DocumentName document(DatabaseId database) {
     ScopeSecret secret = database.scopeSecret(COLLECTION);
     return new DocumentName(
-        secret.scopeId(Policy.open().canonicalBytes()),
+        ScopeMembership.open(secret).scopeId(),
         ContainerType.MAP.number(),
         secret.idHash(DagCbor.encode(Value.of(ID))));
   }

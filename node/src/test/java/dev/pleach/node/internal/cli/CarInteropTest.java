@@ -3,8 +3,8 @@ package dev.pleach.node.internal.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;

@@ -3,9 +3,9 @@ package dev.pleach.node.internal.cli;
 import static java.nio.file.attribute.PosixFilePermissions.fromString;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -49,7 +49,9 @@ class ExportImportTest {
                 todos.insertOne(Document.of("_id", "t" + i).with("n", i));
                 todos.updateOne(Filter.eq("_id", "t" + i), Update.inc("n", 1));
               }
-              ApiBridge.createDatabase(pleach).createCollection("others").insertOne(Document.of("_id", "x"));
+              ApiBridge.createDatabase(pleach)
+                  .createCollection("others")
+                  .insertOne(Document.of("_id", "x"));
               return database.address();
             });
   }

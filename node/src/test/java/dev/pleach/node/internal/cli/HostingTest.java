@@ -93,7 +93,7 @@ class HostingTest {
       String address = run(alice, "database", "address").values().get(0).path("address").asText();
       assertThat(run(host, "--database", address, "database", "delete", "--yes").messages())
           .contains("--discard-unsent");
-      assertThat(run(alice, "database", "unhost", host.address(), token).exitCode()).isZero();
+      assertThat(run(alice, "database", "stop-hosting", host.address(), token).exitCode()).isZero();
       assertThat(run(host, "database", "list").values()).isEmpty();
       assertThat(run(alice, "database", "host", host.address(), token).exitCode()).isZero();
       assertThat(run(host, "database", "leave").output()).contains("left");

@@ -2,10 +2,10 @@ package dev.pleach.node.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;

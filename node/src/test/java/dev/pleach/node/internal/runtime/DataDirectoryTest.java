@@ -91,7 +91,8 @@ class DataDirectoryTest {
     assertThatThrownBy(() -> DataDirectory.of(folder).withPassword(new byte[] {1}))
         .hasMessageContaining("SQLite");
     try (NodeRuntime node = NodeRuntime.open(folder, NodeAdapters.defaults(List.of()), List.of())) {
-      assertThat(node.pleach().publicDatabase("garden").collection("todos").countDocuments()).isOne();
+      assertThat(node.pleach().publicDatabase("garden").collection("todos").countDocuments())
+          .isOne();
     }
     StoreOpener.ofDefaultStore(DataDirectory.of(folder)).openExisting().close();
 

@@ -242,7 +242,7 @@ public class ClientCommandsTest {
         NodeProcess.start(folder.resolve("carol"), folder.resolve("carol.log"), alone)) {
       runForValue(carol, "database", "create");
       runForValue(carol, "collection", "create", "short");
-      runForValue(carol, "collection", "drop", "short");
+      runForValue(carol, "collection", "evict", "short");
       CommandRun afterDrop = run(carol, "doc", "find", "short");
       assertThat(afterDrop.exitCode()).isEqualTo(2);
       assertThat(afterDrop.commandMessages()).hasSize(1);

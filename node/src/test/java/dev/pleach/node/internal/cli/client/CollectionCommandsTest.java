@@ -143,25 +143,25 @@ class CollectionCommandsTest {
             .until(
                 () ->
                     run(phone, "collection", "status", "jobs").output().contains(server.peerId()));
-        assertThat(run(phone, "collection", "drop", "jobs").messages())
+        assertThat(run(phone, "collection", "evict", "jobs").messages())
             .contains("deleted 1 document");
       }
     }
     try (NodeProcess phone = start("phone")) {
-      assertThat(run(phone, "database", "keep").output()).contains("[\"h5/*\"]");
+      assertThat(run(phone, "database", "synced-collections").output()).contains("[\"h5/*\"]");
       CommandRun unknown = runUnchecked(phone, "doc", "find", "jobs", "--wait", "0");
       assertThat(unknown.exitCode()).isEqualTo(1);
       assertThat(unknown.messages()).contains("has not arrived", "--partial");
       run(phone, "doc", "insert", "jobs", "{\"_id\": 2}");
       assertThat(run(phone, "doc", "find", "jobs", "--partial").values()).hasSize(1);
-      run(phone, "database", "keep", "h*");
+      run(phone, "database", "synced-collections", "h*");
       assertThat(states(phone)).containsExactly("h5/a here", "h6/a arriving", "jobs arriving");
-      assertThat(run(phone, "collection", "drop", "jobs").messages())
+      assertThat(run(phone, "collection", "evict", "jobs").messages())
           .contains("nothing is deleted yet", "--discard-unsent");
       assertThat(run(phone, "status").output()).contains("pendingRemovals", "jobs");
-      assertThat(run(phone, "collection", "drop", "jobs", "--discard-unsent").messages())
+      assertThat(run(phone, "collection", "evict", "jobs", "--discard-unsent").messages())
           .contains("deleted 1 document", "no peer or storage");
-      assertThat(run(phone, "database", "keep", "--none").output()).contains("[]");
+      assertThat(run(phone, "database", "synced-collections", "--none").output()).contains("[]");
       assertThat(runUnchecked(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode())
           .isEqualTo(2);
       CommandRun unconfirmed = runUnchecked(phone, "collection", "erase", "h5/a");

@@ -235,16 +235,14 @@ class DocCommandsTest {
   }
 
   @Test
-  void purgeOverHttp_eitherPath_countsTheMatchingDocuments() {
+  void purgeOverHttp_emptyFilter_countsAllDocuments() {
     insertThree();
-    for (String path : List.of("doc/purge-history", "doc/forget-history")) {
-      List<String> answers = new ArrayList<>();
-      node.client().stream(
-          path,
-          Json.node("collection", plants, "filter", Json.node()),
-          answer -> answers.add(answer.toString()));
-      assertThat(answers).containsExactly("{\"forgottenCount\":3}");
-    }
+    List<String> answers = new ArrayList<>();
+    node.client().stream(
+        "doc/purge-history",
+        Json.node("collection", plants, "filter", Json.node()),
+        answer -> answers.add(answer.toString()));
+    assertThat(answers).containsExactly("{\"forgottenCount\":3}");
   }
 
   @Test
