@@ -9,9 +9,8 @@ import java.lang.annotation.Target;
 /**
  * Marks a type or member that is public only because another module of Pleach uses it.
  *
- * <p>Applications should not use a marked element, and the Javadoc omits the element. A marked
- * element is outside the compatibility promise, so any release may change or remove the element.
- * Only the elements in the API record of commit {@code 1aed56efa} stay compatible.
+ * <p>Applications should not use a marked element, and the Javadoc omits the element. Any release
+ * may change or remove the element.
  *
  * <p>The Javadoc comment of each marked element must contain the block tag {@code @hidden}.
  */

@@ -60,7 +60,10 @@ class AccessAndBackupExamplesTest {
       throws IOException {
     try (Pleach pleach = open();
         Pleach replacement = open()) {
-      pleach.publicDatabase("garden").createCollection("todos").insertOne(Document.of("_id", "hedge"));
+      pleach
+          .publicDatabase("garden")
+          .createCollection("todos")
+          .insertOne(Document.of("_id", "hedge"));
 
       Path file = folder.resolve("garden.car");
       BackupResult backup = pleach.findDatabase("garden").orElseThrow().backup(file);

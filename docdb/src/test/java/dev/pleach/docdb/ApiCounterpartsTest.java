@@ -57,7 +57,6 @@ class ApiCounterpartsTest {
   private static Stream<String> methodNames(Class<?> type) {
     return Arrays.stream(type.getMethods())
         .filter(method -> method.getDeclaringClass() != Object.class)
-        .filter(method -> !method.isAnnotationPresent(Deprecated.class))
         .map(Method::getName)
         .map(name -> type.getSimpleName() + "." + name);
   }

@@ -112,8 +112,8 @@ public final class ArchiveSeries implements AutoCloseable {
    *
    * @throws IOException if the stream or a temporary file fails
    */
-  public StoreExport.Report write(
-      int index, Listing listing, OutputStream out, TransferProgress progress) throws IOException {
+  public ExportReport write(int index, Listing listing, OutputStream out, TransferProgress progress)
+      throws IOException {
     boolean isLast = index == plan.archives() - 1;
     boolean writesAllChunks = isLast && content.includesAllChunks();
     List<ChunkSet> sets = isLast ? snapshot.sets() : List.of();
@@ -143,7 +143,7 @@ public final class ArchiveSeries implements AutoCloseable {
             snapshot.part(index).blocks(),
             ownCount + (isLast ? retained.count() : 0),
             out);
-    return new StoreExport.Report(
+    return new ExportReport(
         written.blocks(),
         written.documents(),
         isLast ? snapshot.referrersOf(exporter::isIncomplete) : List.of(),

@@ -1,8 +1,6 @@
 package dev.pleach.replica;
 
 import dev.pleach.crdt.ContainerType;
-import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
@@ -10,21 +8,23 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.port.Policy;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The secret and write policy of a scope, which a replica needs to join the scope.
+ * The secret of a scope and the source of its permissions, which a replica needs to join the scope.
+ * Create a membership with {@link #open} or {@link #closed}.
  *
  * @param secret the secret that the members of the scope share
- * @param policy the policy that decides who may write
+ * @param closedDatabase the private database that the scope belongs to, or empty if the scope is
+ *     public
+ * @param isMemberLog true if the scope contains the member log of the private database
  */
-public record ScopeMembership(ScopeSecret secret, Policy policy) {
+public record ScopeMembership(
+    ScopeSecret secret, Optional<DatabaseId> closedDatabase, boolean isMemberLog) {
   private static final int ID_BYTES = 32;
   private static final String POLICY = "policy";
   private static final String DATABASE = "database";
@@ -40,12 +40,30 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
   private static final Digest ERASURES =
       Digest.sha256("pleach erasures 1".getBytes(StandardCharsets.US_ASCII));
 
+  private static final byte[] OPEN_POLICY =
+      DagCbor.encode(Value.of(Map.of(POLICY, Value.of("open"))));
+  private static final byte[] MEMBER_LOG_POLICY = encodeWithZeroId(MEMBER_LOG);
+  private static final byte[] MEMBERS_POLICY = encodeWithZeroId(MEMBERS);
+
+  /** Rejects a member log without a database. */
+  public ScopeMembership {
+    if (isMemberLog && closedDatabase.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a member log belongs to a private database; use ScopeMembership.memberLog(database)");
+    }
+  }
+
+  private static byte[] encodeWithZeroId(String kind) {
+    return DagCbor.encode(
+        Value.of(Map.of(POLICY, Value.of(kind), DATABASE, Value.of(new byte[ID_BYTES]))));
+  }
+
   /**
    * Returns the membership in a public scope, in which everyone who has the secret may read and
    * write.
    */
   public static ScopeMembership open(ScopeSecret secret) {
-    return new ScopeMembership(secret, Policy.open());
+    return new ScopeMembership(secret, Optional.empty(), false);
   }
 
   /**
@@ -53,14 +71,13 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
    * permissions.
    */
   public static ScopeMembership closed(ScopeSecret secret, DatabaseId database) {
-    return new ScopeMembership(secret, new PrivatePolicy(database, false));
+    return new ScopeMembership(secret, Optional.of(database), false);
   }
 
   /** Returns the membership in the scope that contains a private database's member log. */
   public static ScopeMembership memberLog(DatabaseId database) {
     // No collection has this name.
-    return new ScopeMembership(
-        database.scopeSecret("\0" + MEMBERS), new PrivatePolicy(database, true));
+    return new ScopeMembership(database.scopeSecret("\0" + MEMBERS), Optional.of(database), true);
   }
 
   /**
@@ -68,7 +85,7 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
    * not know the policy.
    */
   public static Optional<ScopeMembership> of(ScopeSecret secret, byte[] policy) {
-    if (Arrays.equals(policy, Policy.open().canonicalBytes())) {
+    if (Arrays.equals(policy, OPEN_POLICY)) {
       return Optional.of(open(secret));
     }
     if (policy.length < ID_BYTES) {
@@ -76,46 +93,21 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
     }
     DatabaseId database =
         DatabaseId.of(Arrays.copyOfRange(policy, policy.length - ID_BYTES, policy.length));
-    return Stream.of(new PrivatePolicy(database, false), new PrivatePolicy(database, true))
-        .filter(known -> Arrays.equals(known.canonicalBytes(), policy))
-        .findFirst()
-        .map(known -> new ScopeMembership(secret, known));
+    return Stream.of(false, true)
+        .map(isMemberLog -> new ScopeMembership(secret, Optional.of(database), isMemberLog))
+        .filter(known -> Arrays.equals(known.policy(), policy))
+        .findFirst();
   }
 
-  private record PrivatePolicy(DatabaseId database, boolean isLog) implements Policy {
-    private static final byte[] OF_LOG = encodeWithZeroId(MEMBER_LOG);
-    private static final byte[] OF_OTHER_SCOPE = encodeWithZeroId(MEMBERS);
-
-    private static byte[] encodeWithZeroId(String kind) {
-      return DagCbor.encode(
-          Value.of(Map.of(POLICY, Value.of(kind), DATABASE, Value.of(new byte[ID_BYTES]))));
+  /** Returns the canonical DAG-CBOR encoding of the write policy, which is hashed into the id. */
+  public byte[] policy() {
+    if (closedDatabase.isEmpty()) {
+      return OPEN_POLICY.clone();
     }
-
-    /** DAG-CBOR sorts the longer key last, so the id of the database ends the encoding. */
-    @Override
-    public byte[] canonicalBytes() {
-      byte[] bytes = (isLog ? OF_LOG : OF_OTHER_SCOPE).clone();
-      System.arraycopy(database.bytes(), 0, bytes, bytes.length - ID_BYTES, ID_BYTES);
-      return bytes;
-    }
-
-    @Override
-    public boolean mayWrite(AuthorId author, List<Cid> authority) {
-      throw new UnsupportedOperationException(
-          "write access is defined by the member log in the store, not by this policy");
-    }
-  }
-
-  /** Returns the private database that the scope belongs to, or empty if the scope is public. */
-  public Optional<DatabaseId> closedDatabase() {
-    return policy instanceof PrivatePolicy closed
-        ? Optional.of(closed.database())
-        : Optional.empty();
-  }
-
-  /** Returns true if this is the scope of a member log. */
-  public boolean isMemberLog() {
-    return policy instanceof PrivatePolicy closed && closed.isLog();
+    byte[] bytes = (isMemberLog ? MEMBER_LOG_POLICY : MEMBERS_POLICY).clone();
+    // DAG-CBOR sorts the longer key last, so the id of the database ends the encoding.
+    System.arraycopy(closedDatabase.get().bytes(), 0, bytes, bytes.length - ID_BYTES, ID_BYTES);
+    return bytes;
   }
 
   /** Returns the name of the member log's document in its scope. */
@@ -148,6 +140,6 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
 
   /** Returns the id of the scope. */
   public ScopeId scopeId() {
-    return secret.scopeId(policy.canonicalBytes());
+    return secret.scopeId(policy());
   }
 }

@@ -35,10 +35,9 @@
  *   <li><b>Status and diagnostics:</b> {@link ReplicaStatus}, {@link PeerStatus}, {@link
  *       ReplicaRoots}, {@link Problem}, {@link Offender}, {@link Conviction}, {@link
  *       DamagedDocument}
- *   <li><b>Export and import:</b> {@link Archives}, {@link StoreExport}, {@link StoreImport},
+ *   <li><b>Export and import:</b> {@link Archives}, {@link ExportReport}, {@link ImportReport},
  *       {@link TransferProgress}
- *   <li><b>Tools for a store without a running replica:</b> {@link StoreCheck} and the deprecated
- *       {@code StoredProofs}
+ *   <li><b>Tools for a store without a running replica:</b> {@link StoreCheck}
  * </ul>
  *
  * <h2>Implementation</h2>

@@ -8,7 +8,6 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.port.Policy;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class Histories {
 
   public static DocumentName name(String id) {
     return new DocumentName(
-        SECRET.scopeId(Policy.open().canonicalBytes()),
+        ScopeMembership.open(SECRET).scopeId(),
         1,
         Digest.sha256(id.getBytes(StandardCharsets.UTF_8)));
   }

@@ -9,8 +9,6 @@ import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Path;
-import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
@@ -20,7 +18,6 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.Policy;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
@@ -442,41 +439,13 @@ class ReplicaTest {
     assertThat(cachedDocumentCount()).isEqualTo(1);
   }
 
-  private static ScopeMembership membershipWithUnknownPolicy() {
-    Policy policy =
-        new Policy() {
-          @Override
-          public byte[] canonicalBytes() {
-            return DagCbor.encode(Value.of(Map.of("policy", Value.of("of tomorrow"))));
-          }
-
-          @Override
-          public boolean mayWrite(AuthorId author, List<Cid> authority) {
-            return false;
-          }
-        };
-    return new ScopeMembership(Histories.SECRET, policy);
-  }
-
-  @Test
-  void join_unknownPolicy_isRefused() {
-    assertThatThrownBy(() -> await(replica.join(membershipWithUnknownPolicy())))
-        .hasCauseInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("supports only Policy.open()");
-
-    assertThat(await(replica.scopes())).isEmpty();
-  }
-
   /** Earlier releases wrote such memberships, and then failed to open their store. */
   @Test
   void open_membershipHasUnknownPolicy_skipsOnlyThatMembership() {
     join();
-    ScopeMembership unknown = membershipWithUnknownPolicy();
-    Value value =
-        Value.of(
-            List.of(
-                Value.of(unknown.secret().bytes()), Value.of(unknown.policy().canonicalBytes())));
-    String name = "scope/" + unknown.scopeId().hex();
+    byte[] policy = DagCbor.encode(Value.of(Map.of("policy", Value.of("of tomorrow"))));
+    Value value = Value.of(List.of(Value.of(Histories.SECRET.bytes()), Value.of(policy)));
+    String name = "scope/" + Histories.SECRET.scopeId(policy).hex();
     store.commit(Batch.ofStates(List.of(StateRecord.put(name, DagCbor.encode(value)))));
     await(replica.closeAsync());
 

@@ -58,8 +58,7 @@ public final class StoreArchives implements AutoCloseable {
     return out.toByteArray();
   }
 
-  public static Decoded<StoreImport.Report> importInto(Store store, byte[] archive)
-      throws IOException {
+  public static Decoded<ImportReport> importInto(Store store, byte[] archive) throws IOException {
     try (var opened = new StoreArchives(store)) {
       return opened.take(archive);
     }
@@ -69,7 +68,7 @@ public final class StoreArchives implements AutoCloseable {
     return new Archives(replica);
   }
 
-  public Decoded<StoreImport.Report> take(byte[] archive) throws IOException {
+  public Decoded<ImportReport> take(byte[] archive) throws IOException {
     return archives().take(new ByteArrayInputStream(archive), (_, _) -> {});
   }
 

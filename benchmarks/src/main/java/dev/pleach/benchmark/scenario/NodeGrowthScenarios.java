@@ -1,9 +1,9 @@
 package dev.pleach.benchmark.scenario;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;

@@ -1,8 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
 import dev.pleach.benchmark.support.Device;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;

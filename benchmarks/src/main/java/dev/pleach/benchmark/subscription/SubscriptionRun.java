@@ -1,11 +1,11 @@
 package dev.pleach.benchmark.subscription;
 
-import dev.pleach.docdb.ApiBridge;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.pleach.benchmark.support.CheckFailedException;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.benchmark.support.TextTable;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;

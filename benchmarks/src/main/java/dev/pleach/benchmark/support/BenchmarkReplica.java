@@ -7,7 +7,6 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.Policy;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
@@ -90,7 +89,7 @@ public final class BenchmarkReplica implements AutoCloseable {
   /** Returns the name of a document whose root is a map. */
   public static DocumentName document(String id) {
     return new DocumentName(
-        SECRET.scopeId(Policy.open().canonicalBytes()),
+        ScopeMembership.open(SECRET).scopeId(),
         MAP_ROOT,
         Digest.sha256(id.getBytes(StandardCharsets.UTF_8)));
   }

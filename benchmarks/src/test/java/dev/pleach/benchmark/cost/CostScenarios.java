@@ -2,7 +2,6 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
-import dev.pleach.docdb.ApiBridge;
 import com.google.common.collect.Lists;
 import dev.pleach.benchmark.scenario.BulkDocuments;
 import dev.pleach.docdb.Collection;
@@ -76,7 +75,7 @@ final class CostScenarios {
     String size = label(count, "documents");
     MeteredNetwork network = new MeteredNetwork();
     MeteredDevice device = network.newDevice("phone");
-    ApiBridge.createDatabase(device);
+    device.createDatabase();
     Collection people = device.collection();
     people.createIndex(Index.ascending("age"));
     List<List<Document>> batches =
@@ -103,7 +102,7 @@ final class CostScenarios {
   private void measureText(int length) {
     String size = label(length, "characters");
     MeteredDevice device = new MeteredNetwork().newDevice("phone");
-    ApiBridge.createDatabase(device);
+    device.createDatabase();
     Collection notes = device.collection();
     notes.updateOne(
         NOTE, Update.text("text", BulkDocuments.prose(length, 1)), UpdateOptions.upsert());
@@ -142,7 +141,7 @@ final class CostScenarios {
     String size = label(saves, "saves");
     MeteredNetwork network = new MeteredNetwork();
     MeteredDevice device = network.newDevice("phone");
-    ApiBridge.createDatabase(device);
+    device.createDatabase();
     Collection notes = device.collection();
     notes.insertOne(Document.of("_id", "note"));
     network.settle(); // A new store checks all its documents for packing once.
@@ -176,7 +175,7 @@ final class CostScenarios {
     MeteredNetwork network = new MeteredNetwork();
     MeteredDevice office = network.newDevice("office");
     MeteredDevice phone = network.newDevice("phone");
-    phone.join(ApiBridge.createDatabase(office));
+    phone.join(office.createDatabase());
     office.collection().createIndex(Index.ascending("open"));
     phone
         .pleach()
@@ -228,7 +227,7 @@ final class CostScenarios {
     MeteredDevice phone = network.newDevice("phone");
     MeteredDevice laptop = network.newDevice("laptop");
     for (int i = 0; i < databases; i++) {
-      laptop.join(ApiBridge.createDatabase(phone));
+      laptop.join(phone.createDatabase());
     }
     network.pass(Duration.ofMinutes(10));
     MeteredNetwork.Activity hour = network.pass(Duration.ofHours(1));

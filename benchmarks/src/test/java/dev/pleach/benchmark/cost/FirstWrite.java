@@ -12,7 +12,9 @@ final class FirstWrite {
   /** Runs the program in the folder that the only argument names. */
   public static void main(String[] arguments) {
     Pleach pleach = Pleach.open(Path.of(arguments[0]));
-    ApiBridge.createPrivateDatabase(pleach, "owner").createCollection("items").insertOne(Document.of("n", 1));
+    ApiBridge.createPrivateDatabase(pleach, "owner")
+        .createCollection("items")
+        .insertOne(Document.of("n", 1));
     Runtime.getRuntime().halt(0);
   }
 }

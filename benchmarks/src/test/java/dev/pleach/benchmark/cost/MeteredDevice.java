@@ -2,10 +2,10 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.benchmark.support.StoreMeter;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.InviteTerms;

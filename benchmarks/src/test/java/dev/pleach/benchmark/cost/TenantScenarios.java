@@ -2,7 +2,6 @@ package dev.pleach.benchmark.cost;
 
 import static com.google.common.base.Verify.verify;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.benchmark.cost.MeteredDevice.Work;
 import dev.pleach.benchmark.support.TextTable;
 import dev.pleach.dag.DatabaseId;
@@ -179,7 +178,7 @@ final class TenantScenarios {
   private MeteredDevice signUp() {
     String user = "user" + users++;
     MeteredDevice phone = network.newDevice(user);
-    Database database = ApiBridge.createDatabase(phone);
+    Database database = phone.createDatabase();
     phone.collection().insertOne(Document.of("_id", "note", "text", "x".repeat(200)));
     database.hostAt(host.address(), user);
     return phone;

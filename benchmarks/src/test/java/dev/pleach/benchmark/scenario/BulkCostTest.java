@@ -2,12 +2,12 @@ package dev.pleach.benchmark.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import com.google.common.collect.Lists;
 import com.sun.management.ThreadMXBean;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.StoreMeter;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;

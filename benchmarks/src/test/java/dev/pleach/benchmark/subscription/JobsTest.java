@@ -15,7 +15,8 @@ class JobsTest {
   @Tag("long")
   void verify_unwantedMissingOrOutdatedJob_throws() {
     try (TestNetwork network = TestNetwork.of(1)) {
-      Collection collection = network.device("a").pleach().publicDatabase("a").createCollection("jobs");
+      Collection collection =
+          network.device("a").pleach().publicDatabase("a").createCollection("jobs");
       Jobs jobs = new Jobs(3);
       jobs.insertInto(collection);
       jobs.changeOne(collection);

@@ -49,7 +49,8 @@ class DeleteDatabaseSpaceTest {
     long after =
         sizeAfter(
             pleach ->
-                pleach.deleteDatabase(pleach.publicDatabase("deleted").id(), UnsentChanges.DISCARD));
+                pleach.deleteDatabase(
+                    pleach.publicDatabase("deleted").id(), UnsentChanges.DISCARD));
 
     System.out.printf("store bytes: %d, then %d, then %d%n", before, both, after);
     assertThat(both).isGreaterThan(before * 3 / 2);

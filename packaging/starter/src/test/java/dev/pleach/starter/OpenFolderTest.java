@@ -214,7 +214,13 @@ class OpenFolderTest {
 
     try (Pleach alice = open("alice");
         Pleach bob = open("bob")) {
-      bob.join(alice.findDatabase("garden").orElseThrow().members().invite(InviteTerms.of(Role.WRITE)).link())
+      bob.join(
+              alice
+                  .findDatabase("garden")
+                  .orElseThrow()
+                  .members()
+                  .invite(InviteTerms.of(Role.WRITE))
+                  .link())
           .awaitCollection("todos", Duration.ofMinutes(1));
       todos(alice).updateOne(Filter.all(), Update.inc("times", 1));
       await(todos(bob), Filter.eq("times", 1));

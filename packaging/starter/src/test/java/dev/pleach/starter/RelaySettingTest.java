@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.DatabaseAnnouncement;
 import dev.pleach.docdb.HostTerms;
@@ -135,7 +135,8 @@ class RelaySettingTest {
         new HostTerms(
             (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 1_000_000, 1));
     String value = relay + "/host-token/secret";
-    Database alices = ApiBridge.createDatabase(open("alice", options -> options.listen().relay(value)));
+    Database alices =
+        ApiBridge.createDatabase(open("alice", options -> options.listen().relay(value)));
     assertThat(alices.hostAt(value).name()).isEqualTo("secret");
     Pleach bob = open("bob");
 

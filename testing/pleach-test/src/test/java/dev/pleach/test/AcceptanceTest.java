@@ -3,9 +3,9 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -170,7 +170,8 @@ class AcceptanceTest {
   void deleteDatabase_removesTheReplicatorWithItsLastDatabase(boolean isPrivate) {
     try (Team team = new Team(isPrivate)) {
       TestDevice bob = team.join("bob");
-      DatabaseId other = bob.pleach().join(ApiBridge.createDatabase(team.ann.pleach()).invite()).id();
+      DatabaseId other =
+          bob.pleach().join(ApiBridge.createDatabase(team.ann.pleach()).invite()).id();
       bob.restart();
       bob.pleach().deleteDatabase(team.id, UnsentChanges.DISCARD);
       assertThat(team.network.await(bob.pleach().replica().status()).replicators()).hasSize(1);

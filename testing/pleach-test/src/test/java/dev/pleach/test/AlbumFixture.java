@@ -2,9 +2,9 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -42,7 +42,9 @@ abstract class AlbumFixture {
 
   DatabaseId create(boolean isPrivate) {
     Database database =
-        isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach());
+        isPrivate
+            ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann")
+            : ApiBridge.createDatabase(ann.pleach());
     database.setName("db");
     database.createCollection("notes").insertOne(Document.of("_id", "first"));
     database.createCollection("album");

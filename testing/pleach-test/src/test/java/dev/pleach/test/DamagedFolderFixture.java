@@ -1,7 +1,7 @@
 package dev.pleach.test;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Digest;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;

@@ -3,8 +3,8 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
@@ -229,7 +229,9 @@ class DatabaseSyncTest {
   @ValueSource(booleans = {false, true})
   void sync_hostAtHasFailedOffline_isNotDeliveredUntilHostAtSucceeds(boolean isPrivate) {
     hosted("healthy");
-    (isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach()))
+    (isPrivate
+            ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann")
+            : ApiBridge.createDatabase(ann.pleach()))
         .setName("chat")
         .createCollection("messages");
     network.disconnectAll();
@@ -301,7 +303,9 @@ class DatabaseSyncTest {
     assertFails(promptly(local::sync), NO_COPY);
 
     local.backup(new ByteArrayOutputStream());
-    ApiBridge.createRecoverableDatabase(ann.pleach(), "ann").database().createCollection("messages");
+    ApiBridge.createRecoverableDatabase(ann.pleach(), "ann")
+        .database()
+        .createCollection("messages");
     ApiBridge.createDatabase(ann.pleach()).createCollection("messages");
 
     assertSynced(ann.pleach().sync(TIMEOUT));

@@ -3,9 +3,9 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -180,7 +180,8 @@ class DeleteDatabaseTest {
   void stopHostingAt_databaseOfTheOperator_isRefused() {
     try (Team team = new Team(false)) {
       TestDevice host = startHost(team);
-      Database database = team.ann.pleach().joinDatabase(ApiBridge.createDatabase(host.pleach()).id());
+      Database database =
+          team.ann.pleach().joinDatabase(ApiBridge.createDatabase(host.pleach()).id());
       database.hostAt(host.address().text(), "ann");
 
       assertThatThrownBy(

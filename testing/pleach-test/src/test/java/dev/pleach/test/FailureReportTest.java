@@ -6,8 +6,8 @@ import static dev.pleach.test.ShopApp.shop;
 import static dev.pleach.test.ShopApp.stock;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -202,7 +202,8 @@ class FailureReportTest {
     assertFails(
         "cat: is not a member of a private database: another device has used this invite",
         network -> {
-          Database annDatabase = ApiBridge.createPrivateDatabase(network.device("ann").pleach(), "ann");
+          Database annDatabase =
+              ApiBridge.createPrivateDatabase(network.device("ann").pleach(), "ann");
           annDatabase.createCollection("jobs");
           Invite invite = annDatabase.members().invite(InviteTerms.of(Role.WRITE));
           network.device("bob").pleach().join(invite);

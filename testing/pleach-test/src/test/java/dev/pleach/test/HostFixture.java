@@ -2,13 +2,13 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Replicator;
 import java.io.ByteArrayInputStream;

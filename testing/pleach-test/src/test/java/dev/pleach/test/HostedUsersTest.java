@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Collection;
@@ -15,7 +16,6 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotHostedException;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UserSettings;
 import dev.pleach.replica.Problem;
@@ -411,7 +411,9 @@ class HostedUsersTest {
     Hosting hosting = slow.pleach().hosting();
     for (int steps = 0; steps < 10; steps++) {
       Database database =
-          isPrivate ? ApiBridge.createPrivateDatabase(bob.pleach(), "bob") : ApiBridge.createDatabase(bob.pleach());
+          isPrivate
+              ? ApiBridge.createPrivateDatabase(bob.pleach(), "bob")
+              : ApiBridge.createDatabase(bob.pleach());
       Queue<Runnable> deviceSteps = new ArrayDeque<>();
       var unused = ApiBridge.hostAt(database, slow.address().text(), "bob", deviceSteps::add);
       while (logins.isEmpty()) {

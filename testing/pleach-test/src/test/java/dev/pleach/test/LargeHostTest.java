@@ -2,8 +2,8 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;

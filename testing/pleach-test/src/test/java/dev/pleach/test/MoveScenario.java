@@ -2,9 +2,10 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
@@ -15,7 +16,6 @@ import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.MoveProgress;
 import dev.pleach.docdb.MoveResult;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.WriteResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -3,16 +3,16 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.port.PeerId;
 import java.io.ByteArrayInputStream;

@@ -2,8 +2,8 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.PeerId;
 import java.io.ByteArrayInputStream;

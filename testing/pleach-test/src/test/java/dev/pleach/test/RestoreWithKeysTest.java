@@ -2,11 +2,11 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestoreWithKeysTest extends MemberFixture {
   private final TestDevice node = network.device("node");
   private final DeviceSnapshot keys = node.snapshot();
-  private final RecoverableDatabase created = ApiBridge.createRecoverableDatabase(owner.pleach(), "owner");
+  private final RecoverableDatabase created =
+      ApiBridge.createRecoverableDatabase(owner.pleach(), "owner");
 
   @BeforeEach
   void fillDatabase() {

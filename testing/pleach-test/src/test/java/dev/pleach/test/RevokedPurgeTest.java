@@ -2,9 +2,9 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.PurgeWarning;

@@ -71,7 +71,10 @@ class SeveralArchivesTest extends HostFixture {
   void restore_stream_restoresUsersDocumentsAndAttachments() throws IOException {
     Attachment photo = photoOfLostPhone();
     Attachment own = put(host);
-    host.pleach().publicDatabase("own").createCollection("photos").insertOne(Document.of("photo", own));
+    host.pleach()
+        .publicDatabase("own")
+        .createCollection("photos")
+        .insertOne(Document.of("photo", own));
     owner.stop();
     List<HostedUser> users = host.pleach().hostedUsers();
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -2,9 +2,9 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import com.sun.management.ThreadMXBean;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;

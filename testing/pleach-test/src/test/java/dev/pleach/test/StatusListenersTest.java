@@ -2,9 +2,9 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -47,7 +47,9 @@ class StatusListenersTest {
 
   private Database create(boolean isPrivate) {
     Database database =
-        isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach());
+        isPrivate
+            ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann")
+            : ApiBridge.createDatabase(ann.pleach());
     database.createCollection("messages").insertOne(Document.of("text", "hello"));
     return watch(database);
   }

@@ -2,9 +2,9 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -25,7 +25,9 @@ final class Team implements AutoCloseable {
 
   Team(boolean isPrivate) {
     Database database =
-        isPrivate ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann") : ApiBridge.createDatabase(ann.pleach());
+        isPrivate
+            ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann")
+            : ApiBridge.createDatabase(ann.pleach());
     id = database.id();
     database.createCollection("till").insertOne(Document.of("_id", "x", "sum", 100));
     database.createCollection("bank").insertOne(Document.of("_id", "x", "sum", 0));

@@ -22,9 +22,9 @@ import dev.pleach.port.Entropy;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.ExportReport;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.StoreExport;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -93,7 +93,7 @@ public final class BackupManager {
     Map<DatabaseId, byte[]> records =
         database.isPrivate() ? hostingRecords(List.of(summary)) : Map.of();
     var listing = listing(List.of(summary), records, userRecords(records.values()));
-    StoreExport.Report report;
+    ExportReport report;
     try (ArchiveSeries series =
         archives.snapshot(content, ArchiveSeries.Plan.SINGLE, options.progress())) {
       report = series.write(0, listing, buffer(out), options.progress());
@@ -131,7 +131,7 @@ public final class BackupManager {
             withoutLaterSignUps(all, registry, node),
             finder(),
             options.hasAttachments());
-    List<StoreExport.Report> reports = new ArrayList<>();
+    List<ExportReport> reports = new ArrayList<>();
     List<Summary> written = new ArrayList<>();
     try (ArchiveSeries series =
         archives.snapshot(content, plan(groups, node.entropy()), options.progress())) {
@@ -315,20 +315,20 @@ public final class BackupManager {
     return users;
   }
 
-  private BackupResult sum(List<StoreExport.Report> reports) {
+  private BackupResult sum(List<ExportReport> reports) {
     return new BackupResult(
-        reports.stream().mapToLong(StoreExport.Report::documents).sum(),
-        reports.stream().mapToLong(StoreExport.Report::blocks).sum(),
+        reports.stream().mapToLong(ExportReport::documents).sum(),
+        reports.stream().mapToLong(ExportReport::blocks).sum(),
         warnings);
   }
 
-  private void warnAboutArchives(List<Summary> databases, List<StoreExport.Report> reports) {
+  private void warnAboutArchives(List<Summary> databases, List<ExportReport> reports) {
     databases.forEach(database -> warnings.addAll(database.warnings()));
-    if (reports.stream().anyMatch(StoreExport.Report::lacksNotes)) {
+    if (reports.stream().anyMatch(ExportReport::lacksNotes)) {
       warnings.add(
           "the archive lacks the names of the databases and the list of incomplete collections, because they exceed 1 MiB; repeat the backup with fewer databases per archive (--databases-per-archive, or BackupOptions.withDatabasesPerArchive)");
     }
-    long corruptChunks = reports.stream().mapToLong(StoreExport.Report::corruptChunks).sum();
+    long corruptChunks = reports.stream().mapToLong(ExportReport::corruptChunks).sum();
     if (corruptChunks > 0) {
       warnings.add(
           "the archive lacks "

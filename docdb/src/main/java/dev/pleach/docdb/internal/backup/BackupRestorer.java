@@ -16,8 +16,8 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ArchiveSeries;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSets;
+import dev.pleach.replica.ImportReport;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.TransferProgress;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -156,7 +156,7 @@ public final class BackupRestorer {
     Map<DatabaseId, HostingRecord> hosted = new HashMap<>();
     List<UserRecord> users = new ArrayList<>();
     List<ArchiveSeries.Position> positions = new ArrayList<>();
-    Decoded<StoreImport.Report> imported =
+    Decoded<ImportReport> imported =
         archives.take(
             in,
             (at, of) -> {
@@ -176,7 +176,7 @@ public final class BackupRestorer {
       putIfAbsent(user.toState());
       onUserRestored.accept(user.user());
     }
-    StoreImport.Report report = imported.orThrow();
+    ImportReport report = imported.orThrow();
     List<DatabaseId> ids = report.databases();
     long expected = first.map(ArchiveSeries.Position::databases).orElse((long) ids.size());
     for (int i = 0; i < ids.size(); i += DatabaseVisitor.BATCH) {
@@ -213,7 +213,7 @@ public final class BackupRestorer {
   }
 
   private void joinAll(
-      List<DatabaseId> ids, StoreImport.Report report, Map<DatabaseId, HostingRecord> hosted) {
+      List<DatabaseId> ids, ImportReport report, Map<DatabaseId, HostingRecord> hosted) {
     Set<DatabaseId> known = ids.stream().filter(registry::contains).collect(Collectors.toSet());
     List<Database> joined = new ArrayList<>();
     for (DatabaseId id : ids) {
@@ -231,7 +231,7 @@ public final class BackupRestorer {
     }
   }
 
-  private void restoreSettings(Database database, StoreImport.Report report, boolean wasJoined) {
+  private void restoreSettings(Database database, ImportReport report, boolean wasJoined) {
     BackupWarnings.missingMembership(database).ifPresent(warnings::add);
     List<String> incomplete =
         report.incompleteScopePrefixes().isEmpty()
@@ -288,7 +288,7 @@ public final class BackupRestorer {
   }
 
   /** An archive is a complete source of the collections that were complete on its device. */
-  private void restoreCompleteness(Database database, StoreImport.Report report) {
+  private void restoreCompleteness(Database database, ImportReport report) {
     List<ScopeId> scopes = new ArrayList<>(BackupManager.unnamedScopes(replica, database));
     scopes.addAll(ApiBridge.otherStoredScopes(database));
     ApiBridge.listedCollections(database)

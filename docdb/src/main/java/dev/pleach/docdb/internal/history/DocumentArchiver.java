@@ -11,9 +11,9 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.replica.Archives;
+import dev.pleach.replica.ImportReport;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.StoreImport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,7 +99,7 @@ public final class DocumentArchiver {
               + " another database is a different collection); for a backup, use Pleach.restore");
     }
     try {
-      StoreImport.Report report =
+      ImportReport report =
           requireValid(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
       executor.await(replica.erasures()::obeyed);
       return report.added() > 0;

@@ -3,10 +3,10 @@ package dev.pleach.docdb.internal.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -58,7 +58,9 @@ class TransactionPeersTest {
 
   private void commitWhileDisconnected(boolean isPrivate) {
     aliceDatabase =
-        isPrivate ? ApiBridge.createPrivateDatabase(alice.pleach(), "alice") : ApiBridge.createDatabase(alice.pleach());
+        isPrivate
+            ? ApiBridge.createPrivateDatabase(alice.pleach(), "alice")
+            : ApiBridge.createDatabase(alice.pleach());
     aliceDatabase
         .createCollection("old")
         .insertMany(IntStream.range(0, COUNT).mapToObj(i -> Document.of("_id", i)).toList());

@@ -91,7 +91,9 @@ class AttachmentGcTest {
   }
 
   private Collection todos() {
-    return (pleach.databases().isEmpty() ? ApiBridge.createDatabase(pleach) : pleach.databases().get(0))
+    return (pleach.databases().isEmpty()
+            ? ApiBridge.createDatabase(pleach)
+            : pleach.databases().get(0))
         .createCollection("todos");
   }
 

@@ -3,8 +3,8 @@ package dev.pleach.docdb.internal.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -49,8 +49,10 @@ class DatabaseNamesTest {
   @Test
   void name_withComposedOrDecomposedAccents_opensTheSameDatabase() {
     Pleach pleach = node.pleach();
-    assertThat(pleach.publicDatabase("caf\u00e9").id()).isEqualTo(pleach.publicDatabase("cafe\u0301").id());
-    assertThat(pleach.publicDatabase("the\u0301").id()).isEqualTo(pleach.publicDatabase("th\u00e9").id());
+    assertThat(pleach.publicDatabase("caf\u00e9").id())
+        .isEqualTo(pleach.publicDatabase("cafe\u0301").id());
+    assertThat(pleach.publicDatabase("the\u0301").id())
+        .isEqualTo(pleach.publicDatabase("th\u00e9").id());
   }
 
   @Test
@@ -129,7 +131,8 @@ class DatabaseNamesTest {
 
     privateDatabase.setName("flats").setName("houses").setName("houses");
 
-    assertThat(node.restart().pleach().findDatabase("houses").orElseThrow().id()).isEqualTo(privateDatabase.id());
+    assertThat(node.restart().pleach().findDatabase("houses").orElseThrow().id())
+        .isEqualTo(privateDatabase.id());
     assertThat(node.database(privateDatabase.id()).name()).contains("houses");
     assertThat(node.pleach().publicDatabase("flats").id()).isNotEqualTo(privateDatabase.id());
   }
@@ -142,7 +145,8 @@ class DatabaseNamesTest {
     assertThatThrownBy(() -> second.setName("garden")).hasMessageContaining("'garden'");
     node.pleach().leaveDatabase(first.id());
 
-    assertThat(second.setName("garden").id()).isEqualTo(node.pleach().publicDatabase("garden").id());
+    assertThat(second.setName("garden").id())
+        .isEqualTo(node.pleach().publicDatabase("garden").id());
   }
 
   @Test

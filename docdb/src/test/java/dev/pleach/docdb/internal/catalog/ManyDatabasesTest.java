@@ -190,7 +190,9 @@ class ManyDatabasesTest {
     Node bob = newNode();
     network.cut(alice.peerId(), bob.peerId());
     for (Database aliceData :
-        List.of(ApiBridge.createDatabase(alice.pleach()), ApiBridge.createPrivateDatabase(alice.pleach(), "Alice"))) {
+        List.of(
+            ApiBridge.createDatabase(alice.pleach()),
+            ApiBridge.createPrivateDatabase(alice.pleach(), "Alice"))) {
       assertThat(hostAs("alice", aliceData).name()).isEqualTo("alice");
       Collection todos = aliceData.createCollection("todos");
       insertAndAwaitReplication(todos, documentWithText("a", 1));

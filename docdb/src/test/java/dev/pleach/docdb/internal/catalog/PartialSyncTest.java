@@ -6,12 +6,12 @@ import static dev.pleach.docdb.CollectionState.HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -52,7 +52,8 @@ class PartialSyncTest {
   private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node server = new Node(network);
   private final Node phone = new Node(network);
-  private final Database serverDatabase = withCollections(ApiBridge.createDatabase(server.pleach()));
+  private final Database serverDatabase =
+      withCollections(ApiBridge.createDatabase(server.pleach()));
   private DatabaseId id = serverDatabase.id();
 
   @AfterEach
@@ -282,7 +283,8 @@ class PartialSyncTest {
 
   @Test
   void privateDatabase_joinedWithPatterns_syncsOnlyTheSelectionFromTheStart() {
-    Database privateDatabase = withCollections(ApiBridge.createPrivateDatabase(server.pleach(), "ann"));
+    Database privateDatabase =
+        withCollections(ApiBridge.createPrivateDatabase(server.pleach(), "ann"));
     id = privateDatabase.id();
     Invite invite = privateDatabase.members().invite(InviteTerms.of(Role.READ));
     phone.pleach().join(invite, "phone", List.of("jobs")).awaitCollection("jobs", TIMEOUT);

@@ -6,8 +6,8 @@ import static dev.pleach.docdb.Expression.number;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Test;
 /** Tests expressions and collations together with indexes, watches, updates and subscriptions. */
 class ExpressionQueryTest {
   private final Node node = Node.isolated();
-  private final Collection orders = ApiBridge.createDatabase(node.pleach()).createCollection("orders");
+  private final Collection orders =
+      ApiBridge.createDatabase(node.pleach()).createCollection("orders");
 
   @AfterEach
   void close() {

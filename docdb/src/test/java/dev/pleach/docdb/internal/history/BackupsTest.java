@@ -3,10 +3,10 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.ChangeEvent;
@@ -64,7 +64,10 @@ class BackupsTest {
   }
 
   private Database create(boolean isPrivate) {
-    Database database = isPrivate ? ApiBridge.createPrivateDatabase(pleach, "Ann") : ApiBridge.createDatabase(pleach);
+    Database database =
+        isPrivate
+            ? ApiBridge.createPrivateDatabase(pleach, "Ann")
+            : ApiBridge.createDatabase(pleach);
     database.createCollection("todos").insertOne(Document.of("_id", "hedge").with("n", 0));
     return database;
   }
@@ -283,7 +286,8 @@ class BackupsTest {
     byte[] bytes = database.collection("todos").exportDocument("hedge");
     for (Collection wrongCollection :
         List.of(
-            database.createCollection("notes"), ApiBridge.createDatabase(other).createCollection("todos"))) {
+            database.createCollection("notes"),
+            ApiBridge.createDatabase(other).createCollection("todos"))) {
       assertThatThrownBy(() -> wrongCollection.importDocument(bytes))
           .isInstanceOf(InvalidArchiveException.class)
           .hasMessageContaining("the collection that exported them");

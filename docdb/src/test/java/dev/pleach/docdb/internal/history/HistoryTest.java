@@ -3,9 +3,9 @@ package dev.pleach.docdb.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.FieldChange;
@@ -35,7 +35,8 @@ class HistoryTest {
   @Test
   void history_reportsTheAuthorAndValueOfEachRevision() {
     try (Node node = Node.isolated()) {
-      Collection defects = ApiBridge.createPrivateDatabase(node.pleach(), "Alice").createCollection("defects");
+      Collection defects =
+          ApiBridge.createPrivateDatabase(node.pleach(), "Alice").createCollection("defects");
       defects.insertOne(Document.of("_id", "door", "state", "open"));
       List<Cid> seen = defects.heads("door");
       defects.updateOne(Filter.all(), Update.set("room.floor", 2));

@@ -25,7 +25,8 @@ class FilterFieldWarningsTest {
   record Line(String name) {}
 
   private final Node node = Node.isolated();
-  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("items");
+  private final Collection documents =
+      ApiBridge.createDatabase(node.pleach()).createCollection("items");
   private final PrintStream standardError = System.err;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 

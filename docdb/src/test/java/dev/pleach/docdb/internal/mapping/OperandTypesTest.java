@@ -2,8 +2,8 @@ package dev.pleach.docdb.internal.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Expression;
@@ -153,7 +153,8 @@ class OperandTypesTest {
   private static final Filter IS_FIRST = Filter.eq("_id", 1);
 
   private final Node node = Node.isolated();
-  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("objects");
+  private final Collection documents =
+      ApiBridge.createDatabase(node.pleach()).createCollection("objects");
   private final TypedCollection<AllTypes> objects = documents.as(MAPPING);
 
   @AfterAll

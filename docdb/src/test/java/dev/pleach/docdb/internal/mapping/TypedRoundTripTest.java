@@ -4,8 +4,8 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
@@ -126,7 +126,8 @@ class TypedRoundTripTest {
   }
 
   private final Node node = Node.isolated();
-  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("objects");
+  private final Collection documents =
+      ApiBridge.createDatabase(node.pleach()).createCollection("objects");
   private int nextId;
 
   @AfterProperty

@@ -2,8 +2,8 @@ package dev.pleach.docdb.internal.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -36,7 +36,8 @@ class TypedWarningsTest {
   private static final Filter NOT_ARCHIVED = Filter.eq("archived", false);
 
   private final Node node = Node.isolated();
-  private final Collection documents = ApiBridge.createDatabase(node.pleach()).createCollection("tasks");
+  private final Collection documents =
+      ApiBridge.createDatabase(node.pleach()).createCollection("tasks");
   private final PrintStream standardError = System.err;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -87,7 +87,8 @@ class SchemaVersionTest {
     InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node eve = new Node(network)) {
-      Database ownerDatabase = ApiBridge.createPrivateDatabaseWithKeyPerCollection(alice.pleach(), "Alice");
+      Database ownerDatabase =
+          ApiBridge.createPrivateDatabaseWithKeyPerCollection(alice.pleach(), "Alice");
       Collection jobs = ownerDatabase.createCollection("jobs");
       jobs.insertOne(json("{'_id':1,'name':'tap'}"));
       InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));

@@ -3,10 +3,10 @@ package dev.pleach.docdb.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;

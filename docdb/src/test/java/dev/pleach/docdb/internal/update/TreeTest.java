@@ -4,9 +4,9 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -49,7 +49,8 @@ class TreeTest {
   @Test
   void addNode_positionRefersToNewNodeItself_throws() {
     try (Node isolatedNode = Node.isolated()) {
-      Collection localCollection = ApiBridge.createDatabase(isolatedNode.pleach()).createCollection("own");
+      Collection localCollection =
+          ApiBridge.createDatabase(isolatedNode.pleach()).createCollection("own");
       localCollection.insertOne(Document.of("_id", "a"));
       for (TreePlace place : List.of(TreePlace.before("x"), TreePlace.into("x"))) {
         Update update = Update.addNode("tree", Document.of("_id", "x"), place);

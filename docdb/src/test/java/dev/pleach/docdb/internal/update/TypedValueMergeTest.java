@@ -4,8 +4,8 @@ import static dev.pleach.docdb.FilterTest.json;
 import static dev.pleach.docdb.PackageAccess.changeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;

@@ -1,13 +1,13 @@
 package dev.pleach.test.model;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.test.TestDevice;
 import java.math.BigDecimal;
 import java.util.List;
@@ -92,7 +92,9 @@ final class Setup {
     if (hasKeyPerCollection) {
       return ApiBridge.createPrivateDatabaseWithKeyPerCollection(pleach, Run.OWNER);
     }
-    return run.isPrivate() ? ApiBridge.createPrivateDatabase(pleach, Run.OWNER) : ApiBridge.createDatabase(pleach);
+    return run.isPrivate()
+        ? ApiBridge.createPrivateDatabase(pleach, Run.OWNER)
+        : ApiBridge.createDatabase(pleach);
   }
 
   private static void insert(Run run, DocumentLocation location) {

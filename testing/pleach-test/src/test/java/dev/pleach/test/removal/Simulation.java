@@ -1,8 +1,8 @@
 package dev.pleach.test.removal;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.Invite;
@@ -67,7 +67,10 @@ final class Simulation {
             + (host.isPresent() ? ", with a host" : ""));
     TestDevice first = start(random, options -> {});
     Pleach pleach = first.pleach();
-    Database database = isPrivate ? ApiBridge.createPrivateDatabase(pleach, "owner") : ApiBridge.createDatabase(pleach);
+    Database database =
+        isPrivate
+            ? ApiBridge.createPrivateDatabase(pleach, "owner")
+            : ApiBridge.createDatabase(pleach);
     databaseId = database.id();
     add(first, true);
   }

@@ -4,7 +4,6 @@ import static dev.pleach.test.year.Operation.ABSENT;
 import static dev.pleach.test.year.Operation.EXISTS;
 import static dev.pleach.test.year.Operation.ONCE;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.year.ClubApp.Expense;
@@ -47,7 +46,7 @@ class ClubYear extends Year<ClubApp> {
 
   @Override
   void setUp() {
-    ApiBridge.createDatabase(members);
+    members.createDatabase();
     openBook();
     members.inviteAll();
   }

@@ -1,6 +1,5 @@
 package dev.pleach.test.year;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Diagnosis;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.SyncState;
@@ -44,7 +43,7 @@ class FarmYear extends Year<FarmApp> {
 
   @Override
   void setUp() {
-    ApiBridge.createDatabase(staff);
+    staff.createDatabase();
     work.fillDatabase(staff.office());
     staff.hire();
     meet(devices.all());

@@ -3,7 +3,6 @@ package dev.pleach.test.year;
 import static dev.pleach.test.year.Operation.EXISTS;
 import static dev.pleach.test.year.Operation.ONCE;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.replica.Coverage;
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.time.Duration;
@@ -53,7 +52,7 @@ class FieldYear extends Year<FieldApp> {
 
   @Override
   void setUp() {
-    ApiBridge.createDatabase(staff);
+    staff.createDatabase();
     work.fillStock(staff.office());
     for (int i = 0; i < Rates.Field.TECHNICIANS; i++) {
       staff.hire();

@@ -49,8 +49,7 @@ final class DeletionGates {
           entry("WithoutReceipt.FOREIGN_LOG", Set.of("MemberLogWriter")),
           // The document database gives data up only for UnsentChanges.DISCARD.
           entry("Replica.discard", Set.of("DatabaseDeleter", "PendingRemovals")),
-          entry("Leaves.leaveNow", Set.of("PendingRemovals")),
-          entry("Leaves.leaveIfSent", Set.of()));
+          entry("Leaves.leaveNow", Set.of("PendingRemovals")));
 
   private DeletionGates() {}
 

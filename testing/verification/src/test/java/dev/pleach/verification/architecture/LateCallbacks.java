@@ -8,12 +8,6 @@ import java.util.Set;
 final class LateCallbacks {
   private static final Set<String> ALLOWED =
       Set.of(
-          // Deprecated setters of the published API.
-          "OverridableDirectory.commonScopes",
-          "OverridableDirectory.downloader",
-          "OverridableDirectory.evaluators",
-          "OverridableDirectory.subjects",
-          "ViewRefreshWatch.action",
           // An application starts to host databases at run time.
           "QuotaEnforcer.quotas",
           "RequestExchange.handler",

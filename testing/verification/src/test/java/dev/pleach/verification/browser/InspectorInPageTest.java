@@ -211,7 +211,7 @@ class InspectorInPageTest {
     tab.run("openInspector(pleach, { folderUrl: '/inspector' })");
     tab.await("texts('#state')", "no peer is connected");
     leader.run("pleach.close()");
-    tab.run("await pleach.database('after the takeover')");
+    tab.run("await pleach.publicDatabase('after the takeover')");
     tab.await("texts('.database h3')", "after the takeover");
     tab.run("press('Minimize'); pleach.close()");
     tab.await(PANELS, "0");

@@ -168,7 +168,7 @@ class PackageInBrowsersTest {
               const { open } = await import('/index.js')
               const { bindInput } = await import('/input.js')
               const owner = await open({ name: 'owner', peers: ['/ip4/127.0.0.1/tcp/%d/ws'] })
-              const made = await owner.createDatabase({ closed: true })
+              const made = await owner.privateDatabase('made')
               window.todos = made.collection('todos')
               const egg = await owner.putAttachment('egg')
               await todos.insertOne({ _id: 1, title: 'eggs', photo: egg })

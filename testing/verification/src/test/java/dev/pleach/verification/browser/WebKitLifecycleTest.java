@@ -3,7 +3,6 @@ package dev.pleach.verification.browser;
 import static dev.pleach.verification.browser.TabLifecycleContract.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.ApiBridge;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

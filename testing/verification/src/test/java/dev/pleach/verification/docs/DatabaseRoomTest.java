@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
 import dev.pleach.dag.Digest;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
@@ -122,7 +122,7 @@ class DatabaseRoomTest {
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
     List<SyncReason> reasons = new CopyOnWriteArrayList<>();
     // In one case, the database loses its room to further databases.
-    Stream.generate(device::createDatabase)
+    Stream.generate(() -> ApiBridge.createDatabase(device))
         .limit(kind.equals("missing") ? 64 : 0)
         .forEach(Database::release);
     var unused = garden.watchSyncState(state -> state.reason().ifPresent(reasons::add));
@@ -164,7 +164,8 @@ class DatabaseRoomTest {
     crowded.setOnline(false);
     Database garden = ApiBridge.createDatabase(crowded);
     garden.createCollection("todos").insertOne(Document.of("_id", "hedge"));
-    List<Database> others = Stream.generate(crowded::createDatabase).limit(64).toList();
+    List<Database> others =
+        Stream.generate(() -> ApiBridge.createDatabase(crowded)).limit(64).toList();
 
     if (isOpened) {
       crowded.database(garden.id());

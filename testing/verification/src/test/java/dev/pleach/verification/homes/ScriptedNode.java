@@ -2,7 +2,6 @@ package dev.pleach.verification.homes;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
@@ -12,6 +11,7 @@ import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.libp2p.internal.mdns.MdnsDiscovery;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;

@@ -68,10 +68,7 @@ class HttpParityTest {
             method ->
                 Modifier.isPublic(method.getModifiers())
                     && !Modifier.isStatic(method.getModifiers()))
-        .filter(
-            method ->
-                !method.isAnnotationPresent(Deprecated.class)
-                    && !method.getName().matches("equals|hashCode|toString"))
+        .filter(method -> !method.getName().matches("equals|hashCode|toString"))
         .map(method -> prefix + method.getName().replaceFirst("Async$", ""));
   }
 }

@@ -123,7 +123,7 @@ public record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> ent
    * scope.
    */
   public ScopeId scope(ScopeMembership list) {
-    return new ScopeMembership(secret, list.policy()).scopeId();
+    return secret.scopeId(list.policy());
   }
 
   /** Returns true if a document is an erasure list. Erasure lists are never removed. */

@@ -47,8 +47,7 @@ public final class ErasureWriter {
       ErasureApplier applier,
       ScopeId list,
       ScopeMembership scope) {
-    if (!Arrays.equals(
-        scopes.require(list).policy().canonicalBytes(), scope.policy().canonicalBytes())) {
+    if (!Arrays.equals(scopes.require(list).policy(), scope.policy())) {
       throw new IllegalArgumentException(
           "the erasures of scope "
               + scope.scopeId()

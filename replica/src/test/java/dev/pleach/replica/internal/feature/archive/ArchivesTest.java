@@ -18,11 +18,11 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Archives;
+import dev.pleach.replica.ExportReport;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.ImportReport;
 import dev.pleach.replica.StoreArchives;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.StoreExport;
-import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.TransferProgress;
@@ -110,15 +110,15 @@ class ArchivesTest {
     return StoreArchives.export(store, DATABASE);
   }
 
-  private StoreExport.Report export(
-      Archives.Content content, OutputStream out, TransferProgress progress) throws IOException {
+  private ExportReport export(Archives.Content content, OutputStream out, TransferProgress progress)
+      throws IOException {
     try (var opened = new StoreArchives(store)) {
       return opened.archives().write(content, out, progress);
     }
   }
 
-  private static StoreImport.Report imported(long blocks, long documents) {
-    return new StoreImport.Report(
+  private static ImportReport imported(long blocks, long documents) {
+    return new ImportReport(
         blocks, blocks, documents, List.of(DATABASE), Map.of(), Map.of(), 0, Set.of(), 0);
   }
 
@@ -149,7 +149,7 @@ class ArchivesTest {
     byte[] archive = export();
     assertThat(export()).isEqualTo(archive);
     Store copy = InMemStore.create();
-    StoreImport.Report report = importInto(copy, archive).orThrow();
+    ImportReport report = importInto(copy, archive).orThrow();
     long blocks = blocksOf(store).size();
     assertThat(report).isEqualTo(imported(blocks, 3));
     assertSameContents(store, copy);
@@ -194,12 +194,12 @@ class ArchivesTest {
   void export_unselectedScopes_areOmitted() throws IOException {
     write("mine", 5, 1);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.Report report =
+    ExportReport report =
         export(
             new Archives.Content(List.of(), Map.of(), _ -> false, Optional.empty(), true),
             out,
             (_, _) -> {});
-    assertThat(report).isEqualTo(new StoreExport.Report(0, 0, List.of(), false, 0));
+    assertThat(report).isEqualTo(new ExportReport(0, 0, List.of(), false, 0));
     assertThat(importInto(InMemStore.create(), out.toByteArray()).orThrow().blocks()).isZero();
   }
 
@@ -236,13 +236,13 @@ class ArchivesTest {
     Store copy = InMemStore.create();
     int before = 0;
     for (int cut = 0; cut < archive.length; cut += archive.length / 9) {
-      Decoded<StoreImport.Report> result = importInto(copy, Arrays.copyOf(archive, cut));
+      Decoded<ImportReport> result = importInto(copy, Arrays.copyOf(archive, cut));
       assertThat(result.refusal().orElseThrow()).hasLineCount(1);
       assertThat(blocksOf(copy).size()).isGreaterThanOrEqualTo(before);
       before = blocksOf(copy).size();
     }
     assertThat(before).isPositive();
-    StoreImport.Report report = importInto(copy, archive).orThrow();
+    ImportReport report = importInto(copy, archive).orThrow();
     assertThat(report.added()).isEqualTo(report.blocks() - before);
     assertSameContents(store, copy);
   }

@@ -16,8 +16,8 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ForkedHistories;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.ImportReport;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.internal.kernel.ingest.ReceiverFixture;
@@ -202,7 +202,7 @@ class RearrangedArchiveTest {
         rearrange(random, runs);
       }
       Store copy = InMemStore.create();
-      Decoded<StoreImport.Report> report = importInto(copy, write(runs, 3));
+      Decoded<ImportReport> report = importInto(copy, write(runs, 3));
       imported += report.value().isPresent() ? 1 : 0;
       assertThat(StoreCheck.run(copy, count -> {}).findings()).as("seed %d", seed).isEmpty();
       importInto(copy, export(original)).orThrow();

@@ -17,7 +17,6 @@ import dev.pleach.dag.sync.PeerSession;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Policy;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
@@ -42,8 +41,7 @@ public final class FuzzedPeer {
   private static final SigningKey SELF = SigningKey.ofSeed(new byte[32]);
   private static final SigningKey REMOTE = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
   private static final DocumentName NAME =
-      new DocumentName(
-          SECRET.scopeId(Policy.open().canonicalBytes()), 1, Digest.sha256(new byte[2]));
+      new DocumentName(ScopeMembership.open(SECRET).scopeId(), 1, Digest.sha256(new byte[2]));
   private static final List<SignedBlock> LOCAL_CHAIN = chain(SELF, 4);
   private static final List<SignedBlock> REMOTE_CHAIN = chain(REMOTE, 4);
 
