@@ -60,29 +60,26 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # The compatibility tests build earlier commits.
+          fetch-depth: 0 # The compatibility tests build the last release.
           persist-credentials: false
       - name: Let root use the runner's checkout
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      # The last version becomes the default. Maven's cache is omitted, because the action and
-      # Maven use different home directories in a container.
+      # Maven's cache is omitted, because the action and Maven use different home directories in a container.
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: |
-            17
-            25
+          java-version: '25'
       # .ci/interop-setup builds the peer of go-libp2p with Go.
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version-file: adapters-libp2p/src/test/go/go.mod
           cache-dependency-path: adapters-libp2p/src/test/go/go.sum
-      # .ci/interop-setup installs MongoDB, Kubo, Python and further JDKs with micromamba.
+      # .ci/interop-setup installs MongoDB, Kubo, Python and JDK 8 with micromamba.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
       - name: Run all checks
-        run: JAVA17_HOME="$JAVA_HOME_17_X64" .ci/run
+        run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

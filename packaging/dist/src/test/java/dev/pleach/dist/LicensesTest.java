@@ -152,13 +152,12 @@ class LicensesTest {
 
   @Test
   void runtimeSource_jdkFromDebian_namesTheSourcePackageAndItsVersion() throws IOException {
-    // Debian 12 has no JDK 25, so CI provides Debian's JDK 17.
-    String home = System.getenv().getOrDefault("JAVA17_HOME", Jdk.CURRENT_HOME.toString());
+    // Debian 12 has no JDK 25, and the version does not matter here.
+    Path home = Path.of("/usr/lib/jvm/default-java");
     BuildOutput.skipUnless(
-        Dpkg.isAvailable() && home.matches("/usr/lib/jvm/java-\\d+-openjdk-.*"),
-        "the JDK is not Debian's");
+        Dpkg.isAvailable() && Files.exists(home), "default-jdk-headless is not installed");
 
-    RuntimeSource.write(new Jdk(Path.of(home), BuildOutput.currentPlatform()), folder);
+    RuntimeSource.write(new Jdk(home.toRealPath(), BuildOutput.currentPlatform()), folder);
 
     assertThat(folder.resolve("SOURCE.txt"))
         .content(UTF_8)

@@ -1,11 +1,9 @@
 package dev.pleach.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -16,10 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the same seeds give the same trace in another process. Behaviour that differs between
- * runs of a JVM (the iteration order of its immutable sets, identity hashes) or between JDK
- * versions must not affect the bytes on the wire.
- *
- * <p>The comparison between JDK versions needs a JDK 17 in JAVA17_HOME.
+ * runs of a JVM (the iteration order of its immutable sets, identity hashes) must not affect the
+ * bytes on the wire.
  */
 @Tag("long")
 @Tag("extended")
@@ -52,11 +48,6 @@ class CrossJvmDeterminismTest {
         .collect(Collectors.joining("\n"));
   }
 
-  /** The hashes that this process computes, which both tests share. */
-  private static final class LocalHashes {
-    private static final String HASHES = hashes();
-  }
-
   private static String hashesOf(Path java) throws IOException {
     Process process =
         new ProcessBuilder(
@@ -74,13 +65,6 @@ class CrossJvmDeterminismTest {
   @Test
   void otherProcess_hasTheSameTrace() throws IOException {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    assertThat(hashesOf(java)).isEqualTo(LocalHashes.HASHES);
-  }
-
-  @Test
-  void java17_hasTheSameTrace() throws IOException {
-    Path java = Path.of(System.getenv().getOrDefault("JAVA17_HOME", "none"), "bin", "java");
-    assumeTrue(Files.isExecutable(java), "JAVA17_HOME does not name a JDK");
-    assertThat(hashesOf(java)).isEqualTo(LocalHashes.HASHES);
+    assertThat(hashesOf(java)).isEqualTo(hashes());
   }
 }

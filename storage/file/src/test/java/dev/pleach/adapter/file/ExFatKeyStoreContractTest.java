@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 class ExFatKeyStoreContractTest extends KeyStoreTck {
   @Override
   protected KeyStore open(Path place) {
-    return FileKeyStore.in(ExFatFileSystem.on(place), new SecureRandom()::nextBytes);
+    return FileKeyStore.in(
+        ForwardingFileSystem.on(place, new ExFatProvider()), new SecureRandom()::nextBytes);
   }
 }

@@ -5,47 +5,36 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.port.StorageException;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Permission;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnJre;
-import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the file adapters when {@code Files.getFileStore} throws a {@code SecurityException}, as it
  * does on Android.
  */
-@EnabledOnJre(
-    value = JRE.JAVA_17,
-    disabledReason = "later releases do not allow setting a security manager")
-@SuppressWarnings("removal")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
 class UnknownDriveTest {
-  @TempDir Path folder;
+  private Path folder;
 
   @BeforeEach
-  void forbidFileStoreAccess() {
-    Thread testThread = Thread.currentThread();
-    System.setSecurityManager(
-        new SecurityManager() {
-          @Override
-          public void checkPermission(Permission permission) {
-            if (permission.getName().equals("getFileStoreAttributes")
-                && Thread.currentThread().equals(testThread)) {
-              throw new SecurityException("getFileStore");
-            }
-          }
-        });
+  void forbidFileStoreAccess(@TempDir Path real) {
+    folder =
+        ForwardingFileSystem.on(
+            real,
+            new ForwardingFileSystem.Provider() {
+              @Override
+              public FileStore getFileStore(Path path) {
+                throw new SecurityException("getFileStore");
+              }
+            });
     assertThatThrownBy(() -> Files.getFileStore(folder)).isInstanceOf(SecurityException.class);
-  }
-
-  @AfterEach
-  void removeSecurityManager() {
-    System.setSecurityManager(null);
   }
 
   @Test

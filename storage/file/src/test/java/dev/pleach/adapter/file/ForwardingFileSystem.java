@@ -12,7 +12,7 @@ import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
-import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -22,29 +22,35 @@ import java.nio.file.WatchService;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Wraps the real file system to emulate an exFAT drive under Linux. Links are not supported, every
- * file has the permissions {@code rwxr-xr-x}, and permission changes are ignored.
+ * Forwards the operations that the file adapters use to the real file system. A subclass of {@link
+ * Provider} emulates the differences of another drive or platform.
  */
-final class ExFatFileSystem extends FileSystem {
-  private final Provider provider = new Provider();
+final class ForwardingFileSystem extends FileSystem {
+  private final Provider provider;
 
-  /** Returns a view of a real path on the emulated drive. */
-  static Path on(Path real) {
-    return new ExFatFileSystem().wrap(real);
+  private ForwardingFileSystem(Provider provider) {
+    this.provider = provider;
+  }
+
+  /** Returns a view of a real path, whose operations the provider performs. */
+  static Path on(Path real, Provider provider) {
+    return new ForwardingFileSystem(provider).wrap(real);
   }
 
   private Path wrap(Path real) {
     return (Path)
         Proxy.newProxyInstance(
-            ExFatFileSystem.class.getClassLoader(),
+            ForwardingFileSystem.class.getClassLoader(),
             new Class<?>[] {Path.class},
             (proxy, method, arguments) -> call(real, method, arguments));
   }
@@ -76,9 +82,7 @@ final class ExFatFileSystem extends FileSystem {
 
   @Override
   public Set<String> supportedFileAttributeViews() {
-    return Set.of(
-        "basic",
-        "posix"); // The operating system supports these views, although the drive does not.
+    return Set.of("basic", "posix");
   }
 
   @Override
@@ -116,7 +120,7 @@ final class ExFatFileSystem extends FileSystem {
 
   @Override
   public PathMatcher getPathMatcher(String pattern) {
-    throw new UnsupportedOperationException();
+    return FileSystems.getDefault().getPathMatcher(pattern);
   }
 
   @Override
@@ -125,37 +129,15 @@ final class ExFatFileSystem extends FileSystem {
   }
 
   @Override
-  public WatchService newWatchService() {
-    throw new UnsupportedOperationException();
+  public WatchService newWatchService() throws IOException {
+    return FileSystems.getDefault().newWatchService();
   }
 
-  private static final class Provider extends FileSystemProvider {
-    @Override
-    public void createLink(Path link, Path existing) throws IOException {
-      throw new FileSystemException(
-          link.toString(), existing.toString(), "Operation not permitted");
-    }
-
-    @Override
-    public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes)
-        throws IOException {
-      throw new FileSystemException(link.toString(), null, "Function not implemented");
-    }
-
+  static class Provider extends FileSystemProvider {
     @Override
     public <A extends BasicFileAttributes> A readAttributes(
         Path path, Class<A> type, LinkOption... options) throws IOException {
-      A attributes = Files.readAttributes(real(path), type, options);
-      return type != PosixFileAttributes.class
-          ? attributes
-          : type.cast(
-              Proxy.newProxyInstance(
-                  ExFatFileSystem.class.getClassLoader(),
-                  new Class<?>[] {PosixFileAttributes.class},
-                  (proxy, method, arguments) ->
-                      method.getName().equals("permissions")
-                          ? PosixFilePermissions.fromString("rwxr-xr-x")
-                          : method.invoke(attributes, arguments)));
+      return Files.readAttributes(real(path), type, options);
     }
 
     @Override
@@ -210,7 +192,7 @@ final class ExFatFileSystem extends FileSystem {
 
     @Override
     public String getScheme() {
-      return "exfat";
+      return "forwarding";
     }
 
     @Override
@@ -230,19 +212,37 @@ final class ExFatFileSystem extends FileSystem {
 
     @Override
     public DirectoryStream<Path> newDirectoryStream(
-        Path directory, DirectoryStream.Filter<? super Path> filter) {
-      throw new UnsupportedOperationException();
+        Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
+      List<Path> entries;
+      try (Stream<Path> names = Files.list(real(directory))) {
+        entries = names.map(entry -> directory.resolve(entry.getFileName().toString())).toList();
+      }
+      List<Path> accepted = new ArrayList<>();
+      for (Path entry : entries) {
+        if (filter.accept(entry)) {
+          accepted.add(entry);
+        }
+      }
+      return new DirectoryStream<>() {
+        @Override
+        public Iterator<Path> iterator() {
+          return accepted.iterator();
+        }
+
+        @Override
+        public void close() {}
+      };
     }
 
     @Override
-    public FileStore getFileStore(Path path) {
-      throw new UnsupportedOperationException();
+    public FileStore getFileStore(Path path) throws IOException {
+      return Files.getFileStore(real(path));
     }
 
     @Override
     public <V extends FileAttributeView> V getFileAttributeView(
         Path path, Class<V> type, LinkOption... options) {
-      throw new UnsupportedOperationException();
+      return Files.getFileAttributeView(real(path), type, options);
     }
 
     @Override
