@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { brotliCompressSync } from 'node:zlib'
 
-const HELP = `Compares the CPU time of Pleach and RxDB in Chromium. Needs Linux and Node 20.19 or later.
+const HELP = `Compares the CPU time of Pleach and RxDB in Chromium. Needs Linux and Node 26.
 
 usage: node benchmarks/browser/compare.mjs [--install] [--rounds N] [--chromium FILE]
 

@@ -10,7 +10,7 @@ export async function unlessAborted (signal, work) {
   return result
 }
 
-/** Returns a function that acquires locks within one process, because Node 22 has no Web Locks. */
+/** Returns a function that acquires locks within one process. The locks of two such functions are independent. */
 export function inProcessLocks () {
   const lastReleases = new Map()
   return async (name, signal) => {

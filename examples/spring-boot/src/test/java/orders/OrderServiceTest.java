@@ -98,7 +98,7 @@ class OrderServiceTest {
     assertEquals(400, send("POST", "/orders", "[]").statusCode());
   }
 
-  /** Jackson before 2.20 reads these CBOR items as null and as 1. All peers must reject them. */
+  /** Spring Boot selects another version of Jackson, which must reject the same CBOR items. */
   @Test
   void decoder_undefinedOrSimpleValue_isRejected() {
     for (byte[] item : new byte[][] {{(byte) 0xf7}, {(byte) 0xe1}}) {

@@ -26,7 +26,7 @@ public final class DatabaseComparison {
       Command.named("databases", "Compares Pleach with SQLite, Nitrite and PouchDB.")
           .flag(
               "--install",
-              "first installs PouchDB below benchmarks/target with npm. PouchDB needs Node 20, and"
+              "first installs PouchDB below benchmarks/target with npm. PouchDB needs Node 26, and"
                   + " is skipped if it is missing")
           .option("--documents N", "20000", "the number of documents, each about 200 bytes of JSON")
           .option("--turns N", "1", "the number of repetitions; the table shows the medians")

@@ -8,7 +8,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -21,8 +20,6 @@ import net.jqwik.api.Tag;
  * a node.
  */
 class JacksonReplacementsTest {
-  private static final Pattern FLOAT = Pattern.compile("-?[0-9]+\\.[0-9]+(E-?[0-9]+)?");
-
   private static final int BYTES_MAX = 10_000;
   private static final ClassLoader REPLACEMENT_LOADER = new ReplacementClassLoader();
 
@@ -174,20 +171,9 @@ class JacksonReplacementsTest {
     return decoded.getClass().getSimpleName().equals("Ok") ? String.valueOf(decoded) : "refused";
   }
 
-  /**
-   * Normalizes floating-point numbers. JDK 17 writes some of them with an extra digit, and so does
-   * the replacement when it runs in this test.
-   */
-  private static String normalizeFloats(String json) {
-    return FLOAT
-        .matcher(json)
-        .replaceAll(found -> Double.toString(Double.parseDouble(found.group())));
-  }
-
   private static void assertSameAsJackson(String json) throws ReflectiveOperationException {
-    assertThat(normalizeFloats(rewritten(REPLACEMENT_LOADER, json)))
-        .isEqualTo(
-            normalizeFloats(rewritten(JacksonReplacementsTest.class.getClassLoader(), json)));
+    assertThat(rewritten(REPLACEMENT_LOADER, json))
+        .isEqualTo(rewritten(JacksonReplacementsTest.class.getClassLoader(), json));
   }
 
   @Property(tries = 5_000)

@@ -36,12 +36,10 @@ public final class CborReader {
 
   private static final String MAX_32_BIT_TAG = "4294967295";
 
-  private final byte[] input;
   private final CBORParser parser;
   private @Nullable JsonToken token;
 
   CborReader(byte[] bytes) {
-    input = bytes;
     try {
       parser = Jackson.FACTORY.createParser(bytes);
     } catch (IOException e) {
@@ -433,9 +431,6 @@ public final class CborReader {
       throw unreadable(e);
     }
     checkTags();
-    if (Jackson.isMisreadSimpleValue(parser, input)) {
-      throw new MalformedException("undefined or a simple value found");
-    }
   }
 
   /**

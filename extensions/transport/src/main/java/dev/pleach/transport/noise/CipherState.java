@@ -19,7 +19,7 @@ public final class CipherState {
   private static final long MESSAGES_MAX = Long.MAX_VALUE;
 
   private final byte[] key;
-  private ChaChaPoly cipher;
+  private final ChaChaPoly cipher;
   private final byte[] nonce = new byte[12];
   private final ByteBuffer counter = ByteBuffer.wrap(nonce).order(ByteOrder.LITTLE_ENDIAN);
   private long messages;
@@ -43,9 +43,6 @@ public final class CipherState {
   public void setNonce(long next) throws NoiseException {
     if (next < 0 || next == MESSAGES_MAX) {
       throw NoiseException.malformed("noise: nonce is out of range");
-    }
-    if (next == counter.getLong(4)) {
-      cipher = new ChaChaPoly(key); // JDK 17 rejects the previous nonce even for decryption.
     }
     messages = next;
   }

@@ -1,6 +1,8 @@
 package dev.pleach.verification.architecture;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
@@ -8,10 +10,14 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -26,10 +32,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class AndroidTest {
-  /** The methods of these classes that Java 17 has and Android 13 lacks, even with desugaring. */
+  /** The methods of these classes that Java 25 has and Android 13 lacks, even with desugaring. */
   private static final Pattern UNSUPPORTED =
       Pattern.compile(
-          "java.util.stream.Stream.(mapMulti|takeWhile|dropWhile).*"
+          "java.util.stream.Stream.(gather|mapMulti|takeWhile|dropWhile).*"
               + "|java.nio.ByteBuffer.(slice\\(int|(get|put)\\(int, (\\[B|java)|mismatch|align).*");
 
   /**
@@ -46,12 +52,45 @@ class AndroidTest {
   @Test
   void androidModules_callNoUnsupportedMethod() throws IOException {
     List<String> calls = new ArrayList<>();
-    for (Path module : Repository.modules()) {
-      if (Files.readString(module.resolve("pom.xml")).contains("<pleach.android.skip>false")) {
-        calls.addAll(unsupportedCalls(module.resolve("target/classes")));
-      }
+    for (Path classes : androidClassFolders()) {
+      calls.addAll(unsupportedCalls(classes));
     }
     assertThat(calls).isEmpty();
+  }
+
+  /**
+   * The compiler infers a sequenced type for {@code condition ? deque : list}. Only the stack map
+   * then names that type, and the signature check does not read stack maps.
+   */
+  @Test
+  void androidModules_nameNoSequencedCollection() throws IOException {
+    List<Path> classFiles = new ArrayList<>();
+    for (Path classes : androidClassFolders()) {
+      try (Stream<Path> files = Files.walk(classes)) {
+        files.filter(file -> file.toString().endsWith(".class")).forEach(classFiles::add);
+      }
+    }
+    assertThat(classFiles).isNotEmpty().filteredOn(AndroidTest::namesSequencedType).isEmpty();
+  }
+
+  @Test
+  void inferredSequencedCollection_isDetected() throws URISyntaxException {
+    URL classFile = AndroidTest.class.getResource("AndroidTest$InferredType.class");
+    assertThat(namesSequencedType(Path.of(classFile.toURI()))).isTrue();
+  }
+
+  private static boolean namesSequencedType(Path classFile) {
+    return contentOf(classFile.toFile(), ISO_8859_1).contains("java/util/Sequenced");
+  }
+
+  private static List<Path> androidClassFolders() throws IOException {
+    List<Path> folders = new ArrayList<>();
+    for (Path module : Repository.modules()) {
+      if (Files.readString(module.resolve("pom.xml")).contains("<pleach.android.skip>false")) {
+        folders.add(module.resolve("target/classes"));
+      }
+    }
+    return folders;
   }
 
   @Test
@@ -77,6 +116,13 @@ class AndroidTest {
     return UNSUPPORTED.matcher(method).matches()
         || (DIFFERENT.matcher(method).matches()
             && !HAVE_FALLBACK.contains(call.getOriginOwner().getName()));
+  }
+
+  static final class InferredType {
+    void add(boolean isQueued, ArrayDeque<String> deque, List<String> list) {
+      Collection<String> target = isQueued ? deque : list;
+      target.add("value");
+    }
   }
 
   static final class UnsupportedCalls {

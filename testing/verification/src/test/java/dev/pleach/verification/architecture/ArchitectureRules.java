@@ -396,28 +396,7 @@ final class ArchitectureRules {
   }
 
   /**
-   * Rule 9: the code that runs on an application's threads is safe for virtual threads. The network
-   * adapters wait only on their own threads.
-   */
-  ArchRule monitorsDoNotWait() {
-    return classes()
-        .should(
-            new MonitorWaits(
-                resideInAnyPackage(
-                    in("port"),
-                    in("replica"),
-                    in("docdb"),
-                    in("mvds"),
-                    in("files"),
-                    in("starter"),
-                    in("adapter.sqlite"),
-                    in("adapter.rocksdb"),
-                    in("adapter.jdbc"))))
-        .as("9. code that waits uses a ReentrantLock instead of synchronized");
-  }
-
-  /**
-   * Rule 10: Windows refuses to rename or delete a file that another program has open, so only the
+   * Rule 9: Windows refuses to rename or delete a file that another program has open, so only the
    * class that repeats these operations calls the JDK.
    */
   ArchRule renamesAndDeletionsAreRetried() {
@@ -428,11 +407,11 @@ final class ArchitectureRules {
             describe(
                 "the target renames or deletes a file",
                 access -> RENAME_OR_DELETION.matcher(access.getTarget().getFullName()).lookingAt()))
-        .as("10. only RetryingFiles renames and deletes files");
+        .as("9. only RetryingFiles renames and deletes files");
   }
 
   /**
-   * Rule 11: a stage for which nobody waits is passed to {@code Stages}, which logs its failure.
+   * Rule 10: a stage for which nobody waits is passed to {@code Stages}, which logs its failure.
    * The backports and the testkit are exempt, because they run without SLF4J.
    */
   ArchRule stagesAreNotDiscarded() {
@@ -442,7 +421,7 @@ final class ArchitectureRules {
         .and()
         .resideOutsideOfPackage(in("testkit"))
         .should(new DiscardedStages())
-        .as("11. an ignored stage is passed to Stages");
+        .as("10. an ignored stage is passed to Stages");
   }
 
   private boolean isStages(JavaClass type) {

@@ -59,8 +59,6 @@ class ArchitectureRulesTest {
         broken("deletion", ArchitectureRules::deletionsNeedAPermit, "DeletesAfterAStatus"),
         broken("deserialise", ArchitectureRules::noPolymorphicDeserialisation, "ReadsObjects"),
         broken("testlibrary", ArchitectureRules::noTestLibraryInTheProduct, "UsesMockito"),
-        broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inMethod"),
-        broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inBlock"),
         broken("stage", ArchitectureRules::stagesAreNotDiscarded, "DiscardsStages.inTheMiddle"),
         broken(
             "stage", ArchitectureRules::stagesAreNotDiscarded, "DiscardsStages.atTheEndOfABlock"),

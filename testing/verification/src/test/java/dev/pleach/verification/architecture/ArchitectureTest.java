@@ -60,7 +60,6 @@ class ArchitectureTest {
         rules.deletionsNeedAPermit(),
         rules.noPolymorphicDeserialisation(),
         rules.noTestLibraryInTheProduct(),
-        rules.monitorsDoNotWait(),
         rules.renamesAndDeletionsAreRetried(),
         rules.stagesAreNotDiscarded());
   }

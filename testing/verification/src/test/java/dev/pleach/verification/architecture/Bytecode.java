@@ -11,19 +11,11 @@ import org.objectweb.asm.tree.ClassNode;
 final class Bytecode {
   private Bytecode() {}
 
-  /** Reads a class without line numbers and the names of variables. */
-  static ClassNode read(JavaClass type) {
-    return read(type, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-  }
-
+  /** Reads a class with its line numbers and the names of its variables. */
   static ClassNode readWithNames(JavaClass type) {
-    return read(type, ClassReader.SKIP_FRAMES);
-  }
-
-  private static ClassNode read(JavaClass type, int options) {
     try (InputStream in = type.getSource().orElseThrow().getUri().toURL().openStream()) {
       ClassNode node = new ClassNode();
-      new ClassReader(in).accept(node, options);
+      new ClassReader(in).accept(node, ClassReader.SKIP_FRAMES);
       return node;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
