@@ -7,7 +7,7 @@ import { Pleach } from './pleach.js'
 import { FILES, serve } from './serve.js'
 
 /** The first version of Node that has WebAssembly with garbage collection. */
-const NODE_VERSION_MIN = 22
+const NODE_VERSION_MIN = 26
 
 /** A file with the methods of a FileSystemSyncAccessHandle. */
 class OpenFile {
@@ -70,7 +70,7 @@ function channelPair () {
 function requireSupportedVersion () {
   if (parseInt(process.versions.node) < NODE_VERSION_MIN) {
     throw new PleachError('Unsupported',
-      `Node ${process.versions.node} has no WebAssembly garbage collection: use Node ${NODE_VERSION_MIN} or later`)
+      `Node ${process.versions.node} is not supported: use Node ${NODE_VERSION_MIN} or later`)
   }
 }
 

@@ -35,8 +35,8 @@ test('peers in memory are separate, and create no files', async context => {
 test('an old version of Node is rejected with the required version', async context => {
   const original = Object.getOwnPropertyDescriptor(process.versions, 'node')
   context.after(() => Object.defineProperty(process.versions, 'node', original))
-  Object.defineProperty(process.versions, 'node', { value: '20.1.0' })
-  await assert.rejects(open(), { kind: 'Unsupported', message: /Node 20\.1\.0 .* use Node 22 or later/ })
+  Object.defineProperty(process.versions, 'node', { value: '24.1.0' })
+  await assert.rejects(open(), { kind: 'Unsupported', message: /Node 24\.1\.0 .* use Node 26 or later/ })
 })
 
 test('a test network merges the edits of a disconnected peer', async context => {
