@@ -54,7 +54,7 @@ final class Messages {
   /** Describes a background failure, or returns empty if the status line covers the failure. */
   static Optional<String> describe(Problem problem) {
     return switch (problem.kind()) {
-      case DIAL_FAILED -> Optional.empty();
+      case DIAL_FAILED, INCOMPATIBLE_PEER -> Optional.empty();
       case STORE_FAILED -> Optional.of(DISK);
       case WRITES_UNCOUNTED -> Optional.of(REVOKED);
       case MEMBER_WRITES_REVOKED ->
@@ -83,6 +83,8 @@ final class Messages {
       case NO_ROUTE, RELAY_NEEDED -> "The club's host is not reachable. Check the network.";
       case QUOTA -> "The club's host is full. Ask the treasurer for more space.";
       case STORE_FAILED -> DISK;
+      case OLDER_PEER -> "The club's host runs an older version. Ask the treasurer to update it.";
+      case NEWER_PEER -> "This program is out of date. Install the new version to sync.";
       default -> "Some changes cannot be synced yet. Stay online, or ask the treasurer.";
     };
   }

@@ -141,7 +141,13 @@ public record Problem(
      * on this device. The problem names one document, and its count is the number of documents.
      * Reported only after the first start with that rule.
      */
-    WRITES_VOIDED_BY_RULE
+    WRITES_VOIDED_BY_RULE,
+    /**
+     * A peer uses another protocol level, so nothing syncs with that peer. The message says which
+     * side must upgrade. The problem ends after the upgrade, or when the peer stays away for five
+     * minutes.
+     */
+    INCOMPATIBLE_PEER
   }
 
   /** Returns a problem with only a kind and a message. */

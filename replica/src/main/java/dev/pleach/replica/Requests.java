@@ -38,12 +38,22 @@ public final class Requests {
    * The peer need not be connected yet.
    *
    * @return the response, or empty if the timeout elapses because the peer is offline, has no
-   *     request handler, or runs an earlier release. Fails with an {@link IllegalArgumentException}
-   *     if the request is too long
+   *     request handler, or uses another protocol level. Fails with an {@link
+   *     IllegalArgumentException} if the request is too long
    */
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
     byte[] copy = request.clone();
     return executor.startWait(result -> exchange.sendRequest(peer, copy, timeout, result));
+  }
+
+  /**
+   * Waits for the handshake with a peer that was just dialled.
+   *
+   * @return the reason and the side that must upgrade, if the peer uses another protocol level;
+   *     otherwise empty, also if the timeout elapses
+   */
+  public CompletionStage<Optional<String>> findIncompatibility(PeerId peer, Duration timeout) {
+    return executor.startWait(result -> exchange.findIncompatibility(peer, timeout, result));
   }
 
   /**

@@ -21,7 +21,7 @@ public enum UploadOutcome {
       "the host could not download or store an attachment; sync again, and check the stores of both devices if the failure persists"),
   /** The relay stores no attachments of the database. */
   UNSUPPORTED(
-      "the node stores the documents but not their attachments, because the node runs an earlier release or does not host the database; upgrade the node, and call hostAt"),
+      "the node stores the documents but not their attachments, because the node does not host the database; call hostAt"),
   /** This device has copied a reference, and cannot get the content. */
   UNAVAILABLE(
       "the host lacks an attachment whose reference this device has copied; connect to a device or host that has the content, or remove the reference"),

@@ -19,6 +19,11 @@ public enum Flow {
     return sends ? OUT : NONE;
   }
 
+  /** Returns the directions that both flows allow. */
+  public Flow and(Flow other) {
+    return of(takes() && other.takes(), sends() && other.sends());
+  }
+
   /** Returns true if this side accepts blocks. */
   public boolean takes() {
     return this == BOTH || this == IN;

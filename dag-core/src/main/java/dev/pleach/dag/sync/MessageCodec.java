@@ -12,7 +12,8 @@ import dev.pleach.dag.sync.internal.wire.MessageWriter;
  * fields.
  *
  * <p>Decoding is strict: only canonical bytes are accepted, so all peers accept and reject the same
- * inputs. Fields after the known ones are skipped, because later releases may add fields.
+ * inputs. Fields after the known ones are skipped, so that an optional field needs no new protocol
+ * level.
  *
  * @hidden
  */

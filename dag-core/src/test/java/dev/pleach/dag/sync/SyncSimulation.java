@@ -37,12 +37,6 @@ final class SyncSimulation {
    */
   final Map<String, Long> extraDelays = new HashMap<>();
 
-  /**
-   * The mask that is applied to the caps of each HELLO. Clearing bits simulates earlier releases on
-   * both sides.
-   */
-  long capsMask = -1;
-
   double loss;
   double duplication;
   double reordering;
@@ -162,8 +156,8 @@ final class SyncSimulation {
       }
     }
 
-    private void transmit(int side, byte[] original) {
-      byte[] frame = applyCapsMask(original);
+    private void transmit(int side, byte[] frame) {
+
       tap(side, frame);
       if (random.nextDouble() < loss) {
         return;
@@ -182,29 +176,6 @@ final class SyncSimulation {
         schedule(
             at - now, () -> input(1 - side, () -> sessions[1 - side].frame(frame.clone(), now)));
       }
-    }
-
-    private byte[] applyCapsMask(byte[] frame) {
-      FrameCodec.Frame read = FrameCodec.read(frame).orThrow();
-      Optional<Message> message =
-          read.kind() == FrameCodec.KIND_WHOLE && capsMask != -1
-              ? MessageCodec.decode(read.bytes()).value()
-              : Optional.empty();
-      if (message.isEmpty() || !(message.get() instanceof Message.Hello hello)) {
-        return frame;
-      }
-      Message.Hello masked =
-          new Message.Hello(
-              hello.proto(),
-              hello.caps() & capsMask,
-              hello.maxFrame(),
-              hello.credit(),
-              hello.nonce(),
-              hello.form(),
-              hello.scopes(),
-              hello.sketch(),
-              hello.following());
-      return FrameCodec.cut(MessageCodec.encode(masked), 0, options.frameBytesMax()).get(0);
     }
 
     private void tap(int side, byte[] frame) {

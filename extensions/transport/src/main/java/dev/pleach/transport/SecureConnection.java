@@ -172,7 +172,7 @@ final class SecureConnection implements Connection {
     requestFlush();
   }
 
-  /** Uses the smaller message length of both sides. Earlier releases announce no length. */
+  /** Uses the smaller message length of both sides. */
   private void applyPeerLimit(ByteBuffer announcement) {
     isPeerLimitKnown = true;
     if (announcement.remaining() >= Character.BYTES) {

@@ -163,7 +163,7 @@ public enum HostileScript {
         PackedItems digests =
             PackedItems.ofDigests(List.of(link.randomDigest(), link.randomDigest()));
         PackedItems tips = PackedItems.ofTips(List.of(new TipItem(link.random().nextLong(), 1, 1)));
-        link.sendMessage(new Message.Need(xid, digests, tips, List.of(), PackedItems.none(8)));
+        link.sendMessage(new Message.Need(xid, digests, tips, List.of()));
         link.sendMessage(new Message.Ack(xid, link.random().nextInt(9), Optional.empty()));
         link.sendMessage(new Message.Credit(xid, 1L << link.random().nextInt(52)));
         link.sendMessage(new Message.Reset(xid, link.random().nextInt(12)));
@@ -197,12 +197,7 @@ public enum HostileScript {
       HostileConnection link, Heads heads, long blocks, OpenBody body) {
     link.sendMessage(
         new Message.DocOpen(
-            link.nextXid(),
-            link.randomDocument().documentId(),
-            heads,
-            blocks,
-            PackedItems.none(PackedItems.NAME_BYTES),
-            body));
+            link.nextXid(), link.randomDocument().documentId(), heads, blocks, body));
   }
 
   private static OpenBody emptyTipList() {

@@ -46,8 +46,7 @@ public final class HostRemoval {
 
   /** Sends an {@link UnhostRequest}, and removes the node from the hosts of the database. */
   public CompletionStage<Void> start(String token, UnsentChanges unsent) {
-    return waiter
-        .waitFor(replica.connect(node))
+    return HostRequest.connect(replica, waiter, node)
         .thenCompose(
             peer ->
                 unsent == UnsentChanges.KEEP
@@ -78,8 +77,8 @@ public final class HostRemoval {
         scopes.add(other);
       }
     }
-    // The digests come first, so that the host refuses if a later document adds an attachment. A
-    // public host of an earlier release leaves a dropped collection without telling this device.
+    // The digests come first, so that the host refuses if a later document adds an attachment. The
+    // second digest omits the dropped collections, because a public host may store further ones.
     List<Value> digests =
         executor.await(
             () ->

@@ -31,13 +31,13 @@ import java.util.function.Supplier;
  * the token, and an invite link. If the node refuses, the response is a list that contains only the
  * reason. Otherwise, the response is a list of the user's name, number of databases, bytes used,
  * byte limit, whether the user's quota is exhausted, whether the node is still fetching attachments
- * of the database, and the user's maximum number of databases. Earlier releases omit the last one
- * or two fields.
+ * of the database, and the user's maximum number of databases.
  */
 public record HostRequest(String token, Invite invite) {
   private static final Value KIND = Value.of("host");
   private static final int TOKEN_BYTES_MAX = 700;
-  private static final int RESPONSE_FIELDS = 5;
+  private static final int RESPONSE_FIELDS = 7;
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * Sends a request to the node at an address, adds a replicator that keeps the node up to date
@@ -55,8 +55,7 @@ public record HostRequest(String token, Invite invite) {
     ScopeId common = JoinedDatabase.commonScopeOf(database.id());
     executor.await(() -> replica.syncStates().setHostingRequested(common, true));
     DatabaseHosts hosts = new DatabaseHosts(replica, database.id());
-    return waiter
-        .waitFor(replica.connect(node))
+    return connect(replica, waiter, node)
         .thenCompose(
             peer -> {
               byte[] request = new HostRequest(token, invite(database, peer)).encode();
@@ -88,6 +87,28 @@ public record HostRequest(String token, Invite invite) {
               }
               return usage;
             });
+  }
+
+  /** Dials a node, and fails with {@link NotHostedException} if one side must upgrade first. */
+  static CompletionStage<PeerId> connect(Replica replica, Waiter waiter, PeerAddress node) {
+    return waiter
+        .waitFor(replica.connect(node))
+        .thenCompose(
+            peer ->
+                waiter
+                    .waitFor(findIncompatibility(replica, peer))
+                    .thenApply(
+                        reason -> {
+                          if (reason.isPresent()) {
+                            throw ApiBridge.newNotHostedException(
+                                "cannot use " + node + ", because " + reason.get());
+                          }
+                          return peer;
+                        }));
+  }
+
+  static CompletionStage<Optional<String>> findIncompatibility(Replica replica, PeerId peer) {
+    return replica.requests().findIncompatibility(peer, HANDSHAKE_TIMEOUT);
   }
 
   static void requireValidLength(String token) {
@@ -184,7 +205,9 @@ public record HostRequest(String token, Invite invite) {
         && items.get(1) instanceof Value.Int databases
         && items.get(2) instanceof Value.Int bytes
         && items.get(3) instanceof Value.Int bytesMax
-        && items.get(4) instanceof Value.Bool isFull) {
+        && items.get(4) instanceof Value.Bool isFull
+        && items.get(5) instanceof Value.Bool isFetching
+        && items.get(6) instanceof Value.Int databasesMax) {
       HostedUser user =
           new HostedUser(
               text,
@@ -192,13 +215,7 @@ public record HostRequest(String token, Invite invite) {
               bytes.big().longValue(),
               bytesMax.big().longValue(),
               isFull.value());
-      return new Response(
-          user,
-          items.size() > RESPONSE_FIELDS && items.get(RESPONSE_FIELDS).equals(Value.of(true)),
-          items.size() > RESPONSE_FIELDS + 1
-                  && items.get(RESPONSE_FIELDS + 1) instanceof Value.Int max
-              ? max.big().intValue()
-              : 0);
+      return new Response(user, isFetching.value(), databasesMax.big().intValue());
     }
     throw ApiBridge.newNotHostedException(node + " refuses: " + text.replaceAll("\\p{Cntrl}", " "));
   }

@@ -163,21 +163,31 @@ class StatusFormatterTest {
   }
 
   @Test
-  void of_purgeProblems_namesDocumentsAndPeers() {
+  void of_purgeProblems_namesTheDocuments() {
     assertThat(
             text(
                 """
-                {'peerId': 'ME', 'scopes': 1, 'peersKeepingPurged': ['OLD'],
+                {'peerId': 'ME', 'scopes': 1,
                  'purgeProblems': [
-                  {'kind': 'needs_admin', 'document': 'ab', 'collection': 'jobs', '_id': 'roof'},
-                  {'kind': 'withheld_from_peer', 'document': 'cd', 'peer': 'OLD'}]}
+                  {'kind': 'needs_admin', 'document': 'ab', 'collection': 'jobs', '_id': 'roof'}]}
                 """))
         .containsSequence(
             "Purges",
-            "  OLD keeps purged values, because its release does not support purging",
-            "    → update that peer",
             "  document \"roof\" of 'jobs' keeps a former value after concurrent purges",
-            "    → sync with a device of an admin",
-            "  document cd cannot be sent to OLD, whose release does not support purging");
+            "    → sync with a device of an admin");
+  }
+
+  @Test
+  void of_incompatiblePeer_showsTheReasonAndNoOtherRemedy() {
+    assertThat(
+            text(
+                """
+                {'peerId': 'ME', 'scopes': 1,
+                 'replicators': [{'address': '/a', 'peer': 'OLD', 'lastError': 'upgrade the peer'}],
+                 'incompatiblePeers': [{'peer': 'OLD', 'reason': 'upgrade the peer'}]}
+                """))
+        .contains("    upgrade the peer")
+        .containsSequence("Problems", "  OLD: upgrade the peer")
+        .noneMatch(line -> line.contains("check that the peer is running"));
   }
 }

@@ -30,8 +30,6 @@ class SyncStateFormatterTest {
             3,
             "incompleteCollections",
             List.of("a\nb"),
-            "peersWithFormerRules",
-            List.of("A", "B"),
             "remedy",
             reason.remedy());
     assertThat(SyncStateFormatter.formatState(state, NOW, ZoneOffset.UTC))
@@ -41,7 +39,6 @@ class SyncStateFormatterTest {
             "  2 unsent attachments",
             "  3 missing attachments",
             "  incomplete collections: a b",
-            "  peers with former merge rules: A, B",
             "  → " + reason.remedy());
   }
 

@@ -184,7 +184,7 @@ public final class CopyVerifier {
       long blocks = 0;
       for (PeerCopy copy : copies.values()) {
         confirmedDocuments += copy.hasLocalBlocks() ? 1 : 0;
-        blocks += copy.hasLocalBlocks() ? 0 : copy.blocks().orElse(0);
+        blocks += copy.hasLocalBlocks() ? 0 : copy.blocks();
       }
       hasProgressed |= blocks > partialBlocks;
       hasProgressed |=

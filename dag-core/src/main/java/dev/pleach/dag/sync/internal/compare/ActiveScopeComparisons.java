@@ -94,7 +94,7 @@ public final class ActiveScopeComparisons {
   boolean replyIfAnswered(long xid) {
     if (isAnswered(xid)) {
       PackedItems none = PackedItems.none(PackedItems.NAME_BYTES);
-      context.outbox().sendControl(new Message.ScopeDiff(xid, true, none, List.of(), List.of()));
+      context.outbox().sendControl(new Message.ScopeDiff(xid, true, none));
     }
     return isAnswered(xid);
   }

@@ -48,7 +48,6 @@ final class DocDeltaHandler {
               xid,
               mine,
               blocks,
-              PackedItems.none(PackedItems.NAME_BYTES),
               PackedItems.ofTips(wants.subList(wantsFrom, wantsTo)),
               PackedItems.ofNames(forks.subList(forksFrom, forksTo)),
               arePacksComing,

@@ -1,10 +1,8 @@
 package dev.pleach.dag.sync.internal.exchange;
 
 import dev.pleach.dag.sync.SessionOptions;
-import dev.pleach.dag.sync.internal.pack.PackTarget;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The dependencies and settings of a document exchange.
@@ -15,7 +13,6 @@ import java.util.function.Supplier;
  * @param options the size limits
  * @param xids supplies local exchange ids
  * @param timers the retry timers
- * @param packs supplies the size and encoding of packs
  * @param tipQuota the quota for the tips of incomplete lists
  * @param random uniform numbers that the peer cannot predict
  * @param estimator the results of earlier sketches
@@ -26,7 +23,6 @@ public record ExchangeSetup(
     SessionOptions options,
     LongSupplier xids,
     ExchangeTimers timers,
-    Supplier<PackTarget> packs,
     TipListBuffer.TipQuota tipQuota,
     LongSupplier random,
     TipSketchEstimator estimator) {}

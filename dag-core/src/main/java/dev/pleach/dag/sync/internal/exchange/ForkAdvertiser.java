@@ -88,7 +88,7 @@ final class ForkAdvertiser {
 
   private Message.Need toNeed(List<Message.Forked> batch) {
     PackedItems noTips = PackedItems.none(PackedItems.TIP_BYTES);
-    return NeedResponse.need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), noTips, batch);
+    return new Message.Need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), noTips, batch);
   }
 
   private Message.Forked describeAuthor(DocumentView view, TipTable tips, Author author) {
@@ -103,7 +103,7 @@ final class ForkAdvertiser {
     sampled.forEach(
         block -> out.putInt((int) block.seq()).putLong(block.cid().digest().prefix64()));
     PackedItems entries = PackedItems.own(PackedItems.ENTRY_BYTES, out.array());
-    return new Message.Forked(author.author8(), Message.FORM_LIST, entries);
+    return new Message.Forked(author.author8(), entries);
   }
 
   static <T> List<T> sample(List<T> all, int limit) {

@@ -53,7 +53,6 @@ final class ForkSketches {
     byte[] bytes = symbols(key, TipAdvertiser.items(blocks), count).bytes(blocks.size());
     return new Message.Forked(
         author8,
-        Message.FORM_SKETCH,
         PackedItems.none(PackedItems.ENTRY_BYTES),
         Optional.of(new OpenBody.Sketched(key, blocks.size(), bytes)));
   }

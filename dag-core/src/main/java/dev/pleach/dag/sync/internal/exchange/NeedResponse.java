@@ -85,18 +85,13 @@ public final class NeedResponse {
     }
     int count = Math.min(missing.size(), Message.TIPS_MAX);
     PackedItems items = PackedItems.ofTips(missing.subList(0, count));
-    return Optional.of(need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), items, List.of()));
+    return Optional.of(
+        new Message.Need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), items, List.of()));
   }
 
   /** Returns the authors whose local blocks must be advertised. */
   List<ForkAdvertiser.Author> authorsToAdvertise() {
     return toAdvertise;
-  }
-
-  public static Message.Need need(
-      long xid, PackedItems digests, PackedItems tips, List<Message.Forked> forked) {
-    PackedItems noProofs = PackedItems.none(PackedItems.NAME_BYTES);
-    return new Message.Need(xid, digests, tips, forked, noProofs);
   }
 
   static List<TipItem> items(List<BlockHeader> blocks) {

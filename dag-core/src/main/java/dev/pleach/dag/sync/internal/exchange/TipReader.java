@@ -85,12 +85,10 @@ public final class TipReader {
 
   /** Reads the body of a DOC_OPEN. The reader must be new or cleared. */
   Outcome readOpen(DocumentView view, OpenBody body) {
-    if (body instanceof OpenBody.Listed listed) {
-      return readList(listed.tips(), listed.last());
-    } else if (body instanceof OpenBody.Sketched sketched) {
-      return readSketch(view, sketched);
-    }
-    return new Outcome.Undecodable(0);
+    return switch (body) {
+      case OpenBody.Listed listed -> readList(listed.tips(), listed.last());
+      case OpenBody.Sketched sketched -> readSketch(view, sketched);
+    };
   }
 
   /** Reads a part of the tip list. */

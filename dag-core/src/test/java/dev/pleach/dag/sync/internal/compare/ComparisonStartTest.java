@@ -233,10 +233,10 @@ class ComparisonStartTest {
   }
 
   @Test
-  void digest_unknownForm_isUnsupported() {
+  void digest_unknownForm_isMalformed() {
     peer.connectInSync(1);
     peer.send(new Message.ScopeDigests(5, List.of()));
-    peer.assertOutputs("ERR UNSUPPORTED");
+    peer.assertOutputs("fault GRAVE GARBAGE", "ERR GARBAGE");
   }
 
   @Test

@@ -58,8 +58,8 @@ final class FakeReplica implements ReplicaView, ScopeMemory {
   }
 
   @Override
-  public Optional<Flow> flow() {
-    return Optional.of(flow);
+  public Flow flow() {
+    return flow;
   }
 
   @Override

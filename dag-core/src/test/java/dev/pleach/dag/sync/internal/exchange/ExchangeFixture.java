@@ -139,7 +139,7 @@ abstract class ExchangeFixture {
   }
 
   static Message.DocOpen open(long xid, Heads heads, long blocks, OpenBody body) {
-    return new Message.DocOpen(xid, MessageSamples.DOC, heads, blocks, NO_NAMES, body);
+    return new Message.DocOpen(xid, MessageSamples.DOC, heads, blocks, body);
   }
 
   /** Returns a complete DOC_DELTA of a peer that has only one chain. */
@@ -147,7 +147,7 @@ abstract class ExchangeFixture {
       long xid, List<SignedBlock> chain, boolean packsComing, TipItem... wants) {
     PackedItems items = PackedItems.ofTips(List.of(wants));
     return new Message.DocDelta(
-        xid, heads(chain), chain.size(), NO_NAMES, items, NO_NAMES, packsComing, false);
+        xid, heads(chain), chain.size(), items, NO_NAMES, packsComing, false);
   }
 
   static Message.Pack pack(long xid, long index, boolean isLast, List<SignedBlock> blocks) {
@@ -181,15 +181,14 @@ abstract class ExchangeFixture {
 
   static Message.Need need(long xid, List<SignedBlock> blocks) {
     List<Digest> digests = blocks.stream().map(one -> one.block().cid().digest()).toList();
-    return NeedResponse.need(xid, PackedItems.ofDigests(digests), NO_TIPS, List.of());
+    return new Message.Need(xid, PackedItems.ofDigests(digests), NO_TIPS, List.of());
   }
 
   static Message.Need need(long xid, Message.Forked forked) {
-    return NeedResponse.need(xid, NO_DIGESTS, NO_TIPS, List.of(forked));
+    return new Message.Need(xid, NO_DIGESTS, NO_TIPS, List.of(forked));
   }
 
   static Message.Forked emptyList(long author8) {
-    return new Message.Forked(
-        author8, Message.FORM_LIST, PackedItems.none(PackedItems.ENTRY_BYTES));
+    return new Message.Forked(author8, PackedItems.none(PackedItems.ENTRY_BYTES));
   }
 }

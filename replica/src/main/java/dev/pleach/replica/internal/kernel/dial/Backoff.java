@@ -37,6 +37,11 @@ final class Backoff {
     return jittered(ExponentialBackoff.delay(firstMillis, doubled, capMillis));
   }
 
+  /** Returns a delay with jitter and within the maximum, without counting a failure. */
+  Duration constant(Duration delay) {
+    return jittered(Math.min(delay.toMillis(), maxMillis));
+  }
+
   /** Resets the delay after a success. */
   void reset() {
     failures = 0;

@@ -20,6 +20,9 @@ public final class RedialTimer {
    */
   private static final Duration ANSWERED_WAIT_MAX = Duration.ofSeconds(15);
 
+  /** The delay for a peer of another protocol level, which only an upgrade can change. */
+  private static final Duration INCOMPATIBLE_WAIT = Duration.ofMinutes(1);
+
   /**
    * The duration after which a connection counts as a success. It is longer than any delay after a
    * working connection, because two devices that run on copies of one directory have the same peer
@@ -46,6 +49,9 @@ public final class RedialTimer {
 
   /** True if there has been a reason to dial since the last dial began. */
   private boolean isExpedited;
+
+  /** False while the timer waits for a peer that would refuse the new data anyway. */
+  private boolean mayExpedite = true;
 
   /**
    * Creates a timer that is not running yet.
@@ -82,17 +88,33 @@ public final class RedialTimer {
     schedule(hasWorked ? WORKED_WAIT_MAX : ANSWERED_WAIT_MAX);
   }
 
+  /**
+   * Schedules the next dial after a peer was refused because of its protocol level. The delay does
+   * not grow, and starts short again if the peer then stops answering during its upgrade.
+   */
+  public void incompatible() {
+    if (timer == null) {
+      backoff.reset();
+      start(backoff.constant(INCOMPATIBLE_WAIT), false);
+    }
+  }
+
   private void schedule(Duration cap) {
     if (timer == null) {
-      sinceNanos = ports.ticker().nanos();
-      waitNanos = backoff.next(cap).toNanos();
-      startTimer();
+      start(backoff.next(cap), true);
     }
+  }
+
+  private void start(Duration wait, boolean isExpeditable) {
+    sinceNanos = ports.ticker().nanos();
+    waitNanos = wait.toNanos();
+    mayExpedite = isExpeditable;
+    startTimer();
   }
 
   private void startTimer() {
     long expedited = Math.max(EXPEDITED_WAIT_MIN.toNanos(), waitNanos / EXPEDITE_FACTOR);
-    long wait = isExpedited ? Math.min(expedited, waitNanos) : waitNanos;
+    long wait = isExpedited && mayExpedite ? Math.min(expedited, waitNanos) : waitNanos;
     long remaining = Math.max(0, sinceNanos + wait - ports.ticker().nanos());
     timer = ports.scheduler().runAfter(Duration.ofNanos(remaining), this::onTimer);
   }

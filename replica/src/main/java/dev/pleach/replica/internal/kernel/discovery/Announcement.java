@@ -12,15 +12,13 @@ import java.util.Optional;
 /**
  * The message in which a peer publishes its addresses under a topic. The encoding is a DAG-CBOR
  * list of the version (1) and a list of strings, the addresses at which the peer can be dialled. An
- * optional third item, 1, means that the peer requests no reply. A fourth item, 1, means that the
- * peer keeps connected members. Further items are reserved for later versions. An empty address
- * list means that the peer cannot be dialled or is leaving.
+ * optional third item, 1, means that the peer requests no reply. Further items are reserved for
+ * later versions. An empty address list means that the peer cannot be dialled or is leaving.
  *
  * @param requestsReply true if receivers that do not know the sender yet should reply with their
  *     own announcement
- * @param keepsConnected true if the sender never forgets a member while that member is connected
  */
-record Announcement(List<PeerAddress> addresses, boolean requestsReply, boolean keepsConnected) {
+record Announcement(List<PeerAddress> addresses, boolean requestsReply) {
   static final int ADDRESSES_MAX = 8;
   static final int BYTES_MAX = 16_384;
 
@@ -43,15 +41,10 @@ record Announcement(List<PeerAddress> addresses, boolean requestsReply, boolean 
     return CborWriter.write(
         256,
         writer -> {
-          writer
-              .startList(keepsConnected ? 4 : requestsReply ? 2 : 3)
-              .int64(VERSION)
-              .startList(addresses.size());
+          writer.startList(requestsReply ? 2 : 3).int64(VERSION).startList(addresses.size());
           addresses.forEach(address -> writer.text(address.text()));
           writer.endList();
-          if (keepsConnected) {
-            writer.int64(requestsReply ? 0 : NO_REPLY).int64(1);
-          } else if (!requestsReply) {
+          if (!requestsReply) {
             writer.int64(NO_REPLY);
           }
           writer.endList();
@@ -76,8 +69,8 @@ record Announcement(List<PeerAddress> addresses, boolean requestsReply, boolean 
     }
     reader.skipToEndOfList();
     boolean requestsReply = reader.atEnd() || reader.int64("answer", 0, Long.MAX_VALUE) != NO_REPLY;
-    boolean keepsConnected = !reader.atEnd() && reader.int64("keeps", 0, Long.MAX_VALUE) == 1;
+
     reader.skipToEndOfList();
-    return new Announcement(addresses, requestsReply, keepsConnected);
+    return new Announcement(addresses, requestsReply);
   }
 }

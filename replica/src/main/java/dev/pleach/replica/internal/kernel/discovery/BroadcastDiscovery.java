@@ -205,7 +205,7 @@ public final class BroadcastDiscovery implements PeerDiscovery {
         }
       }
       info.receivedNanos = ports.ticker().nanos();
-      info.keepsConnected = announcement.keepsConnected();
+
       isRepeatDue |= announcement.requestsReply();
       List<PeerAddress> usable =
           announcement.addresses().stream().filter(address -> canFollow(from, address)).toList();
@@ -251,7 +251,7 @@ public final class BroadcastDiscovery implements PeerDiscovery {
     }
 
     private void publish(List<PeerAddress> own) {
-      encrypted.publish(PEERS, new Announcement(own, requestsReply, true).encode());
+      encrypted.publish(PEERS, new Announcement(own, requestsReply).encode());
       announcedNanos = ports.ticker().nanos();
       isRepeatDue = !own.equals(announced);
       announced = own;
@@ -268,11 +268,9 @@ public final class BroadcastDiscovery implements PeerDiscovery {
       }
     }
 
+    /** A member never forgets a peer to which it is connected. */
     private boolean isKeptByAll() {
-      return !members.isEmpty()
-          && members.entrySet().stream()
-              .allMatch(
-                  member -> member.getValue().keepsConnected && isConnected.test(member.getKey()));
+      return !members.isEmpty() && members.keySet().stream().allMatch(isConnected);
     }
 
     private long intervalMillis() {
@@ -313,14 +311,14 @@ public final class BroadcastDiscovery implements PeerDiscovery {
       if (subscription != null) {
         subscription.close();
       }
-      encrypted.publish(PEERS, new Announcement(List.of(), false, true).encode());
+      encrypted.publish(PEERS, new Announcement(List.of(), false).encode());
     }
   }
 
   /** The time and the addresses of a member's last announcement. */
   private static final class MemberInfo {
     private long receivedNanos;
-    private boolean keepsConnected;
+
     private List<PeerAddress> addresses = List.of();
 
     void reportLost(PeerId peer, Listener listener) {

@@ -81,6 +81,8 @@ final class LinkProblemReporter {
       if (!isFailureReported && !refusedHere.contains(failed.document())) {
         reportFailedExchange(failed);
       }
+    } else if (output instanceof SessionOutput.Unsupported error) {
+      reportUnsupported(error.text());
     } else if (output instanceof SessionOutput.DocumentInSync same) {
       endProblems(problem -> problem.document().equals(Optional.of(same.document())));
     } else if (output instanceof SessionOutput.ScopeInSync same) {
@@ -90,6 +92,19 @@ final class LinkProblemReporter {
     isFailureReported =
         output instanceof SessionOutput.PeerFault fault
             && fault.severity() == SessionOutput.Severity.GRAVE;
+  }
+
+  /** The text comes from the peer, and must not forge log lines. */
+  private void reportUnsupported(String text) {
+    String message =
+        "the peer does not support a message of this device ("
+            + text.replaceAll("\\p{Cntrl}", " ")
+            + "). Run the same release on both devices";
+    replica
+        .events()
+        .reportOngoing(
+            List.of(peer, SessionOutput.Unsupported.class),
+            Problem.of(Problem.Kind.EXCHANGE_FAILED, message).withPeer(peer, Direction.BOTH));
   }
 
   private void endProblems(Predicate<Problem> isOver) {

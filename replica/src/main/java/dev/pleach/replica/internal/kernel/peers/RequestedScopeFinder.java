@@ -13,10 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Finds the scopes that peers have requested without a hint, as peers of earlier releases do, by
- * testing every scope. Scopes that other peers have requested are tested first. The searches run
- * round-robin and use at most one third of the engine thread's time. Must be used only on the
- * engine thread.
+ * Finds the scopes that peers have requested without a hint, as a listener does, by testing every
+ * scope. Scopes that other peers have requested are tested first. The searches run round-robin and
+ * use at most one third of the engine thread's time. Must be used only on the engine thread.
  */
 final class RequestedScopeFinder {
   /**

@@ -587,7 +587,12 @@ public final class PeerPool {
     }
 
     void dialIfIdle() {
-      if (!connected && !dialling && !redial.isWaiting()) {
+      if (connected || dialling || redial.isWaiting()) {
+        return;
+      }
+      if (links.incompatibility(peer).isPresent()) {
+        redial.incompatible();
+      } else {
         dial();
       }
     }
@@ -641,7 +646,9 @@ public final class PeerPool {
       awaitFirst.clear();
     }
 
-    void markDisconnected(String reason, boolean isAnswered) {
+    void markDisconnected(String cause, boolean isAnswered) {
+      Optional<String> refusal = links.incompatibility(peer).filter(_ -> isAnswered);
+      String reason = refusal.orElse(cause);
       failures += connected ? 0 : 1;
       long lastedNanos = connected ? ports.ticker().nanos() - connectedNanos : 0;
       connected = false;
@@ -652,7 +659,9 @@ public final class PeerPool {
       listeners.notifyFailure(Optional.of(peer), reason);
       awaitIncomingDial();
       if (wanted && !isDiallingStopped && !foundBy.isEmpty() && !dialling) {
-        if (isAnswered) {
+        if (refusal.isPresent()) {
+          redial.incompatible();
+        } else if (isAnswered) {
           redial.ended(false, lastedNanos);
         } else {
           redial.failed();

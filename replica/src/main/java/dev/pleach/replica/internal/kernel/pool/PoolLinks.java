@@ -14,6 +14,9 @@ interface PoolLinks {
   /** Returns true if there are so many links that background pools need not seek further peers. */
   boolean hasManyLinks();
 
+  /** Returns the reason if a peer was refused because of its protocol level. */
+  Optional<String> incompatibility(PeerId peer);
+
   /** Returns false while the application has turned the network off. */
   boolean isOnline();
 

@@ -249,7 +249,11 @@ public final class PoolManager implements PoolLinks {
 
   public void disconnected(PeerId peer, String reason) {
     addresses.remove(peer);
-    knownPeerDialer.ifPresent(known -> known.onDisconnected(peer));
+    if (incompatibility(peer).isPresent()) {
+      oneOffDials.cancel(peer);
+    } else {
+      knownPeerDialer.ifPresent(known -> known.onDisconnected(peer));
+    }
     all().forEach(pool -> pool.disconnected(peer, reason));
     oneOffDials.check(peer);
   }
@@ -360,6 +364,11 @@ public final class PoolManager implements PoolLinks {
   @Override
   public boolean hasManyLinks() {
     return connected.size() > MANY_LINKS_THRESHOLD;
+  }
+
+  @Override
+  public Optional<String> incompatibility(PeerId peer) {
+    return replicators.incompatiblePeers().describe(peer);
   }
 
   @Override

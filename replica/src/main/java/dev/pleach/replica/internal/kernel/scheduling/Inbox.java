@@ -46,6 +46,13 @@ public final class Inbox implements ConnectionListener {
   /** A queued event. {@code frameBytes} is 0 if the event is not a frame. */
   record Event(int frameBytes, boolean isEnd, Runnable action) {}
 
+  /**
+   * The number of frames that are handled even after the connection of a penalized peer has ended.
+   * A peer of another protocol level may close right after its HELLO, and the start of a session on
+   * a slow device is enough for a penalty.
+   */
+  private static final int HELLO_FRAMES = 4;
+
   private final FairScheduler scheduler;
   private final Connection connection;
   private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -57,6 +64,7 @@ public final class Inbox implements ConnectionListener {
   private boolean isEnding;
   private boolean isDiscarded;
   private boolean isUnregistered;
+  private int helloFramesLeft = HELLO_FRAMES;
 
   public Inbox(FairScheduler scheduler, Connection connection) {
     this.scheduler = scheduler;
@@ -198,19 +206,27 @@ public final class Inbox implements ConnectionListener {
 
   /**
    * Removes and returns the next event. The queued frames of a penalized peer are dropped once its
-   * connection has ended.
+   * connection has ended, except for its HELLO.
    */
   Event take() {
-    if (isEnding && budget().isPenalized()) {
+    if (isEnding && helloFramesLeft == 0 && budget().isPenalized()) {
       dropFrames();
     }
-    return events.remove();
+    return removeNext();
   }
 
   /** Removes and returns the next event if the event is a frame. */
   Optional<Event> takeFrame() {
     Event next = events.peek();
-    return next != null && next.frameBytes() > 0 ? Optional.of(events.remove()) : Optional.empty();
+    return next != null && next.frameBytes() > 0 ? Optional.of(removeNext()) : Optional.empty();
+  }
+
+  private Event removeNext() {
+    Event next = events.remove();
+    if (next.frameBytes() > 0 && helloFramesLeft > 0) {
+      helloFramesLeft--;
+    }
+    return next;
   }
 
   /**

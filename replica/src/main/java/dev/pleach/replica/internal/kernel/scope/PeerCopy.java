@@ -5,7 +5,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,8 +14,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param hasLocalBlocks true if the peer stores all blocks that this device had at the time of the
  *     question
- * @param blocks the number of blocks on the peer, or 0 if the peer has no further block; empty if
- *     the peer's release answers only about whole scopes
+ * @param blocks the number of blocks on the peer, or 0 if the peer has no further block
  * @param isMatching true if the document matches this device's interest on the peer
  * @param isKeeping true if the peer has promised to keep the whole scope
  * @param isAccepted true if the peer has the local blocks, has promised to keep them, and counts
@@ -25,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 public record PeerCopy(
     PeerId peer,
     boolean hasLocalBlocks,
-    OptionalLong blocks,
+    long blocks,
     boolean isMatching,
     boolean isKeeping,
     boolean isAccepted) {

@@ -34,8 +34,6 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that peers that initially know only one peer discover each other through announcements on a
@@ -318,11 +316,8 @@ class TopicDiscoveryTest {
     assertThat(scheduler.await(three.get(1).pool.status()).peers()).hasSize(1);
   }
 
-  /** An earlier release forgets even a connected member after four silent minutes. */
-  @ParameterizedTest
-  @CsvSource({"false, 60, 70", "true, 1, 10"})
-  void announcements_connectedMember_areRepeatedOnlyIfTheMemberForgets(
-      boolean keepsConnected, int least, int most) {
+  @Test
+  void announcements_connectedMember_areRarelyRepeated() {
     Peer alice = new Peer(1, TOPIC);
     Peer bob = new Peer(2, new Topic("another secret"));
     bob.connect(alice);
@@ -335,10 +330,8 @@ class TopicDiscoveryTest {
             bob.random::nextBytes);
     List<PeerId> senders = new ArrayList<>();
     sealed.subscribeToHints(new Topic("peers"), (from, message) -> senders.add(from));
-    sealed.publish(
-        new Topic("peers"),
-        new Announcement(List.of(bob.address()), true, keepsConnected).encode());
+    sealed.publish(new Topic("peers"), new Announcement(List.of(bob.address()), true).encode());
     scheduler.advance(Duration.ofHours(1));
-    assertThat(senders).hasSizeBetween(least, most);
+    assertThat(senders).hasSizeBetween(1, 10);
   }
 }

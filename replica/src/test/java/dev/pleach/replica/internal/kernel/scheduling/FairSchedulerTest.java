@@ -520,7 +520,7 @@ class FairSchedulerTest {
 
   @Test
   void penalizedPeer_disconnects_itsQueuedFramesAreDropped() {
-    Peer bad = flooder("bad", 8).sends(3);
+    Peer bad = flooder("bad", 8).sends(4);
     engineThread.runUntilIdle();
     log.clear();
     honest("good", 1).sends(1);
@@ -528,6 +528,14 @@ class FairSchedulerTest {
     bad.inbox.closed("gone");
     engineThread.runUntilIdle();
     assertThat(log).containsExactlyInAnyOrder("bad closed", "good");
+  }
+
+  @Test
+  void penalizedPeer_disconnectsAtOnce_onlyTheFramesOfItsHelloAreHandled() {
+    Peer bad = flooder("bad", 8).sends(50);
+    bad.inbox.closed("gone");
+    engineThread.runUntilIdle();
+    assertThat(log).containsExactly("bad", "bad", "bad", "bad", "bad closed");
   }
 
   @Test

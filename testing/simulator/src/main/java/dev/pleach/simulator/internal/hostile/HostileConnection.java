@@ -30,6 +30,7 @@ import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedKeys;
 import dev.pleach.simulator.internal.wire.PayloadDecoder;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
@@ -139,11 +140,14 @@ public final class HostileConnection {
    * Sends the handshake of a member that claims the given number of documents and a random digest.
    */
   public void sendHandshake(long documents) {
-    sendMessage(new Message.Hello(1, 0, 65_536, CREDIT, nonce, 0, List.of(claim(documents))));
+    sendMessage(new Message.Hello(0, 65_536, CREDIT, nonce, List.of(claim(documents))));
   }
 
+  /** Returns a claim whose number of documents is masked as the receiver expects. */
   public Message.ScopeClaim claim(long documents) {
-    return new Message.ScopeClaim(tag(), documents, randomSum());
+    byte[] mask = setting.membership().secret().claimMask(tag().bytes());
+    long countMask = Integer.toUnsignedLong(ByteBuffer.wrap(mask).getInt(Sum128.BYTES));
+    return new Message.ScopeClaim(tag(), documents ^ countMask, randomSum());
   }
 
   private Sum128 tag() {

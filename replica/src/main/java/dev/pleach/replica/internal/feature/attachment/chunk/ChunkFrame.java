@@ -48,7 +48,7 @@ record ChunkFrame(Kind kind, Digest chunk, int offset, int length, byte[] bytes)
 
   /**
    * Returns a probe, which requests a chunk that cannot exist: the hash is 24 zero bytes and the
-   * number. Every release answers with LACK, after its earlier responses.
+   * number. The peer answers with LACK, after its earlier responses.
    */
   static byte[] probe(long number) {
     return want(
@@ -87,8 +87,8 @@ record ChunkFrame(Kind kind, Digest chunk, int offset, int length, byte[] bytes)
   }
 
   /**
-   * Decodes a frame from an untrusted peer. Returns empty for malformed frames and for frame types
-   * of later releases.
+   * Decodes a frame from an untrusted peer. Returns empty for malformed frames and for requests and
+   * notices.
    */
   static Optional<ChunkFrame> read(byte[] frame) {
     if (frame.length < HEADER_BYTES || frame[1] < 0 || frame[1] >= Kind.values().length) {

@@ -79,7 +79,7 @@ final class LastCopyKeeper {
             isKept ->
                 isKept
                     ? CompletableFuture.completedFuture(true)
-                    : questions.askWhetherDeclined(host, commonScope, commonScope));
+                    : questions.askWhetherDeclined(host, commonScope));
   }
 
   /** Includes the references that have moved from the given scopes into another local database. */

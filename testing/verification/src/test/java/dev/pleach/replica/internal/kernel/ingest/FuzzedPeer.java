@@ -13,6 +13,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PeerSession;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.SessionOutput;
@@ -25,6 +26,7 @@ import dev.pleach.replica.internal.kernel.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.verification.fuzz.ByteSource;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,18 +50,18 @@ public final class FuzzedPeer {
   /** The layouts of the document messages. Each character code stands for one field. */
   private static final List<String> DOCUMENT_MESSAGES =
       List.of(
-          "16 x d n h n 8 f T",
+          "16 x d n h n f T",
           "17 x n n",
           "18 x n B",
           "19 x b t",
-          "20 x n h n 8 t 8 b",
-          "20 x n h n 8 t 8 b b",
+          "20 x n h n t 8 b",
+          "20 x n h n t 8 b b",
           "21 x d i n b e r P s",
-          "22 x h t F 8",
+          "22 x h t F",
           "23 x n z",
           "24 x n z n",
           "32 d i e P s z",
-          "33 d K B K B",
+          "64 d h",
           "4 x n",
           "2 x n");
 
@@ -69,14 +71,14 @@ public final class FuzzedPeer {
           "1 f C",
           "8 x 8 n k n n B",
           "9 x n n",
-          "10 x b 8 O Q",
+          "10 x b 8",
           "11 x g n b D",
-          "12 x g k N",
-          "0 1 n m n k f C",
+          "10 x b 8 B n",
+          "0 L n m n k f C",
           "4 x n",
           "2 x n",
           "3 n x S",
-          "16 x d n h n 8 f T");
+          "16 x d n h n f T");
 
   private final BlockReceiver receiver;
   private final PeerSession session;
@@ -153,13 +155,17 @@ public final class FuzzedPeer {
             Value.of(
                 List.of(
                     Value.of(0),
-                    Value.of(1),
-                    Value.of(1),
+                    Value.of(Message.LEVEL),
+                    Value.of(0),
                     Value.of(65_536),
                     Value.of(1 << 20),
                     Value.of(new byte[16]),
                     Value.of(0),
                     claims()))));
+    if (session.sharedScopes().isEmpty()) {
+      throw new AssertionError(
+          "the handshake has failed, so the session would ignore the messages");
+    }
     for (int i = 0; i < MESSAGES_MAX && !in.isEmpty() && !isClosed; i++) {
       int choice = in.below(shapes.size() + 4);
       if (choice < shapes.size()) {
@@ -216,7 +222,7 @@ public final class FuzzedPeer {
       case 'x' -> Value.of(in.below(6));
       case 'n' -> Value.of(in.flag() ? in.below(8) : 1L << in.below(63));
       case 'm' -> Value.of(65_536);
-      case '1' -> Value.of(1);
+      case 'L' -> Value.of(Message.LEVEL);
       case 'f', 'e' -> Value.of(in.below(3));
       case 'r' -> Value.of(in.below(4) == 0 ? in.below(256) : 0);
       case 'b' -> Value.of(in.flag());
@@ -240,13 +246,12 @@ public final class FuzzedPeer {
               ? Value.NULL
               : Value.of(List.of(Value.of(tag8()), Value.of(1), Value.of(NAME.idHash().bytes())));
       case 'T' ->
-          switch (in.below(3)) {
+          switch (in.below(2)) {
             case 0 -> Value.of(List.of(Value.of(in.flag()), Value.of(tips())));
-            case 1 ->
+            default ->
                 Value.of(
                     List.of(
                         Value.of(in.exactly(16)), Value.of(in.below(9)), Value.of(in.take(90))));
-            default -> Value.of(List.of(Value.of(in.exactly(8)), Value.of(tips())));
           };
       case 'F' ->
           Value.of(
@@ -254,27 +259,12 @@ public final class FuzzedPeer {
                   Value.of(
                       List.of(
                           Value.of(name8()), Value.of(in.below(2)), Value.of(in.exactly(24))))));
-      case 'K' ->
-          Value.of(
-              REMOTE_CHAIN.stream()
-                  .limit(in.below(4))
-                  .map(b -> Value.of(b.block().bytes()))
-                  .toList());
+
       case 'C' -> claims();
       case 'D' -> in.flag() ? Value.of(docItems()) : grouped();
-      case 'O' -> in.flag() ? Value.of(List.of()) : nested("16 x d n h n 8 f T");
-      case 'Q' -> in.flag() ? Value.of(List.of()) : nested("21 x d i n b e r P s");
+
       default -> Value.of(in.take(in.below(256)));
     };
-  }
-
-  private Value nested(String shape) {
-    List<Value> fields = new ArrayList<>();
-    for (String field : shape.split(" ")) {
-      boolean isType = fields.isEmpty();
-      fields.add(isType ? Value.of(Integer.parseInt(field)) : field(field.charAt(0)));
-    }
-    return Value.of(List.of(Value.of(fields)));
   }
 
   private Value grouped() {
@@ -294,7 +284,10 @@ public final class FuzzedPeer {
 
   private Value claims() {
     byte[] tag = SECRET.tag(REMOTE.publicKey(), SELF.publicKey(), new byte[16]);
-    Value claim = Value.of(List.of(Value.of(tag), Value.of(in.below(4)), Value.of(in.exactly(16))));
+    long countMask = Integer.toUnsignedLong(ByteBuffer.wrap(SECRET.claimMask(tag)).getInt(16));
+    Value claim =
+        Value.of(
+            List.of(Value.of(tag), Value.of(in.below(4) ^ countMask), Value.of(in.exactly(16))));
     return Value.of(List.of(claim));
   }
 
