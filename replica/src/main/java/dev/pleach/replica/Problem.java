@@ -145,7 +145,7 @@ public record Problem(
     /**
      * A peer uses another protocol level, so nothing syncs with that peer. The message says which
      * side must upgrade. The problem ends after the upgrade, or when the peer stays away for five
-     * minutes.
+     * minutes. Also reports a remote storage that has logs of a newer level.
      */
     INCOMPATIBLE_PEER
   }

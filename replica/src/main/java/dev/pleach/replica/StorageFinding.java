@@ -35,6 +35,17 @@ public sealed interface StorageFinding {
   }
 
   /**
+   * A later release of Pleach writes the log. This device lacks the data of the log until the
+   * device is upgraded. The log is intact, and may have the only copy of a write.
+   */
+  record NewerLevel(String name, Optional<PeerId> writer) implements StorageFinding {
+    @Override
+    public String text() {
+      return "from a later version of Pleach: upgrade Pleach on this device, and keep the log";
+    }
+  }
+
+  /**
    * Another device has read a newer record of the log than the storage returns to this device.
    *
    * @param number the number of the record that this device has received

@@ -351,7 +351,7 @@ class DamagedFolderTest {
   void join_onlyLogIsMarkedAndHasACopy_staysIncomplete() {
     String record = onlyRecord();
     ann.stop();
-    write(record.replace("/", "-incomplete/"), new byte[] {1});
+    write(record.replace("/", "-incomplete/").replace("-needs-a-newer-pleach", ""), new byte[] {1});
     write(record + "-laptop", read(record));
 
     assertThat(database(join("bob")).syncState().isComplete()).isFalse();

@@ -46,12 +46,12 @@ class LocalDocumentFilesTest {
   @TempDir private Path folder;
 
   @Test
-  void saveAndUpdates_afterACheckpoint_areReadByAnEarlierBuild() throws Exception {
-    assertExchange(Build.EARLIER, 6_000, "-Xmx256m");
+  void saveAndUpdates_afterACheckpoint_areReadByAnotherProcess() throws Exception {
+    assertExchange(6_000, "-Xmx256m");
   }
 
   @Test
-  void saveAndUpdates_afterApplyAll_areReadByAnEarlierBuild() throws Exception {
+  void saveAndUpdates_afterApplyAll_areReadByAnotherProcess() throws Exception {
     Random random = new Random(1);
     LocalDocument typed = LocalDocument.create("note", random::nextBytes);
     List<byte[]> log = new ArrayList<>();
@@ -64,17 +64,17 @@ class LocalDocumentFilesTest {
 
     assertThat(document.applyAll(log)).isTrue();
 
-    assertExchange(Build.EARLIER, document, 1_100, "-Xmx256m");
+    assertExchange(document, 1_100, "-Xmx256m");
   }
 
   @Test
   @Tag("long")
   @Tag("extended")
   void load_longStreamedText_fitsInto48Megabytes() throws Exception {
-    assertExchange(Build.CURRENT, 260_000, "-Xmx48m");
+    assertExchange(260_000, "-Xmx48m");
   }
 
-  private void assertExchange(Build build, int keystrokes, String heap) throws Exception {
+  private void assertExchange(int keystrokes, String heap) throws Exception {
     Random random = new Random(1);
     LocalDocument typed = LocalDocument.create("note", random::nextBytes);
     for (int i = 0; i < keystrokes; i++) {
@@ -83,12 +83,12 @@ class LocalDocumentFilesTest {
       typed.heads();
     }
     LocalDocument document = LocalDocument.loadTrusted(typed.saveCheckpoint(), random::nextBytes);
-    assertExchange(build, document, keystrokes, heap);
+    assertExchange(document, keystrokes, heap);
   }
 
-  private void assertExchange(Build build, LocalDocument document, int keystrokes, String heap)
+  private void assertExchange(LocalDocument document, int keystrokes, String heap)
       throws Exception {
-    String classPath = build.classPath();
+    String classPath = Build.CURRENT.classPath();
     Files.write(folder.resolve("saved"), document.save());
     byte[] sent = document.heads();
     document.edit(editor -> editor.insertText(TEXT, 0, "y"));
@@ -96,14 +96,7 @@ class LocalDocumentFilesTest {
     Path source = Files.writeString(folder.resolve("Peer.java"), PROGRAM);
     assertThat(
             ToolProvider.getSystemJavaCompiler()
-                .run(
-                    null,
-                    null,
-                    null,
-                    "-proc:none",
-                    "-cp",
-                    Build.CURRENT.classPath(),
-                    source.toString()))
+                .run(null, null, null, "-proc:none", "-cp", classPath, source.toString()))
         .isZero();
 
     Process peer =

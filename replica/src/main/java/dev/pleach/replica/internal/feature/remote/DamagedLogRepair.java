@@ -28,14 +28,15 @@ import org.slf4j.LoggerFactory;
  * <p>Must be used only on the storage's worker thread.
  */
 final class DamagedLogRepair {
-  /** The record number of a placeholder. The first record of a log has the number 1. */
+  /** The record number of a placeholder. All other records have higher numbers. */
   static final long PLACEHOLDER_NUMBER = 0;
 
   private static final Logger LOG = LoggerFactory.getLogger(DamagedLogRepair.class);
   private static final String PLACEHOLDER_SUFFIX = "-placeholder";
 
   private final ScopeFolder folder;
-  private final LocalLogPublisher log;
+  private final LocalLog log;
+  private final LocalLogPublisher publisher;
   private final RemoteLogReader reader;
   private final IngestedRecords ingested;
   private final ContentFetcher fetcher;
@@ -49,13 +50,15 @@ final class DamagedLogRepair {
 
   DamagedLogRepair(
       ScopeFolder folder,
-      LocalLogPublisher log,
+      LocalLog log,
+      LocalLogPublisher publisher,
       RemoteLogReader reader,
       IngestedRecords ingested,
       ContentFetcher fetcher,
       WallClock clock) {
     this.folder = folder;
     this.log = log;
+    this.publisher = publisher;
     this.reader = reader;
     this.ingested = ingested;
     this.fetcher = fetcher;
@@ -100,7 +103,7 @@ final class DamagedLogRepair {
       }
     }
     findings.staleLogs().stream().filter(this::hasNewestReportedRecord).forEach(found::add);
-    found.remove(log.logName()); // The copies of this device's record share its objects.
+    found.removeIf(log.names()::isLog); // The copies of this device's record share its objects.
     reader.logs().values().stream()
         .filter(read -> !read.isComplete())
         .forEach(read -> found.remove(read.log()));
@@ -115,7 +118,7 @@ final class DamagedLogRepair {
   private boolean mayBeLate(LogReadState one) {
     LogPage page = one.record().page();
     long written = page.entries().stream().mapToLong(LogEntry::seconds).max().orElse(0);
-    return clock.millis() / 1_000 - written < LocalLogPublisher.REPLACED_RETENTION_SECONDS
+    return clock.millis() / 1_000 - written < LocalLog.REPLACED_RETENTION_SECONDS
         && (page.older().filter(one.missingFiles()::contains).isPresent()
             || one.record().replaced().stream().anyMatch(old -> fetcher.get(old).isPresent()));
   }
@@ -184,9 +187,9 @@ final class DamagedLogRepair {
     NameSystem names = folder.storage().names();
     for (String name : reader.findings().unreadableLogs()) {
       if (hasNewestReportedRecord(name)) {
-        String record = folder.name() + "/" + name + PLACEHOLDER_SUFFIX;
+        String record = LogRecord.nameOf(folder.name(), name) + PLACEHOLDER_SUFFIX;
         Optional<String> last = names.read(record).map(NameSystem.Named::version);
-        hasWritten |= names.write(record, log.newPlaceholder(name), last).isPresent();
+        hasWritten |= names.write(record, publisher.newPlaceholder(name), last).isPresent();
       }
     }
     return hasWritten;

@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.feature.remote;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.internal.feature.remote.LocalLogPublisher.LogStatus;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import java.time.Duration;
 import java.util.Collection;
@@ -59,10 +58,9 @@ final class EmptyStorageDetector {
    * Records the listing of a scope.
    *
    * @param names the records in the scope's folder
-   * @param own the record name of this device's current log
    */
-  void onListed(ScopeId scope, Set<String> names, String own, LogStatus status) {
-    if (!names.stream().allMatch(own::equals)) {
+  void onListed(ScopeId scope, Set<String> names, LocalLogNames own, LogStatus status) {
+    if (!names.stream().allMatch(own::isRecord)) {
       contents.put(scope, Content.OTHER_LOGS);
     } else if (status == LogStatus.DELETED) {
       contents.put(scope, Content.EMPTIED);

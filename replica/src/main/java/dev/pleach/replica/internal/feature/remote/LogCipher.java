@@ -11,13 +11,16 @@ import java.util.Arrays;
  * Encrypts the data in remote storages, to protect it from anyone who can read the storage but does
  * not know the scope's secret. The format is the byte 00, a random nonce (12 bytes), and the
  * ciphertext of ChaCha20-Poly1305 (RFC 8439). No plaintext message of a log begins with the byte
- * 00, so data that was written unencrypted is read unchanged.
+ * 00, so data that was written unencrypted is read unchanged. An encrypted record has the byte 01
+ * in front of this format, except for records of level 1.
  */
 final class LogCipher {
   private static final int NONCE_BYTES = SealingKey.NONCE_BYTES;
 
   /** The number of bytes that encryption adds. */
   static final int OVERHEAD_BYTES = 1 + NONCE_BYTES + SealingKey.TAG_BYTES;
+
+  private static final byte RECORD_MARKER = 1;
 
   private final SealingKey key;
   private final Entropy entropy;
@@ -48,20 +51,30 @@ final class LogCipher {
         .array();
   }
 
+  byte[] encryptRecord(byte[] plain) {
+    if (isPublic) {
+      return plain;
+    }
+    byte[] encrypted = encrypt(plain);
+    return ByteBuffer.allocate(1 + encrypted.length).put(RECORD_MARKER).put(encrypted).array();
+  }
+
   /**
-   * Decrypts stored data.
+   * Decrypts a record or a content object.
    *
    * @throws MalformedException if the data was modified, or was not encrypted with this scope's key
    */
   byte[] decrypt(byte[] bytes) {
-    if (bytes.length == 0 || bytes[0] != 0) {
+    int start = bytes.length > 0 && bytes[0] == RECORD_MARKER ? 1 : 0;
+    if (bytes.length == start || bytes[start] != 0) {
       return bytes;
     }
-    if (bytes.length < OVERHEAD_BYTES) {
+    if (bytes.length < start + OVERHEAD_BYTES) {
       throw new MalformedException("it is truncated");
     }
-    byte[] nonce = Arrays.copyOfRange(bytes, 1, 1 + NONCE_BYTES);
-    return key.open(nonce, Arrays.copyOfRange(bytes, 1 + NONCE_BYTES, bytes.length))
+    int nonceEnd = start + 1 + NONCE_BYTES;
+    byte[] nonce = Arrays.copyOfRange(bytes, start + 1, nonceEnd);
+    return key.open(nonce, Arrays.copyOfRange(bytes, nonceEnd, bytes.length))
         .orElseThrow(() -> new MalformedException("it was changed, or is not for this database"));
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.codec.ProtoReader;
 import dev.pleach.dag.codec.ProtoWriter;
+import dev.pleach.port.ContentStore;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -57,6 +58,11 @@ record LogEntry(
     }
     ByteBuffer.wrap(cid, RAW_CID.length, DIGEST_BYTES).get(digest);
     return Digest.of(digest);
+  }
+
+  /** Returns true if the message is inline, or the storage has an object of the right length. */
+  boolean existsIn(ContentStore contents) {
+    return address.isEmpty() || contents.has(address.get(), (int) length);
   }
 
   byte[] toBytes() {

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.port.NameSystem;
 import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import java.util.ArrayList;
@@ -29,9 +30,10 @@ record LogFiles(
    * Decodes a record, and fetches its pages.
    *
    * @throws MalformedException if the record is unreadable
+   * @throws NewerVersionException if the record has a higher level
    */
   static LogFiles of(NameSystem.Named stored, ScopeFolder folder, ContentFetcher fetcher) {
-    LogRecord record = LogRecord.read(folder.cipher().decrypt(stored.bytes()), folder.name());
+    LogRecord record = folder.decodeRecord(stored.bytes());
     Set<Digest> contents = new TreeSet<>(record.replaced());
     List<LogEntry> entries = new ArrayList<>(record.page().entries());
     Optional<Digest> missingPage = Optional.empty();

@@ -55,8 +55,8 @@ final class LogFindings {
   /** The reports in the records that were read since the start, by record name. */
   private final Map<String, ReadReport> reports = new HashMap<>();
 
-  /** The record name of this device's log in the last read. */
-  private String ownRecord = "";
+  /** The logs of this device in the last read. */
+  private LocalLogNames own = LocalLogNames.NONE;
 
   /**
    * Creates an empty collection.
@@ -69,8 +69,8 @@ final class LogFindings {
   }
 
   /** Discards the findings of the last read, and all information about deleted records. */
-  void beginRead(Set<String> names, String own) {
-    ownRecord = own;
+  void beginRead(Set<String> names, LocalLogNames ownLogs) {
+    own = ownLogs;
     findings.clear();
     withMissingFiles.clear();
     reports.keySet().retainAll(names);
@@ -150,7 +150,7 @@ final class LogFindings {
       reports.put(log.name(), new ReadReport(log.writer(), record.seen(), record.missing()));
       Map<String, Long> seen = new HashMap<>(record.seen());
       if (log.writer().equals(self)) {
-        seen.keySet().removeIf(ownRecord::endsWith); // A placeholder confirms nothing here.
+        seen.keySet().removeIf(own::isLog); // A placeholder confirms nothing here.
       }
       seen.forEach((other, upTo) -> newest.merge(other, upTo, Math::max));
     }
@@ -183,13 +183,25 @@ final class LogFindings {
   }
 
   /**
-   * Returns the findings about logs whose files have not arrived. A log with rejected blocks is not
-   * late, because further files would not change the result.
+   * Returns the findings about logs that have a higher level, or whose files have not arrived. A
+   * log with rejected blocks is not late, because further files would not change the result.
    */
-  List<StorageFinding> lateLogs() {
+  List<StorageFinding> unreadLogs() {
     return findings.stream()
-        .filter(one -> one instanceof StorageFinding.Stale || withMissingFiles.contains(one.name()))
+        .filter(
+            one ->
+                one instanceof StorageFinding.Stale
+                    || one instanceof StorageFinding.NewerLevel
+                    || withMissingFiles.contains(one.name()))
         .filter(one -> !isObsolete(one))
+        .toList();
+  }
+
+  /** Returns the names of the records that have a higher level. */
+  List<String> newerRecords() {
+    return findings.stream()
+        .filter(StorageFinding.NewerLevel.class::isInstance)
+        .map(StorageFinding::name)
         .toList();
   }
 
@@ -197,15 +209,16 @@ final class LogFindings {
   Set<String> unreadableLogs() {
     Set<String> logs = new TreeSet<>();
     withMissingFiles.stream()
-        .filter(name -> !name.startsWith(ownRecord))
+        .filter(name -> !own.isRecordOrCopy(name))
         .forEach(name -> logOf(name).ifPresent(logs::add));
     progress.get().values().forEach(read -> logs.remove(read.log()));
+    newerRecords().forEach(name -> logOf(name).ifPresent(logs::remove));
     return logs;
   }
 
   /** Returns the logs of which another device has read a newer record than the storage has. */
   Set<String> staleLogs() {
-    return lateLogs().stream()
+    return unreadLogs().stream()
         .filter(StorageFinding.Stale.class::isInstance)
         .flatMap(one -> Optional.ofNullable(progress.get().get(one.name())).stream())
         .map(ReadProgress::log)
@@ -221,10 +234,10 @@ final class LogFindings {
   private boolean isObsolete(StorageFinding finding) {
     String name = finding.name();
     ReadProgress read = progress.get().get(name);
-    if (finding instanceof StorageFinding.Forked) {
+    if (finding instanceof StorageFinding.Forked || finding instanceof StorageFinding.NewerLevel) {
       return false;
     }
-    if (name.startsWith(ownRecord)) {
+    if (own.isRecordOrCopy(name)) {
       return true;
     }
     if (read != null && finding instanceof StorageFinding.RolledBack) {

@@ -6,6 +6,8 @@ import dev.pleach.dag.codec.ProtoWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One page of a log: entries, newest first, and the address of the previous page. The format is
@@ -22,6 +24,29 @@ record LogPage(List<LogEntry> entries, Optional<Digest> older) {
 
   LogPage {
     entries = List.copyOf(entries);
+  }
+
+  /**
+   * Visits the entries of this page and of the older pages, and the addresses of those pages.
+   * Returns false if the entry visitor returns false or a page is missing.
+   */
+  boolean walk(ScopeFolder folder, Predicate<LogEntry> entryVisitor, Consumer<Digest> pageVisitor) {
+    Optional<LogPage> at = Optional.of(this);
+    while (at.isPresent() && at.get().entries().stream().allMatch(entryVisitor)) {
+      Optional<Digest> address = at.get().older();
+      if (address.isEmpty()) {
+        return true;
+      }
+      pageVisitor.accept(address.get());
+      at =
+          folder
+              .storage()
+              .contents()
+              .get(address.get())
+              .map(folder.cipher()::decrypt)
+              .map(LogPage::read);
+    }
+    return false;
   }
 
   byte[] toBytes() {

@@ -21,7 +21,8 @@ import java.util.Set;
  */
 final class ReadConfirmations {
   private final ScopeFolder folder;
-  private final LocalLogPublisher log;
+  private final LocalLog log;
+  private final LocalLogPublisher publisher;
   private final RemoteLogReader reader;
   private final ChunkUploader chunks;
   private final UnsentAttachments unsent;
@@ -37,12 +38,14 @@ final class ReadConfirmations {
 
   ReadConfirmations(
       ScopeFolder folder,
-      LocalLogPublisher log,
+      LocalLog log,
+      LocalLogPublisher publisher,
       RemoteLogReader reader,
       ChunkUploader chunks,
       UnsentAttachments unsent) {
     this.folder = folder;
     this.log = log;
+    this.publisher = publisher;
     this.reader = reader;
     this.chunks = chunks;
     this.unsent = unsent;
@@ -57,7 +60,7 @@ final class ReadConfirmations {
 
   /** Records the listed attachments as delivered if another device has confirmed the log. */
   void collect() {
-    if (log.chunkList().isPresent() && isRead()) {
+    if (publisher.chunkList().isPresent() && isRead()) {
       load();
       List<Digest> delivered = List.copyOf(listed);
       folder.engineCalls().run(() -> unsent.onDelivered(delivered));
@@ -77,13 +80,13 @@ final class ReadConfirmations {
   }
 
   private void load() {
-    if (log.chunkList().equals(Optional.ofNullable(lists.peekFirst()))) {
+    if (publisher.chunkList().equals(Optional.ofNullable(lists.peekFirst()))) {
       return;
     }
     lists.clear();
     listed.clear();
     isListLost = false;
-    for (Optional<Digest> name = log.chunkList(); name.isPresent(); ) {
+    for (Optional<Digest> name = publisher.chunkList(); name.isPresent(); ) {
       lists.addLast(name.get());
       Optional<ChunkList> list = ChunkList.read(folder, name.get());
       list.ifPresent(one -> listed.addAll(one.attachments()));
@@ -119,7 +122,7 @@ final class ReadConfirmations {
     if (!complete.isEmpty()) {
       write(complete, page);
     }
-    log.setChunkList(Optional.ofNullable(lists.peekFirst()), reader.logs());
+    publisher.setChunkList(Optional.ofNullable(lists.peekFirst()), reader.logs());
   }
 
   private void write(List<Digest> complete, Map<Digest, Integer> page) {

@@ -23,17 +23,14 @@ final class ReadReporter {
   /** The maximum number of missing objects that a record requests. */
   private static final int MAX_REPORTED_MISSING = 64;
 
-  /** The record numbers up to which the current record reports the other logs as read. */
-  private Map<String, Long> reportedSeen = Map.of();
-
   /** The objects that the log reports as missing on this device. */
   private Set<Digest> reportedMissing = Set.of();
 
   /** Returns the record numbers that the next record reports as read, by the name of the log. */
-  static Map<String, Long> readNumbers(Map<String, ReadProgress> seen, String ownLog) {
+  static Map<String, Long> readNumbers(Map<String, ReadProgress> seen, LocalLogNames own) {
     Map<String, Long> numbers = new TreeMap<>();
     reportable(seen).forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
-    numbers.remove(ownLog);
+    numbers.keySet().removeIf(own::isLog);
     return numbers;
   }
 
@@ -41,18 +38,18 @@ final class ReadReporter {
     return seen.values().stream().filter(ReadProgress::isReportable).limit(SEEN_MAX);
   }
 
-  /** Records the numbers that the current record reports as read. */
-  void setReported(Map<String, Long> numbers) {
-    reportedSeen = numbers;
-  }
-
-  /** Returns true if another writer waits for a report, or a report must be withdrawn. */
-  boolean isDue(Map<String, ReadProgress> seen, String ownLog) {
-    return reportsLostRecord(seen)
+  /**
+   * Returns true if another writer waits for a report, or a report must be withdrawn.
+   *
+   * @param reportedSeen the numbers that the current record reports as read
+   */
+  static boolean isDue(
+      Map<String, ReadProgress> seen, Map<String, Long> reportedSeen, LocalLogNames own) {
+    return reportsLostRecord(seen, reportedSeen)
         || reportable(seen)
             .anyMatch(
                 log ->
-                    !log.log().equals(ownLog)
+                    !own.isLog(log.log())
                         && Math.min(log.number(), log.request().number())
                             > reportedSeen.getOrDefault(log.log(), 0L));
   }
@@ -61,7 +58,8 @@ final class ReadReporter {
    * Returns true if the current record reports a record as read that has been rolled back. Readers
    * wait for that record until the report is withdrawn.
    */
-  private boolean reportsLostRecord(Map<String, ReadProgress> seen) {
+  private static boolean reportsLostRecord(
+      Map<String, ReadProgress> seen, Map<String, Long> reportedSeen) {
     Map<String, Long> newest = new HashMap<>();
     seen.values().forEach(log -> newest.merge(log.log(), log.number(), Math::max));
     return newest.entrySet().stream()

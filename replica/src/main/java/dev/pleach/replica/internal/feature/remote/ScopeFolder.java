@@ -1,6 +1,8 @@
 package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.codec.NewerVersionException;
 import dev.pleach.port.RemoteStorage;
 
 /**
@@ -15,4 +17,15 @@ record ScopeFolder(
     RemoteStorage storage,
     StorageSyncState syncState,
     LogCipher cipher,
-    BlockingEngineCalls engineCalls) {}
+    BlockingEngineCalls engineCalls) {
+
+  /**
+   * Decrypts, decodes and verifies a record of this folder.
+   *
+   * @throws MalformedException if the record is unreadable
+   * @throws NewerVersionException if the record has a higher level
+   */
+  LogRecord decodeRecord(byte[] stored) {
+    return LogRecord.read(cipher.decrypt(stored), name);
+  }
+}

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.feature.remote;
 
+import com.google.common.collect.Maps;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Position;
@@ -24,6 +25,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class StorageStatusTracker {
   private static final int BACKLOG_MAX = 1_000;
 
+  /** A log of a higher level comes first, because the other logs may wait for its blocks. */
+  private static final Comparator<StorageFinding> FIRST_REPORTED =
+      Comparator.comparing((StorageFinding log) -> !(log instanceof StorageFinding.NewerLevel))
+          .thenComparing(StorageFinding::name);
+
   /**
    * The number of local commits since the start. {@link #commitsUploaded} counts those that are in
    * the storage.
@@ -39,7 +45,7 @@ final class StorageStatusTracker {
   private volatile long commitsUploaded;
   private long commitsInUpload;
   private volatile StorageStatus status;
-  private volatile Map<ScopeId, String> unreadLogs = Map.of();
+  private volatile Map<ScopeId, StorageFinding> unreadLogs = Map.of();
 
   StorageStatusTracker(String address) {
     status =
@@ -64,7 +70,17 @@ final class StorageStatusTracker {
     return unreadLogs.entrySet().stream()
         .filter(one -> target.contains(one.getKey()))
         .map(Map.Entry::getValue)
-        .min(Comparator.naturalOrder());
+        .min(FIRST_REPORTED)
+        .map(StorageStatusTracker::describe);
+  }
+
+  static String describe(StorageFinding log) {
+    return "the log " + log.name() + " is " + log.text();
+  }
+
+  /** Returns one log of a higher level for each scope in which the last sync has found one. */
+  Map<ScopeId, StorageFinding> newerLogs() {
+    return Maps.filterValues(unreadLogs, StorageFinding.NewerLevel.class::isInstance);
   }
 
   boolean hasFailure() {
@@ -125,13 +141,12 @@ final class StorageStatusTracker {
       boolean isBusy,
       Optional<Instant> lastSync,
       Optional<String> failureMessage) {
-    Map<ScopeId, String> unread = new HashMap<>();
+    Map<ScopeId, StorageFinding> unread = new HashMap<>();
     scopeSyncs.forEach(
         (scope, scopeSync) ->
-            scopeSync.reader().findings().lateLogs().stream()
-                .map(log -> "the log " + log.name() + " is " + log.text())
-                .min(Comparator.naturalOrder())
-                .ifPresent(text -> unread.put(scope, text)));
+            scopeSync.reader().findings().unreadLogs().stream()
+                .min(FIRST_REPORTED)
+                .ifPresent(log -> unread.put(scope, log)));
     unreadLogs = unread;
     List<StorageFinding> findings =
         scopeSyncs.values().stream()

@@ -53,7 +53,7 @@ public final class StorageFiles {
             Set.of(),
             contents,
             ReadRequest.NONE);
-    return cipher.encrypt(next.toBytes(key, folder));
+    return cipher.encryptRecord(next.toBytes(key, folder));
   }
 
   private static boolean isRecord(byte[] bytes, ScopeMembership scope) {
