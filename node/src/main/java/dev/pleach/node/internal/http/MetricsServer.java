@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Serves {@code GET /health} and {@code GET /metrics} without authentication. The server has its
- * own threads, so API requests that wait for the engine do not delay these endpoints.
+ * own platform threads, so API requests that compute or wait do not delay these endpoints.
  */
 public final class MetricsServer implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";
@@ -25,7 +25,8 @@ public final class MetricsServer implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final HttpServer server;
-  private final RequestExecutor workers = new RequestExecutor(REQUESTS_MAX, REQUEST_TIMEOUT);
+  private final RequestExecutor workers =
+      RequestExecutor.onPlatformThreads(REQUESTS_MAX, REQUEST_TIMEOUT);
   private final Monitor monitor;
   private final HostPort bound;
 
@@ -87,6 +88,6 @@ public final class MetricsServer implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
-    workers.shutdownNow();
+    workers.close();
   }
 }

@@ -32,7 +32,11 @@ final class PubsubApi {
   }
 
   Map<String, AdminServer.Handler> handlers() {
-    return Map.of("p2p/pubsub/publish", this::publish, "p2p/pubsub/subscribe", this::subscribe);
+    return Map.of(
+        "p2p/pubsub/publish",
+        this::publish,
+        "p2p/pubsub/subscribe",
+        (AdminServer.WaitingHandler) this::subscribe);
   }
 
   /**

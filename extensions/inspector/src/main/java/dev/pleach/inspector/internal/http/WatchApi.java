@@ -42,7 +42,7 @@ final class WatchApi {
   }
 
   Map<String, AdminServer.Handler> handlers() {
-    return Map.of("watch", this::watch);
+    return Map.of("watch", (AdminServer.WaitingHandler) this::watch);
   }
 
   /**
@@ -58,13 +58,18 @@ final class WatchApi {
       out.markEndless();
       out.send(Json.node("watching", AdminApi.requiredString(in, "collection")));
       if (in.path("existing").asBoolean()) {
-        try (Stream<Document> all = collection.find().stream()) {
-          out.sendEach(all::iterator, WatchApi::existing);
-        }
+        out.runOnPlatformThread(() -> sendExisting(collection, out));
       }
       while (true) {
         sendNext(changes, out);
       }
+    }
+  }
+
+  private static void sendExisting(Collection collection, AdminServer.ResponseWriter out)
+      throws IOException {
+    try (Stream<Document> all = collection.find().stream()) {
+      out.sendEach(all::iterator, WatchApi::existing);
     }
   }
 

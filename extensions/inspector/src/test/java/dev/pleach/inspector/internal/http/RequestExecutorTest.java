@@ -1,23 +1,26 @@
 package dev.pleach.inspector.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the read timeout of {@link RequestExecutor}. */
+/** Tests the limit, the read timeout and the platform threads of {@link RequestExecutor}. */
 class RequestExecutorTest {
-  private final RequestExecutor executor = new RequestExecutor(2, Duration.ofMillis(20));
+  private final RequestExecutor executor =
+      RequestExecutor.onVirtualThreads(2, Duration.ofMillis(20));
 
   @AfterEach
   void close() {
-    executor.shutdownNow();
+    executor.close();
   }
 
   /** Blocks until the thread is interrupted, and then completes the future with true. */
@@ -50,14 +53,66 @@ class RequestExecutorTest {
   }
 
   @Test
-  void execute_allThreadsBusy_runsTheRequestLater() {
+  void execute_limitReached_runsTheRequestLater() throws InterruptedException {
+    CountDownLatch started = new CountDownLatch(2);
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     CompletableFuture<Boolean> queued = new CompletableFuture<>();
-    executor.execute(released::join);
-    executor.execute(released::join);
+    for (int i = 0; i < 2; i++) {
+      executor.execute(
+          () -> {
+            started.countDown();
+            released.join();
+          });
+    }
+    started.await();
     executor.execute(() -> queued.complete(released.isDone()));
     released.complete(true);
     assertThat(queued.join()).isTrue();
+  }
+
+  @Test
+  void runOnPlatformThread_bodyNeverArrives_isInterrupted() {
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    executor.execute(
+        () -> {
+          try {
+            executor.runOnPlatformThread(() -> awaitInterrupt(interrupted));
+          } catch (IOException e) {
+            interrupted.complete(e instanceof InterruptedIOException); // The timeout came first.
+          }
+        });
+    assertThat(interrupted.join()).isTrue();
+  }
+
+  @Test
+  void runOnPlatformThread_callerIsInterrupted_interruptsTheTaskAndWaitsForIt() {
+    Thread caller = Thread.currentThread();
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+
+    assertThatThrownBy(
+            () ->
+                executor.runOnPlatformThread(
+                    () -> {
+                      caller.interrupt();
+                      awaitInterrupt(interrupted);
+                    }))
+        .isInstanceOf(InterruptedIOException.class);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(interrupted).isCompletedWithValue(true);
+  }
+
+  @Test
+  void runOnPlatformThread_taskFails_throwsTheSameException() {
+    IOException failure = new IOException("the client has disconnected");
+
+    assertThatThrownBy(
+            () ->
+                executor.runOnPlatformThread(
+                    () -> {
+                      throw failure;
+                    }))
+        .isSameAs(failure);
   }
 
   @Test
