@@ -5,33 +5,63 @@ import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;
 import dev.pleach.port.support.Stages;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens WebSockets with the HTTP client of the JDK. Events arrive on the threads of the client and
- * are forwarded to the event loop.
+ * are forwarded to the event loop. Each socket has its own client, whose threads end with the
+ * socket.
  */
 public final class JdkWebSocketFactory implements WebSocketFactory {
   private static final int CLOSE_MILLIS_MAX = 1_000;
 
-  private final HttpClient client;
+  private final SSLContext sslContext;
   private final Duration connectTimeout;
   private final Executor loop;
 
   public JdkWebSocketFactory(WebRtcOptions options, Executor loop) {
-    this.client = SignallingHttpClients.trusting(options.trusted());
+    this.sslContext = sslContext(options.trusted());
     this.connectTimeout = Duration.ofMillis(options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
     this.loop = loop;
+  }
+
+  /** Trusts only the given certificates, or the trust store of the JDK if the list is empty. */
+  private static SSLContext sslContext(List<X509Certificate> certificates) {
+    try {
+      if (certificates.isEmpty()) {
+        return SSLContext.getDefault();
+      }
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (int i = 0; i < certificates.size(); i++) {
+        store.setCertificateEntry("trusted" + i, certificates.get(i));
+      }
+      TrustManagerFactory managers =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      managers.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, managers.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException("certificates that cannot be trusted: " + e, e);
+    }
   }
 
   @Override
@@ -46,6 +76,12 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
     private final Listener listener;
     private final StringBuilder partial = new StringBuilder();
     private CompletableFuture<WebSocket> opening = new CompletableFuture<>();
+    private final HttpClient client =
+        HttpClient.newBuilder()
+            .sslContext(sslContext)
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(10))
+            .build();
 
     /**
      * {@code onOpen} writes this field and then reads {@link #closed}, and {@code close} does the
@@ -110,12 +146,17 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
       WebSocket current = open;
       opening.cancel(
           true); // Otherwise a handshake response that never ends would keep its socket open.
-      if (current != null) {
+      if (current == null) {
+        client.shutdownNow();
+      } else {
         Stages.onEnd(
             current
                 .sendClose(WebSocket.NORMAL_CLOSURE, "")
                 .orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS),
-            (w, e) -> current.abort());
+            (_, _) -> {
+              current.abort();
+              client.shutdownNow();
+            });
       }
     }
 
