@@ -4,9 +4,7 @@
 #   java     the JVM
 #   jar      the program
 #   lib      the folder of its libraries
-#   archive  the class data sharing archive of a node; need not exist
-#   native   a folder with RocksDB's library; need not exist
-# The launcher may also set client_archive, which replaces the archive for "pleach client".
+#   caches   the folder for the startup cache; need not exist
 # The container image has only a plain sh, and no other tools.
 
 # Java decodes arguments and encodes file names in the encoding of the locale. Cron, systemd,
@@ -21,30 +19,52 @@ if [ "$(charmap)" != UTF-8 ]; then
   done
 fi
 
-# Replaces this process with a JVM that gets the given arguments. On the boot class path, the signed
-# BouncyCastle jar is not verified at each start, and its classes can be archived like all others.
-exec_java() {
-  for signed in "$lib"/bcprov-*.jar; do
-    if [ -f "$signed" ]; then set -- -Xbootclasspath/a:"$signed" "$@"; fi
-  done
-  exec "$java" "$@"
-}
+# Prints the option that puts the signed BouncyCastle jar on the boot class path. There the jar is
+# not verified at each start, and its classes can be cached like all others.
+boot_class_path() { printf %s -Xbootclasspath/a: "$lib"/bcprov-*.jar; }
 
-# Writes the class data sharing archive for the classes that the first argument lists. A second
-# argument replaces the default path. The archive gets its final name only when it is complete and
-# on disk.
-write_class_archive() {
-  output=${2:-$archive}
-  rm -f "$output" "$output.new" &&
-    (exec_java -Xlog:disable -Xshare:dump -XX:SharedClassListFile="$1" \
-      -XX:SharedArchiveFile="$output.new" -cp "$jar") >/dev/null 2>&1 &&
-    { sync "$output.new" 2>/dev/null || true; } && mv -f "$output.new" "$output"
-}
+# Sets "cache" to the folder of the startup cache for the present jars, and succeeds if that cache
+# exists. JDK 25.0.3 runs the old classes of a cache after a jar has changed (JDK-8377932). The
+# folder is therefore named after the paths and sizes of the jars, and no jar may have been written
+# since. The check uses the time of the last status change, because tar and cp -p keep the other time.
+find_cache() {
+  [ -d "$caches" ] || return
+  checksum=$(LC_ALL=C wc -c "$jar" "$lib"/*.jar | cksum) && cache=$caches/${checksum%% *} &&
+    changed=$(find "$jar" "$lib" -cnewer "$cache/stamp") && [ -z "$changed" ]
+} 2>/dev/null
+
+# Replaces the startup cache. The training run does not get the user's environment, which may name
+# data, nodes and passwords. Its folder gets the final name even after a failure, so that the next
+# start does not train again.
+write_cache() (
+  umask 022
+  new=$caches/new-$$
+  rm -rf "$caches" && mkdir -p "$new" && touch "$new/stamp" || exit
+  if find_cache; then exit; fi # Another process was faster.
+  status=0
+  env -i PATH="$PATH" LC_ALL="${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" "$java" "$(boot_class_path)" \
+    -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar" \
+    dev.pleach.node.internal.process.TrainingRun "$new" </dev/null >"$new/log" 2>&1 || status=$?
+  rm -rf "$new/work" && mv "$new" "$cache" && exit $status
+) 2>/dev/null
 
 # Replaces this process with the pleach command, which gets the given arguments.
 exec_pleach() {
   subcommand=${1:-}
+  # The serial collector and a small heap let the heap grow with the live data, not with the
+  # machine's memory. The JVM rejects a second collector, conflicting sizes and a second cache, so
+  # the user's options take precedence, including options that may be in a file.
+  collector=-XX:+UseSerialGC heap=-Xms32m aot=node.aot
+  if [ "$subcommand" = client ]; then aot=client.aot; fi
   set -f
+  for word in ${PLEACH_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}; do
+    case $word in
+      *@* | *-XX:VMOptionsFile* | *-XX:Flags*) collector='' heap='' aot='' ;;
+      *-XX:?Use*GC*) collector='' ;;
+      *-Xm[nsx]* | *HeapSize* | *NewSize* | *RAM*) heap='' ;;
+      *-Xshare* | *-XX:*Shared* | *-XX:*Archive* | *-XX:*ClassList* | *-XX:*AOT*) aot='' ;;
+    esac
+  done
   # shellcheck disable=SC2086 # PLEACH_OPTS is a list of words
   set -- ${PLEACH_OPTS:-} -jar "$jar" "$@"
   set +f
@@ -53,35 +73,16 @@ exec_pleach() {
   # the optimising compiler.
   case $subcommand in
     demo | import | replay | simulate | verify) ;;
-    *)
-      # Lets the heap grow with the live data, not with the machine's memory. The JVM rejects a
-      # second collector and conflicting sizes, so the user's options take precedence over these
-      # defaults, including options that may be in a file.
-      given="${PLEACH_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
-      collector=-XX:+UseSerialGC
-      heap=-Xms32m
-      set -f
-      for word in $given; do
-        case $word in
-          *@* | *-XX:VMOptionsFile* | *-XX:Flags*) collector='' heap='' ;;
-          *-XX:?Use*GC*) collector='' ;;
-          *-Xm[nsx]* | *HeapSize* | *NewSize* | *RAM*) heap='' ;;
-        esac
-      done
-      set +f
-      set -- -XX:TieredStopAtLevel=1 ${collector:+"$collector"} ${heap:+"$heap"} "$@"
-      ;;
+    *) set -- -XX:TieredStopAtLevel=1 ${collector:+"$collector"} ${heap:+"$heap"} "$@" ;;
   esac
-  if [ "$subcommand" = client ] && [ -f "${client_archive:-}" ]; then archive=$client_archive; fi
-  # The JVM rejects the archive if a jar has changed since, and then does not use its default
-  # archive either.
-  if [ -f "$archive" ] && [ -z "$(find "$jar" "$lib" -newer "$archive" -print 2>/dev/null)" ]; then
-    set -- -XX:SharedArchiveFile="$archive" '-Xlog:cds*=off' "$@"
-  fi
-  if [ -d "$native" ]; then
-    set -- -Djava.library.path="$native${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}" "$@"
+  if find_cache; then
+    # The JVM ignores a cache of another JDK, and would report that on the standard output.
+    if [ -f "$cache/$aot" ]; then set -- -XX:AOTCache="$cache/$aot" '-Xlog:aot*=off,cds*=off' "$@"; fi
+    if [ -d "$cache/native" ]; then
+      set -- -Djava.library.path="$cache/native${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}" "$@"
+    fi
   fi
   # Without this limit, glibc retains freed memory for each thread.
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
-  exec_java "$@"
+  exec "$java" "$(boot_class_path)" -XX:+UseCompactObjectHeaders "$@"
 }

@@ -34,5 +34,5 @@ rem keeps all characters, so the node restores the arguments from this variable.
 rem no quotes of its own, which would invert the quoting of the arguments.
 set PLEACH_ARGUMENTS=%*
 
-"%PLEACH_ROOT%\runtime\bin\java.exe" "-Xbootclasspath/a:%PLEACH_SIGNED%" -Dpleach.launcher=cmd -Dfile.encoding=UTF-8 %PLEACH_DEFAULTS% %PLEACH_OPTS% -jar "%PLEACH_ROOT%\lib\pleach-node.jar" %*
+"%PLEACH_ROOT%\runtime\bin\java.exe" "-Xbootclasspath/a:%PLEACH_SIGNED%" -XX:+UseCompactObjectHeaders -Dpleach.launcher=cmd -Dfile.encoding=UTF-8 %PLEACH_DEFAULTS% %PLEACH_OPTS% -jar "%PLEACH_ROOT%\lib\pleach-node.jar" %*
 exit /b %ERRORLEVEL%

@@ -46,10 +46,6 @@ final class Archive {
     }
   }
 
-  /**
-   * Writes a tar archive. The files get the build time, so that the JVM can detect a class data
-   * archive from another build.
-   */
   private static void tar(Installation installation, String top, OutputStream out)
       throws IOException {
     try (TarArchiveOutputStream tar =

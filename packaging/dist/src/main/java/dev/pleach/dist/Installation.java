@@ -24,7 +24,6 @@ record Installation(Platform platform, Path folder) {
     } else {
       copy(sources.file("launcher/pleach"), folder.resolve("bin"));
       copy(sources.file("launcher/jvm.sh"), folder.resolve("lib"));
-      copy(ClassList.of(sources), folder.resolve("lib"));
     }
     copy(sources.file("service/pleach.properties"), folder.resolve("etc"));
     if (platform.isLinux()) {

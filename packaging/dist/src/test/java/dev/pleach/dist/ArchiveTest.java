@@ -43,7 +43,7 @@ class ArchiveTest {
   }
 
   @Test
-  void node_restartedWithClassArchive_retainsData() throws IOException {
+  void node_restartedWithStartupCache_retainsData() throws IOException {
     try (NodeProcess node = start(pleach)) {
       node.assertWritesAndReads();
       node.assertExitsCleanlyOnSigterm(node.handle());
@@ -59,10 +59,8 @@ class ArchiveTest {
     try (NodeProcess node = start(loggingLauncher)) {
       node.assertContainsWrittenDocument();
     }
-    // If the folder's name contains a space, Java 17 archives only the classes on the boot class
-    // path.
     assertThat(Files.readAllLines(loaded))
-        .filteredOn(line -> line.contains(" java.lang.Object "))
+        .filteredOn(line -> line.contains(" dev.pleach.node.Main "))
         .singleElement(STRING)
         .endsWith("source: shared objects file");
   }
@@ -107,7 +105,7 @@ class ArchiveTest {
   }
 
   @Test
-  void webRtc_libraryAddedAfterClassArchive_isFound() throws IOException {
+  void webRtc_libraryAddedAfterStartupCache_isFound() throws IOException {
     BuildOutput.skipUnlessWebRtcLinks(folder);
     BuildOutput.run(pleach.with(List.of("--keep-classes")));
     Path jar = Jars.nativeWebRtc(BuildOutput.SOURCES);

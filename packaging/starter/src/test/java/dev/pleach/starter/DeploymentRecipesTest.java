@@ -15,16 +15,17 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/how-to/deploy.md for class archives and secrets, as printed. */
+/**
+ * Runs the commands of docs/how-to/deploy.md for the ahead-of-time cache and for secrets, as
+ * printed.
+ */
 @Tag("integration")
 @Tag("extended")
 class DeploymentRecipesTest {
@@ -57,12 +58,10 @@ class DeploymentRecipesTest {
       }
     }
     copy(Path.of("target/classes"), content);
+    Files.writeString(folder.resolve("manifest"), "Enable-Native-Access: ALL-UNNAMED\n");
     String main = Application.class.getName();
     copy(Path.of("target/test-classes/dev"), content.resolve("dev"));
-    String jar = folder.resolve("app.jar").toString();
-    ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
-    assertThat(tool.run(System.out, System.err, "c0fe", jar, main, "-C", content.toString(), "."))
-        .isZero();
+    assertThat(shell("jar c0fme app.jar manifest '" + main + "' -C content .")).isEmpty();
   }
 
   /** Merges the service files, and omits the other metadata, which includes the signatures. */
@@ -80,14 +79,28 @@ class DeploymentRecipesTest {
   }
 
   @Test
-  void archive_printedCommands_loadPleachFromTheArchive() throws Exception {
-    assertCommandsArchivePleach(System.getProperty("java.home"), "app.jsa");
+  void aotCache_printedCommands_useTheCacheOnlyForItsJar() throws IOException {
+    List<String> recipe =
+        guide().stream().dropWhile(line -> !line.startsWith("cache=")).limit(4).toList();
+    String java =
+        "java() { command java -Dpleach.listen=/ip4/127.0.0.1/tcp/0 -Ddata=data"
+            + " -Xlog:class+load:file=log::filecount=0 \"$@\"; }\n";
+
+    assertThat(shell(java + String.join("\n", recipe)))
+        .containsSubsequence("todos: 1", "todos: 2")
+        .doesNotContain("WARNING", "[warning]", "[error]");
+    assertThat(loadedClasses()).hasSize(2).allMatch(line -> line.contains("shared objects file"));
+
+    String start = String.join("\n", recipe.get(0), recipe.get(1), recipe.get(3));
+    assertThat(shell(java + "jar uf app.jar manifest\n" + start)).contains("todos: 3");
+    assertThat(loadedClasses()).hasSize(2).allMatch(line -> line.endsWith("app.jar"));
   }
 
-  @Test
-  void aotCache_printedCommands_loadPleachFromTheCache() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the ahead-of-time cache needs JDK 25");
-    assertCommandsArchivePleach(System.getProperty("java.home"), "app-1.0.aot");
+  private static List<String> loadedClasses() throws IOException {
+    return Files.readAllLines(folder.resolve("log")).stream()
+        .filter(
+            line -> line.matches(".* (dev.pleach.docdb.Pleach|\\S+.rfc8032.Ed25519) source: .*"))
+        .toList();
   }
 
   @Test
@@ -95,9 +108,7 @@ class DeploymentRecipesTest {
     assumeTrue(
         System.getProperty("user.name").equals("root") && Files.exists(Path.of("/usr/bin/setpriv")),
         "changing the user needs root and setpriv");
-    String start =
-        Path.of(System.getProperty("java.home"), "bin", "java")
-            + " -Dpleach.listen=/ip4/127.0.0.1/tcp/0 -Ddata=$volume -jar app.jar";
+    String start = "java -Dpleach.listen=/ip4/127.0.0.1/tcp/0 -Ddata=$volume -jar app.jar";
     String init =
         guide().stream()
             .filter(line -> line.strip().startsWith("command: ["))
@@ -119,51 +130,15 @@ class DeploymentRecipesTest {
   }
 
   private static String shell(String script) throws IOException {
-    Process process =
-        new ProcessBuilder("sh", "-c", script)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .start();
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", script).directory(folder.toFile()).redirectErrorStream(true);
+    Path programs = Path.of(System.getProperty("java.home"), "bin");
+    shell.environment().put("PATH", programs + File.pathSeparator + System.getenv("PATH"));
+    Process process = shell.start();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   private static List<String> guide() throws IOException {
     return Files.readAllLines(Path.of(System.getProperty("pleach.root"), "docs/how-to/deploy.md"));
-  }
-
-  private static void assertCommandsArchivePleach(String home, String file) throws Exception {
-    List<String> commands =
-        guide().stream().filter(line -> line.startsWith("java ") && line.contains(file)).toList();
-    assertThat(commands).hasSize(2);
-
-    assertThat(run(home, commands.get(0), "-Ddata=training-" + file)).contains("todos: 1");
-    String output = run(home, commands.get(1), "-Ddata=data-" + file, "-Xlog:class+load:file=log");
-
-    assertThat(output).contains("todos: 1");
-    assertThat(Files.readAllLines(folder.resolve("log")))
-        .filteredOn(
-            line -> line.matches(".* (dev.pleach.docdb.Pleach|\\S+.rfc8032.Ed25519) source: .*"))
-        .hasSize(2)
-        .allMatch(line -> line.contains("shared objects file"));
-  }
-
-  private static String run(String home, String printed, String... options) throws Exception {
-    List<String> command = new ArrayList<>(List.of(printed.split(" ", -1)));
-    command.set(0, Path.of(home, "bin", "java").toString());
-    command.addAll(1, List.of(options));
-    command.add(1, "-Dpleach.listen=/ip4/127.0.0.1/tcp/0");
-    Path output = folder.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor()).as("the exit status of %s", command).isZero();
-      return Files.readString(output);
-    } finally {
-      process.destroyForcibly();
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,21 +10,28 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the JVM options that {@code ./pleach} passes. The tests use a source tree that appears to
- * be built, and a stub {@code java} that prints its arguments.
+ * Tests the JVM options and the startup cache of {@code ./pleach}. The tests use a source tree that
+ * appears to be built, and a stub {@code java} that prints its arguments. In a training run, the
+ * stub writes its environment into the caches.
  */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("integration")
 class LauncherTest {
   private static final String SERIAL = "-XX:+UseSerialGC";
+  private static final Predicate<String> IS_CACHE = option -> option.startsWith("-XX:AOTCache=");
 
   @TempDir private Path tree;
 
@@ -37,10 +45,17 @@ class LauncherTest {
     file("node/target/pleach-built", 2);
     file("node/target/pleach-node.jar", 3);
     file("node/target/lib/bcprov-1.jar", 3);
-    Files.setLastModifiedTime(tree.resolve("node/target/lib"), day(3));
-    file("node/target/pleach.jsa", 4);
-    Path java = Files.writeString(file("bin/java", 1), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
-    assertThat(java.toFile().setExecutable(true)).isTrue();
+    script(
+        "bin/java",
+        """
+        for last; do :; done
+        case "$*" in
+          *TrainingRun*)
+            echo run >>"${0%/*}/trainings"
+            [ ! -e "${0%/*}/fails" ] && env >"$last/node.aot" && env >"$last/client.aot" ;;
+          *) printf '%s\\n' "$@" ;;
+        esac
+        """);
   }
 
   @Test
@@ -52,46 +67,100 @@ class LauncherTest {
   }
 
   @Test
-  void launcher_jarNewerThanClassArchive_omitsArchive() throws IOException {
-    assertThat(options("")).anyMatch(option -> option.endsWith("pleach.jsa"));
-    file("node/target/lib/bcprov-1.jar", 5);
-    assertThat(options("")).contains("start").noneMatch(option -> option.endsWith("pleach.jsa"));
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "without flock, each first start trains")
+  void launcher_concurrentFirstStarts_trainOnceWithoutTheUsersEnvironment() throws IOException {
+    List<Process> starts = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      starts.add(launcher("-Dsome=thing", "start").start());
+    }
+
+    for (Process start : starts) {
+      assertThat(lines(start)).contains("-XX:+UseCompactObjectHeaders", "start");
+    }
+    assertThat(cache(options(""))).content().doesNotContain("PLEACH_");
+    assertThat(cache(output("", "client", "status"))).hasFileName("client.aot");
+    assertThat(tree.resolve("bin/trainings")).content().hasLineCount(1);
   }
 
   @Test
-  void launcher_anotherBuildHasReplacedAJar_writesBothArchivesAgainOnce() throws IOException {
-    file("node/target/pleach.jsa.classes", 4);
-    file("node/target/pleach-client.jsa", 4);
-    file("node/target/pleach-client.jsa.classes", 4);
-    file("node/target/pleach-node.jar", 5);
-    Files.writeString(
-        tree.resolve("bin/java"),
-        """
-        #!/bin/sh
-        for option; do
-          case $option in -XX:SharedArchiveFile=*.new) echo dumped >"${option#*=}" ;; esac
-          echo "$option"
-        done
-        """);
-    Path archive = tree.resolve("node/target/pleach.jsa");
+  void launcher_jarReplacedWithTheSameSizeAndTime_trainsAgain() throws IOException {
+    Path stamp = cache(options("")).resolveSibling("stamp");
 
-    assertThat(options("")).anyMatch(option -> option.endsWith("pleach.jsa"));
-    FileTime written = Files.getLastModifiedTime(archive);
-    assertThat(output("", "client", "status"))
-        .anyMatch(option -> option.endsWith("pleach-client.jsa"));
+    // The time of a file advances in steps of several milliseconds.
+    await()
+        .until(
+            () ->
+                Files.getAttribute(file("node/target/lib/bcprov-1.jar", 3), "unix:ctime")
+                        instanceof FileTime changed
+                    && changed.compareTo(Files.getLastModifiedTime(stamp)) > 0);
 
-    assertThat(archive).hasContent("dumped");
-    assertThat(Files.getLastModifiedTime(archive)).isEqualTo(written);
+    assertThat(cache(options(""))).exists();
+    assertThat(tree.resolve("bin/trainings")).content().hasLineCount(2);
+  }
+
+  @Test
+  void launcher_newerCacheOfOtherJars_isNotUsed() throws IOException {
+    Path foreign = cache(options(""));
+    Files.writeString(tree.resolve("node/target/pleach-node.jar"), "another program");
+    Files.setLastModifiedTime(foreign.resolveSibling("stamp"), day(100_000));
+
+    assertThat(cache(options(""))).exists().isNotEqualTo(foreign);
+    assertThat(foreign).doesNotExist();
+  }
+
+  @Test
+  void launcher_trainingFails_runsWithoutCacheAndDoesNotTrainAgain() throws IOException {
+    file("bin/fails", 1);
+
+    assertThat(options("")).isEqualTo(options("")).contains("start").noneMatch(IS_CACHE);
+    assertThat(tree.resolve("bin/trainings")).content().hasLineCount(1);
+  }
+
+  /**
+   * A real JVM runs a small program here, because only a real JVM can reject a cache or options.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "-Xshare:off", "-XX:DumpLoadedClassList=/dev/null", "-XX:AOTMode=off"})
+  void launcher_unusableCache_printsOnlyTheOutputOfTheProgram(String userOptions)
+      throws IOException {
+    Path classes = Path.of(System.getProperty("pleach.root"), "node/target/test-classes");
+    String main = Program.class.getName();
+    String jar = tree.resolve("node/target/pleach-node.jar").toString();
+    String[] create = {"cfe", jar, main, "-C", classes + "", main.replace('.', '/') + ".class"};
+    assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, create))
+        .isZero();
+    Files.write(cache(options("")), new byte[1 << 20]);
+    ProcessBuilder launcher = launcher(userOptions, "start");
+    launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+
+    assertThat(lines(launcher.start())).containsExactly("start");
+  }
+
+  /** Prints its argument. */
+  static final class Program {
+    private Program() {}
+
+    static void main(String[] arguments) {
+      System.out.println(arguments[0]);
+    }
   }
 
   @Test
   void launcher_pageDemo_buildsMissingWebAssembly() throws IOException {
-    Path maven = Files.writeString(file("mvnw", 1), "#!/bin/sh\necho \"mvnw $*\"\nexit 1\n");
-    assertThat(maven.toFile().setExecutable(true)).isTrue();
+    script("mvnw", "echo \"mvnw $*\"; exit 1");
     assertThat(output("", "demo", "--page")).anyMatch(line -> line.contains("-pl browser"));
     assertThat(output("", "demo", "--data", "folder", "--page"))
         .anyMatch(line -> line.contains("-pl browser"));
     assertThat(output("", "demo", "--web")).noneMatch(line -> line.contains("-pl browser"));
+  }
+
+  private void script(String name, String commands) throws IOException {
+    Path script = Files.writeString(file(name, 1), "#!/bin/sh\n" + commands);
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+  }
+
+  private static Path cache(List<String> options) {
+    return Path.of(options.stream().filter(IS_CACHE).findFirst().orElseThrow().split("=", 2)[1]);
   }
 
   private Path file(String name, int day) throws IOException {
@@ -109,12 +178,20 @@ class LauncherTest {
   }
 
   private List<String> output(String userOptions, String... arguments) throws IOException {
+    return lines(launcher(userOptions, arguments).start());
+  }
+
+  private static List<String> lines(Process process) throws IOException {
+    return new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();
+  }
+
+  private ProcessBuilder launcher(String userOptions, String... arguments) {
     List<String> command = new ArrayList<>(List.of("bash", tree.resolve("pleach").toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder launcher = new ProcessBuilder(command).redirectErrorStream(true);
     launcher.environment().keySet().retainAll(List.of("PATH"));
     launcher.environment().put("JAVA_HOME", tree.toString());
     launcher.environment().put("PLEACH_OPTS", userOptions);
-    return new String(launcher.start().getInputStream().readAllBytes(), UTF_8).lines().toList();
+    return launcher;
   }
 }

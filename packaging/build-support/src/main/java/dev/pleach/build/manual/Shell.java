@@ -21,9 +21,9 @@ public final class Shell implements AutoCloseable {
   private static final String LAUNCHER =
       """
       #!/bin/sh
-      exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC %s dev.pleach.node.Main "$@"
+      exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC %s "$@"
       """
-          .formatted(System.getProperty("java.home"), classPathArguments());
+          .formatted(System.getProperty("java.home"), programArguments());
 
   private final Path folder;
   private final Map<String, String> environment = new HashMap<>();
@@ -38,10 +38,10 @@ public final class Shell implements AutoCloseable {
     prependToPath(folder);
   }
 
-  private static String classPathArguments() {
+  private static String programArguments() {
     String argumentFile = System.getProperty("pleach.node.argumentFile");
     return argumentFile == null
-        ? "-cp '" + System.getProperty("java.class.path") + "'"
+        ? "-cp '" + System.getProperty("java.class.path") + "' dev.pleach.node.Main"
         : "'@" + argumentFile + "'";
   }
 

@@ -9,10 +9,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ class JlinkTest {
   @TempDir Path folder;
 
   @Test
-  void linkedImage_runRepeatedly_keepsItsDocumentsAndUsesAClassArchive() throws Exception {
+  void linkedImage_runRepeatedly_keepsItsDocumentsAndUsesAnAotCache() throws Exception {
     Set<String> modules = new LinkedHashSet<>(List.of(folder.resolve("classes").toString()));
     for (String artifact : List.of("packaging/starter", "extensions/inspector")) {
       Path target = Repository.root().resolve(artifact).resolve("target");
@@ -51,23 +51,22 @@ class JlinkTest {
         "--module-path=" + modulePath,
         "--add-modules=first",
         "--ignore-signing-information",
+        "--add-options=--enable-native-access=org.xerial.sqlitejdbc",
         "--output=image");
 
     assertThat(runImage()).contains("todos: 1");
     assertThat(runImage()).contains("todos: 2");
-    assertPrintedCommandsUseClassArchive();
+    assertPrintedCommandsUseAotCache();
   }
 
-  /** Runs the commands for an image of the section "A class archive", as printed. */
-  private void assertPrintedCommandsUseClassArchive() throws IOException, InterruptedException {
-    for (String line : Files.readAllLines(Repository.root().resolve("docs/how-to/deploy.md"))) {
-      if (line.startsWith("image/bin/java ")) {
-        List<String> command = new ArrayList<>(List.of(line.split(" ", -1)));
-        command.set(0, folder.resolve(command.get(0)).toString());
-        command.addAll(1, List.of(LISTEN_ON_LOOPBACK, "-Xlog:class+load:file=log::filecount=0"));
-        run(command.toArray(String[]::new));
-      }
-    }
+  /** Runs the commands for an image of the section "An ahead-of-time cache", as printed. */
+  private void assertPrintedCommandsUseAotCache() throws IOException, InterruptedException {
+    String script =
+        Files.readAllLines(Repository.root().resolve("docs/how-to/deploy.md")).stream()
+            .filter(line -> line.startsWith("options=") || line.startsWith("image/bin/java "))
+            .collect(Collectors.joining("\n"));
+    String options = LISTEN_ON_LOOPBACK + " -Xlog:class+load:file=log::filecount=0";
+    run("sh", "-ec", "export JDK_JAVA_OPTIONS='" + options + "'\n" + script);
     assertThat(Files.readString(folder.resolve("log")))
         .contains("dev.pleach.docdb.Pleach source: shared objects file");
   }
@@ -84,6 +83,9 @@ class JlinkTest {
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as("%s printed: %s", command[0], output).isZero();
+    if (!command[0].endsWith("jlink")) { // jlink reports the removed signature of Bouncy Castle.
+      assertThat(output).doesNotContain("WARNING", "[warning]", "[error]");
+    }
     return output;
   }
 }
