@@ -120,7 +120,8 @@ class LauncherTest {
    * A real JVM runs a small program here, because only a real JVM can reject a cache or options.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"", "-Xshare:off", "-XX:DumpLoadedClassList=/dev/null", "-XX:AOTMode=off"})
+  @ValueSource(
+      strings = {"", "-Xshare:off", "-XX:DumpLoadedClassList=/dev/null", "-XX:AOTMode=off"})
   void launcher_unusableCache_printsOnlyTheOutputOfTheProgram(String userOptions)
       throws IOException {
     Path classes = Path.of(System.getProperty("pleach.root"), "node/target/test-classes");
