@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
  * peers, runs replicators and notifies subscribers.
  */
 @NullMarked
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.pleach.replica {
   requires static transitive org.jspecify;
   requires transitive dev.pleach.dag;
@@ -14,4 +15,10 @@ module dev.pleach.replica {
   requires org.slf4j;
 
   exports dev.pleach.replica;
+  exports dev.pleach.replica.internal to
+      dev.pleach.docdb,
+      dev.pleach.inspector,
+      dev.pleach.node,
+      dev.pleach.simulator,
+      dev.pleach.test;
 }

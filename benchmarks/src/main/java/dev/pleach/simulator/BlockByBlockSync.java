@@ -5,7 +5,7 @@ import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;

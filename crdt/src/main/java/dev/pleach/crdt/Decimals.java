@@ -1,8 +1,8 @@
 package dev.pleach.crdt;
 
-import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.DecimalCodec;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

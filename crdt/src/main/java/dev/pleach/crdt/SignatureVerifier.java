@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

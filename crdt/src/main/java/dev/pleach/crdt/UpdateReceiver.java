@@ -2,7 +2,7 @@ package dev.pleach.crdt;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

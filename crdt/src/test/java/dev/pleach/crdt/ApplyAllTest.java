@@ -8,7 +8,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

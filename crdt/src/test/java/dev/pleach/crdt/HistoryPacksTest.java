@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.BlockColumns;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.BlockColumns;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.BlockColumns;
+import dev.pleach.dag.history.internal.BlockColumns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.pleach.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,5 +1,6 @@
 package dev.pleach.dag;
 
+import dev.pleach.dag.internal.Backports;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

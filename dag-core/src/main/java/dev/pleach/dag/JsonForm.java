@@ -1,5 +1,6 @@
 package dev.pleach.dag;
 
+import dev.pleach.dag.internal.DecimalCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

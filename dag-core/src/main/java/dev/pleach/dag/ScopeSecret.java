@@ -1,5 +1,6 @@
 package dev.pleach.dag;
 
+import dev.pleach.dag.internal.Hmac;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.pleach.dag;
 
+import dev.pleach.dag.internal.ChaChaPoly;
 import java.util.Optional;
 
 /**

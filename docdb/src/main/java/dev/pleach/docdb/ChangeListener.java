@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 
 /**
  * Receives an event for each change to the documents that a {@linkplain Collection#watch watch}

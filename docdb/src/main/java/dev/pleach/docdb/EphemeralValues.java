@@ -2,6 +2,8 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.internal.EventQueue;
+import dev.pleach.docdb.internal.QueueBudget;
 import dev.pleach.docdb.internal.executor.StateQueue;
 import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.port.Entropy;

@@ -1,11 +1,11 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.member.Accounts;
-import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.internal.Accounts;
+import dev.pleach.dag.member.internal.Member;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.history.MemberNames;
-import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.internal.MembersHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

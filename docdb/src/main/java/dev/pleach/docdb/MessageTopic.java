@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.MessageQueue;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;

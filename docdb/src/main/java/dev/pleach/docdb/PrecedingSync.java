@@ -2,8 +2,8 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Device;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.Device;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.docdb.Revocation.Need;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -106,11 +106,12 @@ final class PrecedingSync {
     }
     ScopeId common = database.commonScope();
     return executor
-        .compose(() -> replica.syncStates().maySync(common, hasRelay.getAsBoolean()))
+        .compose(() -> replica.internal().syncStates().maySync(common, hasRelay.getAsBoolean()))
         .thenCompose(
             maySync ->
                 maySync
                     ? replica
+                        .internal()
                         .syncOnce(common, ANSWER_TIMEOUT, timeout)
                         .thenApply(result -> meets(need, result))
                     : CompletableFuture.completedFuture(false))

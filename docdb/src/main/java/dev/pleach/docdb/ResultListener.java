@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.List;
 
 /**

@@ -68,7 +68,10 @@ class MissingLogProviderTest {
               () -> {
                 todos.insertOne(Document.of("title", "water the hedge"));
                 database.members().invite(InviteTerms.of(Role.READ));
-                pleach.replica().reportProblem(Problem.of(Problem.Kind.MISSED, "a problem"));
+                pleach
+                    .replica()
+                    .internal()
+                    .reportProblem(Problem.of(Problem.Kind.MISSED, "a problem"));
                 return LISTENERS.stream().allMatch(one -> Collections.frequency(calls, one) >= 2);
               });
     }

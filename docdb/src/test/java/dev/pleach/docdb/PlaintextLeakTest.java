@@ -12,10 +12,10 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.internal.MembersHandle;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -275,7 +275,8 @@ class PlaintextLeakTest {
     jobs.insertOne(Document.of("_id", "last"));
     Eventually.contains(syncedCollection, Document.of("_id", "last"));
     Replica replica = eve.pleach.replica();
-    MembersHandle members = replica.members(privateDatabase.id()).toCompletableFuture().join();
+    MembersHandle members =
+        replica.internal().members(privateDatabase.id()).toCompletableFuture().join();
     for (ScopeSecret listedScope : members.state().toCompletableFuture().join().scopes()) {
       replica
           .join(ScopeMembership.closed(listedScope, privateDatabase.id()))

@@ -1,6 +1,8 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.EventQueue;
+import dev.pleach.docdb.internal.MessageQueue;
 import dev.pleach.replica.StorageSync;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

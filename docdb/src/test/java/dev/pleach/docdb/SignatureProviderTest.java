@@ -9,7 +9,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
-import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.internal.StoreCheck;
 import java.security.Provider;
 import java.security.Security;
 import java.util.stream.IntStream;

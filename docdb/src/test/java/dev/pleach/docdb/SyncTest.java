@@ -17,7 +17,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;

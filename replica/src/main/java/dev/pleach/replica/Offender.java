@@ -1,6 +1,6 @@
 package dev.pleach.replica;
 
-import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.dag.FaultCause;
 import dev.pleach.port.PeerId;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -16,11 +16,10 @@ import java.util.Map;
  * @param causes the number of violations of each kind. A kind of event that message loss or bad
  *     luck can also cause is counted only once in many occurrences
  */
-public record Offender(
-    PeerId peer, long faults, String lastFault, Map<SessionOutput.Cause, Long> causes) {
+public record Offender(PeerId peer, long faults, String lastFault, Map<FaultCause, Long> causes) {
   /** Copies the map. */
   public Offender {
-    Map<SessionOutput.Cause, Long> copy = new EnumMap<>(SessionOutput.Cause.class);
+    Map<FaultCause, Long> copy = new EnumMap<>(FaultCause.class);
     copy.putAll(causes);
     causes = Collections.unmodifiableMap(copy);
   }

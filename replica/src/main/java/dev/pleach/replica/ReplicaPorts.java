@@ -8,6 +8,7 @@ import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.List;
 
 /**

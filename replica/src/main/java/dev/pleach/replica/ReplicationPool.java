@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.internal.kernel.pool.PeerPool;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import java.util.concurrent.CompletionStage;

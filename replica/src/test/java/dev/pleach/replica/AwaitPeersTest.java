@@ -12,6 +12,7 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.StoredMarks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,6 +14,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
+import dev.pleach.replica.internal.StoredMarks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.internal.StoredMarks;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

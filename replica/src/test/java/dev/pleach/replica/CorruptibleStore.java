@@ -12,6 +12,7 @@ import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoredBlock;
+import dev.pleach.replica.internal.StoredMarks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

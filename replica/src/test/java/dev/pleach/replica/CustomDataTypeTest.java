@@ -15,6 +15,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.internal.StoreCheck;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

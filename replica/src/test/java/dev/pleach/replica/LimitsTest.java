@@ -7,15 +7,15 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.FaultCause;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.car.ArchiveVersion;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.ScopeAgreement;
-import dev.pleach.dag.sync.SessionOutput;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.car.internal.ArchiveVersion;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.ScopeAgreement;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.feature.archive.ArchiveFormat;
@@ -105,7 +105,7 @@ class LimitsTest {
   void offenders_overLimit_evictsOldest() {
     PeerFaultLog offenders = new PeerFaultLog();
     for (int peer = 0; peer < 300; peer++) {
-      offenders.recordFault(peer(peer), SessionOutput.Cause.FLOOD, "as if");
+      offenders.recordFault(peer(peer), FaultCause.FLOOD, "as if");
     }
     assertThat(offenders.list()).hasSize(256).extracting(Offender::peer).endsWith(peer(299));
   }

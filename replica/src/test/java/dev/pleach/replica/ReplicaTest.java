@@ -21,6 +21,8 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.StoreCheck;
+import dev.pleach.replica.internal.StoredMarks;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LogicalStore;
 import java.time.Duration;

@@ -13,6 +13,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Topic;
+import dev.pleach.replica.internal.StoredMarks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

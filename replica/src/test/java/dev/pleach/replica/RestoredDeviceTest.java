@@ -12,6 +12,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.internal.StoreCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,13 +10,15 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.Device;
 import dev.pleach.port.Batch;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.StoreCheck;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -103,13 +105,13 @@ class RestoredMemberTest {
     }
 
     void createDatabase() {
-      members = scheduler.await(replica.createPrivateDatabase("Alice"));
+      members = scheduler.await(replica.internal().createPrivateDatabase("Alice"));
       database = members.database();
       joinTodos();
     }
 
     void openDatabase() {
-      members = scheduler.await(replica.members(database));
+      members = scheduler.await(replica.internal().members(database));
       joinTodos();
     }
 

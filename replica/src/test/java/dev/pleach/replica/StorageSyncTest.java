@@ -29,12 +29,13 @@ class StorageSyncTest {
   void sync_chunkIsLost_deviceWithChunkUploadsItAgain() {
     byte[] photo = new byte[1_000];
     Digest name = Digest.sha256(photo);
-    alice.runSession(replica -> OfflineDevice.await(replica.chunks().put(List.of(photo))));
+    alice.runSession(
+        replica -> OfflineDevice.await(replica.internal().chunks().put(List.of(photo))));
     storage.open().contents().drop(name);
     bob.runSession(
         replica -> {
-          replica.chunks().fetch(name);
-          replica.chunks().fetch(name);
+          replica.internal().chunks().fetch(name);
+          replica.internal().chunks().fetch(name);
           OfflineDevice.set(replica, "list", "milk", "2");
         });
     assertThat(storage.open().contents().get(name)).isEmpty();

@@ -6,6 +6,8 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.Archives;
+import dev.pleach.replica.internal.ImportReport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

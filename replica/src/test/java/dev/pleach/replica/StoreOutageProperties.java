@@ -10,6 +10,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.StoreCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.StoredMarks;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -57,7 +59,7 @@ class StoreOutageTest {
 
   @Test
   void memberLogWrite_fails_membershipIsUnchanged() {
-    MembersHandle members = alice.await(alice.replica().createPrivateDatabase("Alice"));
+    MembersHandle members = alice.await(alice.replica().internal().createPrivateDatabase("Alice"));
     MemberState before = alice.await(members.state());
     server.startOutageAfter(0, false);
     assertFails(invite(members), StoreException.class);

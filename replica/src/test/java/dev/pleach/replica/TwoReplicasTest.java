@@ -14,6 +14,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.internal.StoreCheck;
 import dev.pleach.replica.internal.kernel.ingest.ReceiverFixture;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -80,6 +80,7 @@ class ViewOfViewTest {
     device.await(
         device
             .replica()
+            .internal()
             .editMany(
                 IntStream.range(0, DOCUMENTS).mapToObj(i -> setTitleEdit(i, i % 50)).toList()));
   }
@@ -136,7 +137,10 @@ class ViewOfViewTest {
                         StandaloneReplica.SCOPE,
                         List.of(Histories.name("d" + document)));
             default ->
-                device.replica().editMany(List.of(setTitleEdit(document, random.nextInt(100))));
+                device
+                    .replica()
+                    .internal()
+                    .editMany(List.of(setTitleEdit(document, random.nextInt(100))));
           };
     }
     if (random.nextInt(4) == 0) {

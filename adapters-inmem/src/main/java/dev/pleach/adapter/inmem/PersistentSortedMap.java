@@ -1,6 +1,6 @@
 package dev.pleach.adapter.inmem;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;

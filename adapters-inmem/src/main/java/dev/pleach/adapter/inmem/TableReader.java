@@ -1,8 +1,8 @@
 package dev.pleach.adapter.inmem;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateStore;

@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc;
 
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
-import dev.pleach.dag.sync.IdleTick;
+import dev.pleach.dag.sync.internal.IdleTick;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.SignalAddress;

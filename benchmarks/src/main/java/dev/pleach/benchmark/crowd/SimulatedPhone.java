@@ -19,7 +19,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.Subscription;
 import java.time.Duration;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import dev.pleach.benchmark.peers.History.Transaction;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.DocumentUpdates;
+import dev.pleach.dag.history.internal.DocumentUpdates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -16,7 +16,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.BlockColumns;
+import dev.pleach.dag.history.internal.BlockColumns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

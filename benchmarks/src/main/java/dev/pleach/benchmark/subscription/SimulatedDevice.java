@@ -9,7 +9,7 @@ import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedClock;
 import dev.pleach.simulator.SimulatedKeys;

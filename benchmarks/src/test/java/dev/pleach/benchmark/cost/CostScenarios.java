@@ -13,7 +13,7 @@ import dev.pleach.docdb.TextChange;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.WriteResult;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import dev.pleach.simulator.CaseConditions;
 import dev.pleach.simulator.CaseReport;
 import dev.pleach.simulator.CollectionRuns;

@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.internal.PartialSync;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.dag.DocumentName;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,9 +58,10 @@ public final class PageEngine implements AutoCloseable {
     DocumentCalls documents = new DocumentCalls(databases::collection);
     AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
     collectionOpener = new CollectionOpener(databases::open, observations::runLater);
-    leases = new CallLeases(pleach.replica().partialSync());
+    leases = new CallLeases(pleach.replica().internal().partialSync());
     queue = new CallQueue(leases, new CallTargets(databases::collection), observations::runLater);
-    TextCalls texts = new TextCalls(databases, observations, pleach.replica().partialSync());
+    TextCalls texts =
+        new TextCalls(databases, observations, pleach.replica().internal().partialSync());
     calls.putAll(databases.handlers());
     calls.putAll(new PrivateDatabaseCalls(pleach, databases, links).handlers());
     calls.putAll(new MemberCalls(databases::database, observations, links).handlers());

@@ -3,7 +3,7 @@ package dev.pleach.browser.engine;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.Founding;
+import dev.pleach.dag.member.internal.Founding;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.ApiBridge.DatabaseDraft;
 import dev.pleach.docdb.Database;

@@ -7,7 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package dev.pleach.browser.store;
 
 import dev.pleach.port.Scheduler;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package dev.pleach.browser.store;
 
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreKey;
-import dev.pleach.port.support.RecordCipher;
+import dev.pleach.port.support.internal.RecordCipher;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.pleach.browser.store;
 
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreKey;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.pleach.dag.block;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.internal.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 /**
  * Implements the membership, roles and content keys of private databases. {@link
- * dev.pleach.dag.member.MemberLog} reads the signed entries, {@link
- * dev.pleach.dag.member.MemberEntries} creates entries, {@link dev.pleach.dag.member.Keyring}
- * stores the keys that this device can decrypt, and a {@link dev.pleach.dag.member.ContentKey}
- * encrypts blocks.
+ * dev.pleach.dag.member.internal.MemberLog} reads the signed entries, {@link
+ * dev.pleach.dag.member.internal.MemberEntries} creates entries, {@link
+ * dev.pleach.dag.member.internal.Keyring} stores the keys that this device can decrypt, and a
+ * {@link dev.pleach.dag.member.internal.ContentKey} encrypts blocks.
  *
  * <p>Encryption is deterministic, because a device that is restored from a backup repeats its
  * counters, and a cipher that needs a unique nonce would then expose what the device wrote.

@@ -1,7 +1,7 @@
 package dev.pleach.kotlin
 
-import dev.pleach.docdb.EventQueue
-import dev.pleach.docdb.QueueBudget
+import dev.pleach.docdb.internal.EventQueue
+import dev.pleach.docdb.internal.QueueBudget
 import dev.pleach.docdb.Watch
 import java.util.concurrent.atomic.AtomicReference
 import kotlinx.coroutines.channels.Channel

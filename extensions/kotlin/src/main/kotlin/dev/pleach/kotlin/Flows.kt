@@ -5,12 +5,12 @@ import dev.pleach.docdb.ChangeListener
 import dev.pleach.docdb.Collection
 import dev.pleach.docdb.Database
 import dev.pleach.docdb.Document
-import dev.pleach.docdb.EventQueue
+import dev.pleach.docdb.internal.EventQueue
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.FilterLike
 import dev.pleach.docdb.Find
 import dev.pleach.docdb.Pleach
-import dev.pleach.docdb.PullListener
+import dev.pleach.docdb.internal.PullListener
 import dev.pleach.docdb.ResultChange
 import dev.pleach.docdb.ResultListener
 import dev.pleach.docdb.SyncState

@@ -1,6 +1,6 @@
 package dev.pleach.mvds;
 
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import dev.pleach.mvds.internal.RandomFractions;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
@@ -8,7 +8,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

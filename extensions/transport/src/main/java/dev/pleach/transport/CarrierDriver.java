@@ -1,6 +1,6 @@
 package dev.pleach.transport;
 
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.TransportListener;
-import dev.pleach.port.support.FaultLog;
+import dev.pleach.port.support.internal.FaultLog;
 import dev.pleach.transport.noise.NoiseException;
 import java.util.ArrayList;
 import java.util.HashMap;

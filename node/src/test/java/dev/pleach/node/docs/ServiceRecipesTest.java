@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.build.manual.CodeBlocks;
 import dev.pleach.build.manual.Shell;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.replica.Archives;
+import dev.pleach.replica.internal.Archives;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

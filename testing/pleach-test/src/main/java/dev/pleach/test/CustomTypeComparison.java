@@ -2,8 +2,8 @@ package dev.pleach.test;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.CustomDocuments;
-import dev.pleach.replica.CustomDocuments.Entry;
+import dev.pleach.replica.internal.CustomDocuments;
+import dev.pleach.replica.internal.CustomDocuments.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import dev.pleach.simulator.ApiBridge;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.ProcessEndedException;

@@ -1,7 +1,7 @@
 package dev.pleach.test;
 
 import dev.pleach.port.PeerId;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.SimulatedNetwork;
 import dev.pleach.simulator.Timeline;

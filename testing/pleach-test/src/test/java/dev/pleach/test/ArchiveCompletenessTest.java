@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.car.CarBlock;
-import dev.pleach.dag.car.CarReader;
-import dev.pleach.dag.car.CarWriter;
+import dev.pleach.dag.car.internal.CarBlock;
+import dev.pleach.dag.car.internal.CarReader;
+import dev.pleach.dag.car.internal.CarWriter;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Collection;

@@ -14,7 +14,7 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
-import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.internal.StoreCheck;
 import dev.pleach.replica.internal.kernel.store.Compression;
 import dev.pleach.simulator.CrashPoint;
 import java.nio.charset.StandardCharsets;

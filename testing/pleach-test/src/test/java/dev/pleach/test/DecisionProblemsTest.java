@@ -3,8 +3,8 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.ReceivedBlocks;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.ReceivedBlocks;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
@@ -330,6 +330,7 @@ class DecisionProblemsTest {
     network.await(
         ann.pleach()
             .replica()
+            .internal()
             .members(team.database(ann).id())
             .thenCompose(
                 log ->

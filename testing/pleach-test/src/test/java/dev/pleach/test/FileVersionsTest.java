@@ -11,7 +11,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.car.CarWriter;
+import dev.pleach.dag.car.internal.CarWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.Collection;

@@ -342,7 +342,7 @@ class HostScanCostsTest extends HostScanFixture {
     network.pass(Duration.ofMinutes(1));
     network.setFrameDelay(Duration.ofMillis(100), Duration.ofMillis(150));
 
-    var sync = phone.pleach().replica().syncOnce(TIMEOUT).toCompletableFuture();
+    var sync = phone.pleach().replica().internal().syncOnce(TIMEOUT).toCompletableFuture();
     for (int edits = 0; !sync.isDone(); edits++) {
       assertThat(edits).isLessThan(8);
       jobs(office).updateOne(Filter.eq("_id", "a"), Update.inc("count", 1));

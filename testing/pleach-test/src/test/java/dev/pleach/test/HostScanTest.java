@@ -392,7 +392,7 @@ class HostScanTest extends HostScanFixture {
     network.settle();
     network.setFrameLoss(0.15);
 
-    CompletionStage<SyncResult> sync = phone.pleach().replica().syncOnce(TIMEOUT);
+    CompletionStage<SyncResult> sync = phone.pleach().replica().internal().syncOnce(TIMEOUT);
     network.pass(Duration.ofMillis(delayMillis));
     NetworkInspector.connect(network, phone, desk);
 

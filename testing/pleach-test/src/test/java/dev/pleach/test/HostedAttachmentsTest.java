@@ -178,7 +178,8 @@ class HostedAttachmentsTest {
     team.database(ann).eraseCollection("till");
     network.settle();
 
-    assertThat(host.pleach().replica().syncStates().hostedAttachmentBytes(team.id)).isZero();
+    assertThat(host.pleach().replica().internal().syncStates().hostedAttachmentBytes(team.id))
+        .isZero();
   }
 
   @Test
@@ -227,7 +228,8 @@ class HostedAttachmentsTest {
     team.database(ann).stopHostingAt(host.address().text(), "ann", UnsentChanges.KEEP);
     network.settle();
 
-    assertThat(host.pleach().replica().syncStates().hostedAttachmentBytes(team.id)).isZero();
+    assertThat(host.pleach().replica().internal().syncStates().hostedAttachmentBytes(team.id))
+        .isZero();
     assertThat(team.database(ann).hostAt(host.address().text(), "ann").bytes())
         .isGreaterThan(PHOTO_BYTES);
   }

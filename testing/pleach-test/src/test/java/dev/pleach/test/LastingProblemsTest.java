@@ -2,8 +2,8 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.FaultCause;
 import dev.pleach.dag.member.Role;
-import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.HostTerms;
@@ -116,7 +116,7 @@ class LastingProblemsTest {
     network.pass(Duration.ofMinutes(10));
 
     assertThat(network.await(team.ann.pleach().replica().status()).offenders())
-        .anyMatch(offender -> offender.causes().containsKey(SessionOutput.Cause.STALLING));
+        .anyMatch(offender -> offender.causes().containsKey(FaultCause.STALLING));
     assertThat(atAnn).isEmpty();
     assertThat(ongoing(team.ann)).isEmpty();
   }

@@ -1,8 +1,8 @@
 package dev.pleach.test;
 
 import dev.pleach.dag.SigningKey;
-import dev.pleach.dag.sync.FrameCodec;
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.internal.FrameCodec;
+import dev.pleach.dag.sync.internal.Message;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;

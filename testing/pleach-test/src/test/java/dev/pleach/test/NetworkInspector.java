@@ -4,7 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Batch;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import dev.pleach.replica.internal.kernel.commit.DocumentCache;
 import dev.pleach.simulator.SimulatedDisk;
 import java.lang.reflect.Field;

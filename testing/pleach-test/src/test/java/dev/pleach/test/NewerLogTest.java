@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
 import dev.pleach.dag.SigningKey;
-import dev.pleach.dag.codec.ProtoWriter;
+import dev.pleach.dag.codec.internal.ProtoWriter;
 import dev.pleach.docdb.SyncState;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.SyncReason;

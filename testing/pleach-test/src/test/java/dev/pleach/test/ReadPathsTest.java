@@ -92,7 +92,10 @@ class ReadPathsTest {
     results.put("subscribe", Optional.empty());
     replica
         .scheduler()
-        .run(() -> results.put("onLane", replica.readOnLane(id).flatMap(ReadPathsTest::count)));
+        .run(
+            () ->
+                results.put(
+                    "onLane", replica.internal().readOnLane(id).flatMap(ReadPathsTest::count)));
     network
         .await(
             replica.subscribe(

@@ -308,7 +308,7 @@ class ReceiptsTest extends AlbumFixture {
     assertReads(ann, photos);
     network.pass(TIMEOUT);
     assertThat(reasons(host)).isEmpty();
-    assertThat(host.pleach().replica().syncStates().hostedAttachmentBytes(id)).isZero();
+    assertThat(host.pleach().replica().internal().syncStates().hostedAttachmentBytes(id)).isZero();
     assertThat(state(ann).unsentAttachments()).isEqualTo(2);
   }
 

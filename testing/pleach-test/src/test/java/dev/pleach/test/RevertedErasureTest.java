@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -15,8 +15,8 @@ import dev.pleach.docdb.Subscriptions;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Problem;
+import dev.pleach.replica.internal.MembersHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -393,7 +393,7 @@ class RevertedErasureTest {
     assertThat(team.database(bob).members().unprotectedCollections()).isEmpty();
     MemberState members =
         team.network.await(
-            bob.pleach().replica().members(team.id).thenCompose(MembersHandle::state));
+            bob.pleach().replica().internal().members(team.id).thenCompose(MembersHandle::state));
     AuthorId author = cat.pleach().replica().authorId();
     assertThat(members.counting(author, team.database(bob).scope("bank").scopeId()).isAll())
         .isFalse();

@@ -15,8 +15,8 @@ import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.replica.CollectionRules;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.internal.MembersHandle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +117,8 @@ class RevocationRuleTest {
 
   @Test
   void decisionOfAnEarlierRelease_keepsItsResult() {
-    MembersHandle handle = network.await(ann.pleach().replica().members(team.database(ann).id()));
+    MembersHandle handle =
+        network.await(ann.pleach().replica().internal().members(team.database(ann).id()));
     network.await(
         handle.write(
             (entries, state) ->
@@ -230,7 +231,8 @@ class RevocationRuleTest {
     Invite used = members(bob).invite(terms);
     Invite unused = members(bob).invite(terms);
     sync();
-    MembersHandle handle = network.await(ann.pleach().replica().members(team.database(ann).id()));
+    MembersHandle handle =
+        network.await(ann.pleach().replica().internal().members(team.database(ann).id()));
     OptionalInt key = network.await(handle.state()).key();
     TestDevice inTime = join("inTime", used);
     network.meet(inTime, bob);

@@ -12,7 +12,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.internal.StoreCheck;
 import dev.pleach.replica.internal.kernel.store.ScopeAuthors;
 import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.docdb.Document;
 import dev.pleach.port.Batch;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -324,7 +324,7 @@ class UnansweredRequestsTest {
         .scheduler()
         .run(
             () -> {
-              var unused = server.replica().syncStates().trackJoin(join);
+              var unused = server.replica().internal().syncStates().trackJoin(join);
             });
     List<CompletableFuture<Void>> waits =
         IntStream.range(0, 100)

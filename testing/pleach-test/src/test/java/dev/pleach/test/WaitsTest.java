@@ -68,7 +68,7 @@ class WaitsTest {
     SYNC(SyncResult.Outcome.NO_PEER, (on, timeout) -> on.bob.pleach().sync(timeout).outcome()),
     SYNC_ASYNC(
         SyncResult.Outcome.NO_PEER,
-        (on, timeout) -> on.replica.syncOnce(timeout).thenApply(SyncResult::outcome)),
+        (on, timeout) -> on.replica.internal().syncOnce(timeout).thenApply(SyncResult::outcome)),
     COMPLETE(Coverage.OFFLINE, (on, timeout) -> on.bank().awaitComplete(timeout)),
     FETCH(Coverage.OFFLINE, (on, timeout) -> on.bank().fetch("x", timeout).coverage()),
     QUERY(Coverage.OFFLINE, (on, timeout) -> on.bank().query(Filter.all(), timeout).coverage()),
@@ -77,7 +77,8 @@ class WaitsTest {
         (on, timeout) -> on.database.subscriptions("absent").fetch(1, timeout).coverage()),
     REQUEST(
         Optional.empty(),
-        (on, timeout) -> on.replica.requests().ask(on.team.ann.peerId(), new byte[1], timeout)),
+        (on, timeout) ->
+            on.replica.internal().requests().ask(on.team.ann.peerId(), new byte[1], timeout)),
     IN_SYNC(NO_TIMEOUT, (on, timeout) -> on.replica.awaitInSync()),
     SCOPE_IN_SYNC(NO_TIMEOUT, (on, timeout) -> on.replica.awaitInSync(on.emptyScope())),
     CHANGES(
@@ -278,7 +279,7 @@ class WaitsTest {
 
   private static CompletableFuture<Void> beginJoin(TestDevice device) {
     CompletableFuture<Void> join = new CompletableFuture<>();
-    device.pleach().replica().syncStates().trackJoin(join);
+    device.pleach().replica().internal().syncStates().trackJoin(join);
     return join;
   }
 

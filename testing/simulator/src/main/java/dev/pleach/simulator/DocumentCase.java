@@ -2,7 +2,7 @@ package dev.pleach.simulator;
 
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Store;
-import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.internal.StoreLoader;
 import dev.pleach.simulator.internal.measurement.CostBudget;
 import dev.pleach.simulator.internal.measurement.InformationBound;
 import dev.pleach.simulator.internal.measurement.SyncMeasurement;

@@ -3,7 +3,7 @@ package dev.pleach.simulator;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.simulator.internal.hostile.HostileConnection;
 import dev.pleach.simulator.internal.runtime.Incarnation;
 import java.time.Duration;

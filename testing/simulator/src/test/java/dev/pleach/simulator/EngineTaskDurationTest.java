@@ -7,7 +7,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.SigningKey;
-import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.internal.StoreLoader;
 import dev.pleach.simulator.internal.measurement.CountingWorkMeter;
 import dev.pleach.simulator.internal.measurement.WorkTimedPeer;
 import dev.pleach.simulator.internal.workload.DocumentHistoryGenerator;

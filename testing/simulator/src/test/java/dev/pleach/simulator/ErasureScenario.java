@@ -12,10 +12,10 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Erasures;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.PurgeResult;
 import dev.pleach.replica.internal.kernel.store.PurgeRecord;
 import dev.pleach.simulator.internal.storage.DiskUnavailableException;
 import dev.pleach.simulator.internal.storage.PowerCutException;
@@ -351,7 +351,9 @@ final class ErasureScenario {
   private void purgeHistory(SimulatedHost actor, int document) {
     Optional<PurgeResult> result =
         tryCall(
-            actor, peer -> peer.replica().purges().purge(List.of(originalName(peer, document))));
+            actor,
+            peer ->
+                peer.replica().internal().purges().purge(List.of(originalName(peer, document))));
     eventLog.add(actor + " purges the history of " + document + ": " + result);
   }
 

@@ -2,7 +2,7 @@ package dev.pleach.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.dag.sync.SessionOutput.Cause;
+import dev.pleach.dag.FaultCause;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaOptions;
 import java.time.Duration;
@@ -36,18 +36,18 @@ class HostilePeersTest {
    * Returns the possible causes for reporting a peer whose script violates the protocol. At least
    * one of the causes must be reported.
    */
-  private static Set<Cause> expectedCauses(HostileScript script) {
+  private static Set<FaultCause> expectedCauses(HostileScript script) {
     return switch (script) {
-      case DEAF -> EnumSet.of(Cause.STALLING);
-      case GARBAGE, TURNED_BITS -> EnumSet.of(Cause.GARBAGE);
+      case DEAF -> EnumSet.of(FaultCause.STALLING);
+      case GARBAGE, TURNED_BITS -> EnumSet.of(FaultCause.GARBAGE);
       case SYMBOLS ->
-          EnumSet.of(Cause.GARBAGE, Cause.REPETITION); // also opens documents needlessly
-      case ECHO -> EnumSet.of(Cause.CONFUSION);
-      case FALSE_HEADS, RESTLESS, CLAIMS, GREED -> EnumSet.of(Cause.REPETITION);
-      case ORPHANS -> EnumSet.of(Cause.FLOOD);
-      case FORGERIES, MISSHAPEN -> EnumSet.of(Cause.BAD_BLOCKS);
-      case FORKS, TWO_FACED, STRANGERS -> EnumSet.noneOf(Cause.class);
-      case NEEDS -> EnumSet.of(Cause.GARBAGE, Cause.STALLING, Cause.CONFUSION);
+          EnumSet.of(FaultCause.GARBAGE, FaultCause.REPETITION); // also opens documents needlessly
+      case ECHO -> EnumSet.of(FaultCause.CONFUSION);
+      case FALSE_HEADS, RESTLESS, CLAIMS, GREED -> EnumSet.of(FaultCause.REPETITION);
+      case ORPHANS -> EnumSet.of(FaultCause.FLOOD);
+      case FORGERIES, MISSHAPEN -> EnumSet.of(FaultCause.BAD_BLOCKS);
+      case FORKS, TWO_FACED, STRANGERS -> EnumSet.noneOf(FaultCause.class);
+      case NEEDS -> EnumSet.of(FaultCause.GARBAGE, FaultCause.STALLING, FaultCause.CONFUSION);
     };
   }
 

@@ -2,7 +2,7 @@ package dev.pleach.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.dag.FaultCause;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaStatus;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class MisbehaviourMonitor {
   private final SimulatedWorld world;
-  private final Map<PeerId, Set<SessionOutput.Cause>> causes = new HashMap<>();
+  private final Map<PeerId, Set<FaultCause>> causes = new HashMap<>();
   private long pendingBytes;
 
   private MisbehaviourMonitor(SimulatedWorld world) {
@@ -49,13 +49,12 @@ final class MisbehaviourMonitor {
         .forEach(
             offender ->
                 causes
-                    .computeIfAbsent(
-                        offender.peer(), any -> EnumSet.noneOf(SessionOutput.Cause.class))
+                    .computeIfAbsent(offender.peer(), any -> EnumSet.noneOf(FaultCause.class))
                     .addAll(offender.causes().keySet()));
   }
 
   /** Returns the peers that were reported as misbehaving, with the causes. */
-  Map<PeerId, Set<SessionOutput.Cause>> causes() {
+  Map<PeerId, Set<FaultCause>> causes() {
     return causes;
   }
 

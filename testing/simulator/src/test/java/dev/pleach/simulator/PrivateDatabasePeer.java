@@ -5,18 +5,18 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.StateRoot;
-import dev.pleach.dag.member.CollectionSecret;
-import dev.pleach.dag.member.Keyring;
-import dev.pleach.dag.member.MemberEntries;
-import dev.pleach.dag.member.MemberLog;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.CollectionSecret;
+import dev.pleach.dag.member.internal.Keyring;
+import dev.pleach.dag.member.internal.MemberEntries;
+import dev.pleach.dag.member.internal.MemberLog;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.replica.MembersHandle;
-import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.ReadAccess;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +68,7 @@ final class PrivateDatabasePeer implements SimulatedPeer {
                 ports.entropy(),
                 List.of(ports.transport())),
             ReplicaOptions.defaults());
-    context.database.ifPresent(id -> watchMembers(replica.members(id)));
+    context.database.ifPresent(id -> watchMembers(replica.internal().members(id)));
   }
 
   /** Creates the database of the scenario. */
@@ -78,7 +78,7 @@ final class PrivateDatabasePeer implements SimulatedPeer {
 
   CompletionStage<?> createDatabase(ScenarioContext context, boolean hasKeyPerCollection) {
     CompletionStage<MembersHandle> created =
-        replica.createPrivateDatabase("first", hasKeyPerCollection);
+        replica.internal().createPrivateDatabase("first", hasKeyPerCollection);
     watchMembers(created);
     return created.thenAccept(handle -> context.database = Optional.of(handle.database()));
   }

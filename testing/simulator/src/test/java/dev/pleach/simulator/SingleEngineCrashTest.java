@@ -2,7 +2,7 @@ package dev.pleach.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.internal.StoreCheck;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

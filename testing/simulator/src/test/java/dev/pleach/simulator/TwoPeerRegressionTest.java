@@ -13,7 +13,7 @@ import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.internal.StoreLoader;
 import dev.pleach.simulator.internal.workload.DocumentHistoryGenerator;
 import java.math.BigInteger;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.CborWriter;
+import dev.pleach.dag.internal.Backports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.internal.sequence.PersistentList;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.internal.Backports;
 
 /** A member in the snapshot of a set. Members are sorted by their canonical bytes. Immutable. */
 public final class SetMember implements PersistentList.Item, Comparable<SetMember> {

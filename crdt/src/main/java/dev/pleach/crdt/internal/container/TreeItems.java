@@ -2,8 +2,8 @@ package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.crdt.internal.sequence.PersistentList;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.Backports;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

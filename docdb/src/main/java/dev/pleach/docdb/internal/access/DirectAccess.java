@@ -141,9 +141,9 @@ public final class DirectAccess implements CollectionAccess {
 
   private CompletionStage<List<List<Cid>>> commitInSteps(List<DocumentEdit> edits, int attempts) {
     if (attempts == 0) {
-      return commit(edits, replica::editMany, commits -> true);
+      return commit(edits, replica.internal()::editMany, commits -> true);
     }
-    return commit(edits, replica::editInSteps, Optional::isPresent)
+    return commit(edits, replica.internal()::editInSteps, Optional::isPresent)
         .thenCompose(
             commits ->
                 commits.isPresent()

@@ -1,10 +1,10 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.replica.ChunkHold;
-import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.ChunkUnavailableException;
-import dev.pleach.replica.Chunks;
+import dev.pleach.replica.internal.ChunkHold;
+import dev.pleach.replica.internal.ChunkSets;
+import dev.pleach.replica.internal.Chunks;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

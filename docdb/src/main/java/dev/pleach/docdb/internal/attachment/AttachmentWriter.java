@@ -1,10 +1,10 @@
 package dev.pleach.docdb.internal.attachment;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.replica.ChunkHold;
-import dev.pleach.replica.Chunks;
+import dev.pleach.replica.internal.ChunkHold;
+import dev.pleach.replica.internal.Chunks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

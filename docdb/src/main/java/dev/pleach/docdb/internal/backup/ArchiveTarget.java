@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.backup;
 
 import dev.pleach.docdb.WholeFile;
-import dev.pleach.replica.ExportReport;
+import dev.pleach.replica.internal.ExportReport;
 import java.io.IOException;
 import java.io.OutputStream;
 

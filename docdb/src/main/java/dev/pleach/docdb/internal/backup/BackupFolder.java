@@ -4,7 +4,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.InvalidArchiveException;
 import dev.pleach.docdb.WholeFile;
-import dev.pleach.port.support.RetryingFiles;
+import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;

@@ -19,12 +19,12 @@ import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.docdb.internal.store.UserRecord;
 import dev.pleach.port.Entropy;
-import dev.pleach.replica.ArchiveSeries;
-import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.ExportReport;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.internal.ArchiveSeries;
+import dev.pleach.replica.internal.Archives;
+import dev.pleach.replica.internal.ExportReport;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -170,6 +170,7 @@ public final class BackupManager {
     Set<DatabaseId> known = summaries.stream().map(Summary::id).collect(Collectors.toSet());
     return scope ->
         replica
+            .internal()
             .syncStates()
             .membershipOf(scope)
             .flatMap(registry::databaseOf)
@@ -374,7 +375,8 @@ public final class BackupManager {
     Map<Boolean, Set<ScopeId>> others =
         ApiBridge.otherStoredScopes(database).stream()
             .collect(
-                Collectors.partitioningBy(replica.syncStates()::isComplete, Collectors.toSet()));
+                Collectors.partitioningBy(
+                    replica.internal().syncStates()::isComplete, Collectors.toSet()));
     Set<ScopeId> complete = others.getOrDefault(true, Set.of());
     List<String> missing =
         ApiBridge.incompleteCollections(database).stream()
@@ -384,7 +386,7 @@ public final class BackupManager {
     BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
     List<ScopeId> unnamed =
         unnamedScopes(replica, database).stream()
-            .filter(scope -> !replica.syncStates().isComplete(scope))
+            .filter(scope -> !replica.internal().syncStates().isComplete(scope))
             .toList();
     if (unnamed.stream().anyMatch(ApiBridge.metadataScopes(database)::contains)) {
       warnings.add(

@@ -13,12 +13,12 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.UserRecord;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.ArchiveSeries;
-import dev.pleach.replica.Archives;
-import dev.pleach.replica.ChunkSets;
-import dev.pleach.replica.ImportReport;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.TransferProgress;
+import dev.pleach.replica.internal.ArchiveSeries;
+import dev.pleach.replica.internal.Archives;
+import dev.pleach.replica.internal.ChunkSets;
+import dev.pleach.replica.internal.ImportReport;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -296,6 +296,10 @@ public final class BackupRestorer {
     scopes.forEach(
         scope ->
             executor.await(
-                () -> replica.syncStates().setComplete(scope, !report.isIncomplete(scope))));
+                () ->
+                    replica
+                        .internal()
+                        .syncStates()
+                        .setComplete(scope, !report.isIncomplete(scope))));
   }
 }

@@ -95,6 +95,7 @@ final class BackupWarnings {
 
   private boolean isIntact(ChunkSet.Part part) {
     return replica
+        .internal()
         .chunks()
         .find(part.name())
         .flatMap(part::open)

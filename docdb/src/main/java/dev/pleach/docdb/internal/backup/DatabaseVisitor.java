@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.backup;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
-import dev.pleach.replica.Archives;
+import dev.pleach.replica.internal.Archives;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

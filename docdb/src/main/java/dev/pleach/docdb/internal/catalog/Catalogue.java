@@ -66,9 +66,12 @@ public final class Catalogue {
   /** Joins the scope of the list, and opens the list. Requires the secrets of all collections. */
   CompletionStage<Void> open() {
     ScopeId own = secrets.membership(LISTING).scopeId();
-    if (!replica.syncStates().isSyncing(own)
-        && !replica.syncStates().isCreatedHere(JoinedDatabase.commonScopeOf(secrets.database()))) {
-      replica.syncStates().expectData(own, false);
+    if (!replica.internal().syncStates().isSyncing(own)
+        && !replica
+            .internal()
+            .syncStates()
+            .isCreatedHere(JoinedDatabase.commonScopeOf(secrets.database()))) {
+      replica.internal().syncStates().expectData(own, false);
     }
     return factory
         .create(resources, secrets, LISTING)

@@ -72,7 +72,8 @@ final class CatalogueScopes {
   private List<String> namesIn(Changes page) {
     DocumentIdMapper ids = catalogue.listing().scope().idMapper();
     return page.documents().stream()
-        .flatMap(entry -> ids.findIdInHistory(entry, replica.historyOnLane(entry)).stream())
+        .flatMap(
+            entry -> ids.findIdInHistory(entry, replica.internal().historyOnLane(entry)).stream())
         .flatMap(id -> CollectionName.fromId(id).stream())
         .toList();
   }

@@ -9,9 +9,9 @@ import dev.pleach.docdb.internal.store.KnownSecrets;
 import dev.pleach.docdb.internal.subscription.CollectionEvaluator;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Direction;
-import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.FilterEvaluator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +79,8 @@ public final class CollectionOpener {
     if (!secrets.known().has(name)) {
       throw KnownSecrets.limitedReaderException();
     }
-    boolean wasJoined = replica.syncStates().isSyncing(secrets.membership(name).scopeId());
+    boolean wasJoined =
+        replica.internal().syncStates().isSyncing(secrets.membership(name).scopeId());
     return selector
         .joinWithinLimit(name, originOf(name))
         .thenCompose(local -> addToList(name))
@@ -98,7 +99,7 @@ public final class CollectionOpener {
     }
     boolean isNew =
         joined.isDelivered(Catalogue.LISTING)
-            && replica.historyOnLane(catalogue.entryId(name)).isEmpty();
+            && replica.internal().historyOnLane(catalogue.entryId(name)).isEmpty();
     return isNew ? Origin.CREATED : Origin.TENTATIVE;
   }
 

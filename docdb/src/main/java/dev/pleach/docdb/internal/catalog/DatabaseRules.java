@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.RulesHandle;
+import dev.pleach.replica.internal.RulesHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +30,7 @@ public final class DatabaseRules {
       DatabaseSecrets secrets,
       Function<String, DocumentName> entryNames,
       long writeRuleVersion) {
-    this.handle = replica.rules(secrets.database());
+    this.handle = replica.internal().rules(secrets.database());
     this.secrets = secrets;
     this.entryNames = entryNames;
     this.writeRuleVersion = writeRuleVersion;

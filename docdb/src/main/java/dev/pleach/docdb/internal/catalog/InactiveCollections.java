@@ -70,7 +70,8 @@ public final class InactiveCollections {
         .collection()
         .filter(name -> removal.database().equals(catalogue.database()))
         .filter(name -> catalogue.secrets().known().has(name) && !joined.names().contains(name))
-        .ifPresent(name -> replica.syncStates().markInactive(scopeOf(name), catalogue.scope()));
+        .ifPresent(
+            name -> replica.internal().syncStates().markInactive(scopeOf(name), catalogue.scope()));
   }
 
   /**
@@ -93,6 +94,7 @@ public final class InactiveCollections {
         search.thenCompose(previous -> executor.compose(() -> joinStoredSince(from)));
     search =
         replica
+            .internal()
             .syncStates()
             .trackJoin(resources.keepLoadedDuring(work))
             .exceptionally(failure -> null);
@@ -125,6 +127,7 @@ public final class InactiveCollections {
       return done();
     }
     return replica
+        .internal()
         .leaves()
         .findStored(candidates.keySet())
         .thenCombine(

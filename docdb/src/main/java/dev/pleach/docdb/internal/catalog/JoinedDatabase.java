@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.CollectionSecret;
+import dev.pleach.dag.member.internal.CollectionSecret;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -13,10 +13,10 @@ import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
-import dev.pleach.replica.MembersHandle;
-import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.ReadAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +71,7 @@ public final class JoinedDatabase {
       Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener) {
     return id.isPrivate()
         ? replica
+            .internal()
             .members(id)
             .thenCompose(
                 members ->
@@ -117,7 +118,9 @@ public final class JoinedDatabase {
                               loaded.selector().compareWriteRule();
                             }));
     resources.retryOnStoreFailure(
-        commonScope(), replica.syncStates().trackJoin(opened), () -> openLater(resources, opener));
+        commonScope(),
+        replica.internal().syncStates().trackJoin(opened),
+        () -> openLater(resources, opener));
   }
 
   /** Prevents further attempts to open the catalogue. */

@@ -152,7 +152,7 @@ public final class LocalCollection {
             scope,
             target,
             resources,
-            replica.partialSync(),
+            replica.internal().partialSync(),
             orderedIds::takeIfFresh,
             sequencer,
             peers);

@@ -33,7 +33,7 @@ public final class PendingRemovals {
   CompletionStage<Boolean> evict(
       DatabaseId database, String collection, ScopeId scope, UnsentChanges unsent) {
     return unsent == UnsentChanges.KEEP
-        ? replica.leaves().discardWhenSent(scope, database.address() + " " + collection)
+        ? replica.internal().leaves().discardWhenSent(scope, database.address() + " " + collection)
         : replica.discard(scope).thenApply(done -> true);
   }
 
@@ -43,20 +43,25 @@ public final class PendingRemovals {
       return CompletableFuture.completedFuture(null);
     }
     return unsent == UnsentChanges.KEEP
-        ? replica.leaves().leaveWhenSent(scope, database.address()).thenAccept(hasLeft -> {})
+        ? replica
+            .internal()
+            .leaves()
+            .leaveWhenSent(scope, database.address())
+            .thenAccept(hasLeft -> {})
         : replica.leave(scope);
   }
 
   /** Leaves the catalogue of a database after the other leaving scopes, which need its erasures. */
   CompletionStage<Void> leaveCatalogue(DatabaseId database, ScopeId scope, UnsentChanges unsent) {
     return unsent == UnsentChanges.KEEP && replica.hasJoined(scope)
-        ? replica.leaves().leaveLast(scope, database.address()).thenAccept(hasLeft -> {})
+        ? replica.internal().leaves().leaveLast(scope, database.address()).thenAccept(hasLeft -> {})
         : leave(database, scope, unsent);
   }
 
   /** Leaves the remaining scopes of a private database, including those that a relay stores. */
   public CompletionStage<Void> leavePrivate(DatabaseId database, UnsentChanges unsent) {
     return replica
+        .internal()
         .leaves()
         .scopesOf(database)
         .thenCompose(all -> SequentialRunner.run(all, scope -> leave(database, scope, unsent)));
@@ -65,9 +70,10 @@ public final class PendingRemovals {
   /** Lists the requests, each with the most specific reason of its scopes. */
   public CompletionStage<List<PendingRemoval>> list() {
     return replica
+        .internal()
         .leaves()
         .labels()
-        .thenCombine(replica.leaves().reasons(), PendingRemovals::toRemovals);
+        .thenCombine(replica.internal().leaves().reasons(), PendingRemovals::toRemovals);
   }
 
   private static List<PendingRemoval> toRemovals(
@@ -98,6 +104,7 @@ public final class PendingRemovals {
   /** Returns the leaving scopes of a database. */
   public CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
     return replica
+        .internal()
         .leaves()
         .labels()
         .thenApply(
@@ -111,6 +118,7 @@ public final class PendingRemovals {
   /** Returns the names of the collections of a database whose eviction is pending, by scope. */
   public CompletionStage<Map<ScopeId, String>> collectionsOf(DatabaseId database) {
     return replica
+        .internal()
         .leaves()
         .labels()
         .thenApply(
@@ -133,7 +141,9 @@ public final class PendingRemovals {
         .thenCompose(
             all ->
                 SequentialRunner.run(
-                    all, scope -> replica.leaves().awaitAnswers(scope).thenAccept(hasLeft -> {})));
+                    all,
+                    scope ->
+                        replica.internal().leaves().awaitAnswers(scope).thenAccept(hasLeft -> {})));
   }
 
   /**
@@ -142,6 +152,7 @@ public final class PendingRemovals {
    */
   public CompletionStage<Void> discardUnsent(DatabaseId database) {
     return replica
+        .internal()
         .leaves()
         .labels()
         .thenCompose(
@@ -153,13 +164,13 @@ public final class PendingRemovals {
                     one ->
                         parse(one.getValue()).collection().isPresent()
                             ? replica.leave(one.getKey())
-                            : replica.leaves().leaveNow(one.getKey())));
+                            : replica.internal().leaves().leaveNow(one.getKey())));
   }
 
   /** Completes when the current requests of a database have been carried out or cancelled. */
   public CompletionStage<Void> whenEnded(DatabaseId database) {
     return scopesOf(database)
-        .thenCompose(all -> SequentialRunner.run(all, replica.leaves()::whenEnded));
+        .thenCompose(all -> SequentialRunner.run(all, replica.internal().leaves()::whenEnded));
   }
 
   /** Completes with true if a database has a request that waits. */

@@ -60,7 +60,8 @@ public final class ProblemSubjects {
   private String describeDocument(DocumentIdMapper ids, Problem problem) {
     return problem
         .document()
-        .flatMap(document -> ids.findIdInHistory(document, replica.historyOnLane(document)))
+        .flatMap(
+            document -> ids.findIdInHistory(document, replica.internal().historyOnLane(document)))
         .filter(id -> !id.equals(Value.NULL))
         .map(id -> Document.of(Document.ID, id).toJson() + " in ")
         .orElse("");

@@ -6,7 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.SyncStates;
+import dev.pleach.replica.internal.SyncStates;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ final class TentativeCollections {
   /** Decides about a collection once the catalogue is complete. */
   static CompletionStage<Void> decide(
       Replica replica, ScopeId catalogue, DocumentId entry, ScopeId scope) {
-    SyncStates states = replica.syncStates();
+    SyncStates states = replica.internal().syncStates();
     // The first sync renews the author key if this device has deleted its own blocks before.
     // An earlier creation may then have the same former key, so that key must be the only creator.
     AuthorId creator = replica.authorId();

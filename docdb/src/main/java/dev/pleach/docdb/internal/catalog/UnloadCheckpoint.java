@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.StateRecord;

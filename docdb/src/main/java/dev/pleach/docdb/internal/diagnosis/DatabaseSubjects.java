@@ -8,9 +8,9 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.member.Device;
-import dev.pleach.dag.member.Member;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.Device;
+import dev.pleach.dag.member.internal.Member;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.docdb.Diagnosis.Subject;
 import dev.pleach.docdb.Diagnosis.Write;
 import dev.pleach.docdb.internal.catalog.Catalogue;
@@ -24,9 +24,9 @@ import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.WriteFinding;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.WriteFinding;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +80,7 @@ final class DatabaseSubjects {
     names.putAll(executor.await(() -> new PendingRemovals(replica).collectionsOf(database.id())));
     scopes.addAll(database.metadataScopes());
     scopes.addAll(names.keySet());
-    scopes.addAll(executor.await(() -> replica.leaves().scopesOf(database.id())));
+    scopes.addAll(executor.await(() -> replica.internal().leaves().scopesOf(database.id())));
   }
 
   /** Returns a name for a database without a local name. The id itself is confidential. */

@@ -9,7 +9,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.OngoingProblem;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.WriteFinding;
+import dev.pleach.replica.internal.WriteFinding;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.diagnosis;
 
 import dev.pleach.docdb.Diagnosis.State;
 import dev.pleach.replica.SyncReason;
-import dev.pleach.replica.WriteFinding;
+import dev.pleach.replica.internal.WriteFinding;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;

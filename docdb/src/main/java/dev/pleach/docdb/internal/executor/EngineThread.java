@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
-import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.internal.PartialSync;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

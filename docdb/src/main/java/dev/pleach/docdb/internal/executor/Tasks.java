@@ -1,8 +1,8 @@
 package dev.pleach.docdb.internal.executor;
 
 import dev.pleach.port.Scheduler;
-import dev.pleach.port.support.FutureBackports;
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.port.support.internal.FutureBackports;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

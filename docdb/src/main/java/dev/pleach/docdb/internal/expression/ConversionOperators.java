@@ -2,9 +2,9 @@ package dev.pleach.docdb.internal.expression;
 
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
-import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.DecimalCodec;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.value.Fields;

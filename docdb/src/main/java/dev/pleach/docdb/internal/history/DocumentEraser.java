@@ -17,12 +17,12 @@ import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Position;
-import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Retention;
-import dev.pleach.replica.RulesHandle;
+import dev.pleach.replica.internal.PartialSync;
+import dev.pleach.replica.internal.PurgeResult;
+import dev.pleach.replica.internal.RulesHandle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -211,7 +211,7 @@ public final class DocumentEraser {
     check.accept(List.copyOf(ids.values()));
     PurgeResult result;
     try {
-      result = executor.awaitWrite(() -> replica.purges().purge(names));
+      result = executor.awaitWrite(() -> replica.internal().purges().purge(names));
     } catch (NotAllowedException e) {
       if (!RulesHandle.isAboutWriteRule(e)) {
         throw e;
@@ -233,10 +233,14 @@ public final class DocumentEraser {
 
   public void setRetention(Optional<Retention> retention) {
     executor.awaitWrite(
-        () -> replica.purges().setRetention(scope.id(), retention, scope.retentionOwner()));
+        () ->
+            replica
+                .internal()
+                .purges()
+                .setRetention(scope.id(), retention, scope.retentionOwner()));
   }
 
   public Optional<Retention> retention() {
-    return executor.await(() -> replica.purges().retention(scope.id()));
+    return executor.await(() -> replica.internal().purges().retention(scope.id()));
   }
 }

@@ -97,6 +97,7 @@ public final class DocumentHistory {
     return privateDatabase.isEmpty()
         ? CompletableFuture.completedFuture(Map.of())
         : replica
+            .internal()
             .members(privateDatabase.get())
             .thenCompose(members -> MemberNames.ofAuthors(members, List.copyOf(authors)));
   }
@@ -281,6 +282,7 @@ public final class DocumentHistory {
    */
   CompletionStage<Optional<Document>> stateBeforeDeletion() {
     return replica
+        .internal()
         .visibleHistory(document)
         .thenCombine(
             replica.hidden(document),

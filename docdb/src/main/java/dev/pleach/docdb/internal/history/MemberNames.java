@@ -1,9 +1,9 @@
 package dev.pleach.docdb.internal.history;
 
 import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.internal.Member;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
-import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.internal.MembersHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package dev.pleach.docdb.internal.limit;
 
 import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.SnapshotExpiredException;
-import dev.pleach.replica.ViewSnapshot;
+import dev.pleach.replica.internal.SnapshotExpiredException;
+import dev.pleach.replica.internal.ViewSnapshot;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ public final class QuerySnapshot implements AutoCloseable {
     }
 
     private ViewSnapshot open(long bytesMax) {
-      return replica.snapshotViews(bytesMax, MemoryBudget.PROCESS.snapshotBytes());
+      return replica.internal().snapshotViews(bytesMax, MemoryBudget.PROCESS.snapshotBytes());
     }
 
     /** Returns the version that a new snapshot would have. */

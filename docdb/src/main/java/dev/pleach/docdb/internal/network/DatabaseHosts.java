@@ -1,18 +1,18 @@
 package dev.pleach.docdb.internal.network;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.member.Extension;
-import dev.pleach.dag.member.Hosts;
-import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.Extension;
+import dev.pleach.dag.member.internal.Hosts;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Replicator;
+import dev.pleach.replica.internal.MembersHandle;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +42,11 @@ public final class DatabaseHosts {
 
   private CompletionStage<Optional<MemberState>> members() {
     return database.isPrivate()
-        ? replica.members(database).thenCompose(MembersHandle::state).thenApply(Optional::of)
+        ? replica
+            .internal()
+            .members(database)
+            .thenCompose(MembersHandle::state)
+            .thenApply(Optional::of)
         : CompletableFuture.completedFuture(Optional.empty());
   }
 
@@ -204,6 +208,7 @@ public final class DatabaseHosts {
                 return CompletableFuture.completedFuture(isCurrent);
               }
               return replica
+                  .internal()
                   .members(database)
                   .thenCompose(
                       members ->
@@ -240,6 +245,9 @@ public final class DatabaseHosts {
 
   private CompletionStage<Void> writeRedirect(List<PeerAddress> all) {
     return replica.putState(
-        replica.syncStates().redirectRecord(JoinedDatabase.commonScopeOf(database), all));
+        replica
+            .internal()
+            .syncStates()
+            .redirectRecord(JoinedDatabase.commonScopeOf(database), all));
   }
 }

@@ -125,13 +125,13 @@ public final class HostAccounts {
 
   private void updateBlock(DatabaseId id, UserAccount user) {
     if (blocked.set(id, user.settings().isBlocked() && !belongsToOperator(id))) {
-      replica.applyUserBlock(JoinedDatabase.commonScopeOf(id));
+      replica.internal().applyUserBlock(JoinedDatabase.commonScopeOf(id));
     }
   }
 
   private void countAttachments(DatabaseId id, HostedDatabase entry) {
     if (id.isPrivate()) {
-      entry.updateAttachmentBytes(replica.syncStates().hostedAttachmentBytes(id));
+      entry.updateAttachmentBytes(replica.internal().syncStates().hostedAttachmentBytes(id));
     }
   }
 

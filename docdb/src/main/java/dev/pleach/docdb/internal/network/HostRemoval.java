@@ -63,7 +63,7 @@ public final class HostRemoval {
   private CompletionStage<List<Value>> download(PeerId peer) {
     requireNoPartialCollection();
     return waiter
-        .waitFor(replica.syncOnce(TIMEOUT))
+        .waitFor(replica.internal().syncOnce(TIMEOUT))
         .thenCompose(synced -> downloadAttachments(peer));
   }
 
@@ -73,7 +73,7 @@ public final class HostRemoval {
     for (ScopeId other : ApiBridge.otherStoredScopes(local)) {
       // The host of a public database may lack a dropped collection.
       if (executor.await(
-          () -> executor.call(() -> replica.syncStates().isSharedWith(peer, other)))) {
+          () -> executor.call(() -> replica.internal().syncStates().isSharedWith(peer, other)))) {
         scopes.add(other);
       }
     }
@@ -89,7 +89,7 @@ public final class HostRemoval {
                             .distinct()
                             .toList()));
     return waiter
-        .waitFor(replica.syncStates().keepLastCopies(peer, common, scopes))
+        .waitFor(replica.internal().syncStates().keepLastCopies(peer, common, scopes))
         .thenApply(
             hasAll -> {
               if (!hasAll) {
@@ -118,9 +118,10 @@ public final class HostRemoval {
         .thenCompose(deleted -> waiter.waitFor(replica.disconnect(peer)))
         .thenApply(
             disconnected -> {
-              executor.await(() -> replica.syncStates().withdrawConfirmations(peer, common));
+              executor.await(
+                  () -> replica.internal().syncStates().withdrawConfirmations(peer, common));
               executor.await(() -> hosts.remove(peer, node));
-              executor.await(() -> replica.syncStates().removeReplicator(peer, common));
+              executor.await(() -> replica.internal().syncStates().removeReplicator(peer, common));
               return successor.isPresent();
             });
   }
@@ -130,7 +131,7 @@ public final class HostRemoval {
    */
   private CompletionStage<Value> ask(PeerId peer, List<UnhostRequest> requests) {
     return waiter
-        .waitFor(replica.requests().ask(peer, requests.get(0).encode(), TIMEOUT))
+        .waitFor(replica.internal().requests().ask(peer, requests.get(0).encode(), TIMEOUT))
         .thenApply(
             encoded ->
                 encoded
@@ -145,7 +146,7 @@ public final class HostRemoval {
 
   private CompletionStage<Void> uploadToSuccessor(boolean hasSuccessor) {
     return hasSuccessor
-        ? waiter.waitFor(replica.syncOnce(TIMEOUT)).thenAccept(synced -> {})
+        ? waiter.waitFor(replica.internal().syncOnce(TIMEOUT)).thenAccept(synced -> {})
         : CompletableFuture.completedFuture(null);
   }
 

@@ -18,7 +18,7 @@ import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.Requests;
+import dev.pleach.replica.internal.Requests;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,7 @@ public record HostRequest(String token, Invite invite) {
       Duration timeout) {
     requireValidLength(token);
     ScopeId common = JoinedDatabase.commonScopeOf(database.id());
-    executor.await(() -> replica.syncStates().setHostingRequested(common, true));
+    executor.await(() -> replica.internal().syncStates().setHostingRequested(common, true));
     DatabaseHosts hosts = new DatabaseHosts(replica, database.id());
     return connect(replica, waiter, node)
         .thenCompose(
@@ -62,7 +62,7 @@ public record HostRequest(String token, Invite invite) {
               Supplier<CompletionStage<Response>> ask =
                   () ->
                       waiter
-                          .waitFor(replica.requests().ask(peer, request, timeout))
+                          .waitFor(replica.internal().requests().ask(peer, request, timeout))
                           .thenApply(
                               response ->
                                   decodeResponse(
@@ -73,7 +73,8 @@ public record HostRequest(String token, Invite invite) {
                   .thenCompose(
                       accepted -> {
                         executor.await(
-                            () -> replica.syncStates().addReplicator(node, common, false));
+                            () ->
+                                replica.internal().syncStates().addReplicator(node, common, false));
                         executor.await(() -> hosts.add(peer, node));
                         return new HostUpload(
                                 replica, executor, waiter, peer, database.id(), ask, timeout)
@@ -108,7 +109,7 @@ public record HostRequest(String token, Invite invite) {
   }
 
   static CompletionStage<Optional<String>> findIncompatibility(Replica replica, PeerId peer) {
-    return replica.requests().findIncompatibility(peer, HANDSHAKE_TIMEOUT);
+    return replica.internal().requests().findIncompatibility(peer, HANDSHAKE_TIMEOUT);
   }
 
   static void requireValidLength(String token) {

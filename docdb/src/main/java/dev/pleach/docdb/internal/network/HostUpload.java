@@ -10,9 +10,9 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.UploadOutcome;
+import dev.pleach.replica.internal.UploadOutcome;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -84,7 +84,8 @@ final class HostUpload {
     }
     polls++;
     boolean hasSynced =
-        pending.removeAll(executor.await(() -> replica.syncedScopes(node, Set.copyOf(pending))));
+        pending.removeAll(
+            executor.await(() -> replica.internal().syncedScopes(node, Set.copyOf(pending))));
     UploadOutcome outcome = pending.isEmpty() ? pollAttachments() : UploadOutcome.INTERRUPTED;
     boolean hasEnded = outcome != UploadOutcome.INTERRUPTED;
     boolean hasJustEnded = hasEnded && !hasUploadEnded;
@@ -118,6 +119,7 @@ final class HostUpload {
       attachments =
           Optional.of(
               replica
+                  .internal()
                   .syncStates()
                   .uploadAttachments(node, JoinedDatabase.commonScopeOf(database))
                   .toCompletableFuture());
@@ -149,7 +151,9 @@ final class HostUpload {
               + " s; the upload continues in the background, so call again to wait for its end");
     }
     CompletionStage<HostedUser> elapsed =
-        replica.withDeadline(POLL_INTERVAL, deadline -> deadline.thenApply(expired -> usage));
+        replica
+            .internal()
+            .withDeadline(POLL_INTERVAL, deadline -> deadline.thenApply(expired -> usage));
     continueAfter(waiter.waitFor(elapsed), this::poll);
   }
 

@@ -1,10 +1,10 @@
 package dev.pleach.docdb.internal.network;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.PeerAddress;

@@ -92,7 +92,11 @@ public final class InviteFactory {
     List<PeerAddress> received =
         new ArrayList<>(
             executor.await(
-                () -> replica.syncStates().redirectOf(JoinedDatabase.commonScopeOf(database))));
+                () ->
+                    replica
+                        .internal()
+                        .syncStates()
+                        .redirectOf(JoinedDatabase.commonScopeOf(database))));
     read(() -> relays.receivedFor(database)).forEach(relay -> received.add(relay.address()));
     return executor.await(
         () -> new DatabaseHosts(replica, database).list(received, status.replicators()));

@@ -12,7 +12,7 @@ import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -9,9 +9,9 @@ import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.MembersHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,7 +43,7 @@ final class StoredScopeFinder {
             done ->
                 SequentialRunner.run(
                     database.members().stream().toList(), members -> visitMemberLog(members, add)))
-        .thenCompose(done -> replica.leaves().findStored(candidates.keySet()))
+        .thenCompose(done -> replica.internal().leaves().findStored(candidates.keySet()))
         .thenApply(
             stored ->
                 candidates.values().stream()

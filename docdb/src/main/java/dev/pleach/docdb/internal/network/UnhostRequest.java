@@ -4,10 +4,10 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.Requests;
+import dev.pleach.replica.internal.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public record UnhostRequest(
     return Value.of(
         scopes.stream()
             .filter(replica::hasJoined)
-            .map(replica::digestOnLane)
+            .map(replica.internal()::digestOnLane)
             .reduce(Sum128.ZERO, Sum128::plus)
             .bytes());
   }

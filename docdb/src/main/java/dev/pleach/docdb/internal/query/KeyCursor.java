@@ -1,6 +1,6 @@
 package dev.pleach.docdb.internal.query;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.KeyRanges;

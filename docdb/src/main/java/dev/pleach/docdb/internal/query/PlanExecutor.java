@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.query;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.replica.ViewRow;

@@ -18,9 +18,9 @@ import dev.pleach.docdb.internal.store.EditHooks;
 import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.docdb.internal.undo.UndoStep;
 import dev.pleach.replica.DocumentEdit;
-import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Transaction;
+import dev.pleach.replica.internal.PartialSync;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -109,7 +109,7 @@ public record StepReverter(
       recording.clear();
       List<DocumentEdit> edits = edits(parts, isAllOrNone, recording);
       if (parts.size() == 1) { // A transaction would copy the document and double the work.
-        return executor.await(() -> replica.editMany(edits)).stream()
+        return executor.await(() -> replica.internal().editMany(edits)).stream()
             .flatMap(List::stream)
             .toList();
       }

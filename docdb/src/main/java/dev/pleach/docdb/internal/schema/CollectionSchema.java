@@ -21,7 +21,7 @@ import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ViewFunction;

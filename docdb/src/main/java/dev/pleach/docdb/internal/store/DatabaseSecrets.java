@@ -2,9 +2,9 @@ package dev.pleach.docdb.internal.store;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeSecret;
-import dev.pleach.dag.member.CollectionSecret;
-import dev.pleach.replica.ReadAccess;
+import dev.pleach.dag.member.internal.CollectionSecret;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.ReadAccess;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;

@@ -1,9 +1,9 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.member.CollectionSecret;
+import dev.pleach.dag.member.internal.CollectionSecret;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.ReadAccess;
+import dev.pleach.replica.internal.ReadAccess;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

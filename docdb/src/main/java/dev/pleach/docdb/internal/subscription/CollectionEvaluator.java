@@ -15,8 +15,8 @@ import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
-import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.internal.FilterEvaluator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -127,7 +127,7 @@ public final class CollectionEvaluator implements FilterEvaluator {
   }
 
   private Optional<Document> materialize(DocumentId id, DocumentSnapshot state) {
-    return scope.materializer().find(id, state, () -> replica.historyOnLane(id));
+    return scope.materializer().find(id, state, () -> replica.internal().historyOnLane(id));
   }
 
   @Override

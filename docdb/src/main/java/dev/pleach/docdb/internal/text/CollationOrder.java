@@ -1,6 +1,6 @@
 package dev.pleach.docdb.internal.text;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.Collation.Strength;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

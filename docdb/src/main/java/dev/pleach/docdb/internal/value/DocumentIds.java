@@ -5,7 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.port.Entropy;
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 

@@ -1,6 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import java.util.Arrays;
 
 /**

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.Backports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
-import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.DecimalCodec;
 import dev.pleach.docdb.InvalidDocumentException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;

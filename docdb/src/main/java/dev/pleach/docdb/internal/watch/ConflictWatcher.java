@@ -1,8 +1,8 @@
 package dev.pleach.docdb.internal.watch;
 
-import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 

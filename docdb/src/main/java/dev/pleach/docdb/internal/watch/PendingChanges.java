@@ -2,8 +2,8 @@ package dev.pleach.docdb.internal.watch;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.EventQueue;
-import dev.pleach.docdb.QueueBudget;
+import dev.pleach.docdb.internal.EventQueue;
+import dev.pleach.docdb.internal.QueueBudget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.JsonText;
-import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.internal.PartialSync;
 import java.util.List;
 import java.util.Set;
 

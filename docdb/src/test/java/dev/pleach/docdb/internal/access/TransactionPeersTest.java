@@ -20,7 +20,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

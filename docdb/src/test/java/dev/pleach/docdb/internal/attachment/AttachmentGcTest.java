@@ -183,14 +183,14 @@ class AttachmentGcTest {
   @Test
   void applicationChunk_referencedAsAnAttachment_isRetained() {
     List<byte[]> own = List.of(new byte[100]);
-    Digest name = pleach.replica().chunks().put(own).toCompletableFuture().join().get(0);
+    Digest name = pleach.replica().internal().chunks().put(own).toCompletableFuture().join().get(0);
     Attachment fakeAttachment =
         PackageAccess.newAttachment(new AttachmentReference(name, new byte[32], 84), "image/jpeg");
     todos().insertOne(Document.of("_id", "hedge", "photo", fakeAttachment));
     todos().deleteOne(HEDGE);
     advanceAndCollect(DAY);
     pleach.attachments().erase(fakeAttachment);
-    assertThat(pleach.replica().chunks().find(name)).isPresent();
+    assertThat(pleach.replica().internal().chunks().find(name)).isPresent();
   }
 
   @Test
@@ -286,7 +286,8 @@ class AttachmentGcTest {
 
   @Test
   void openSets_calledTwice_fails() {
-    assertThat(pleach.replica().chunks().openSets(bytes -> List.of(), OptionalLong.empty()))
+    assertThat(
+            pleach.replica().internal().chunks().openSets(bytes -> List.of(), OptionalLong.empty()))
         .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(IllegalStateException.class);

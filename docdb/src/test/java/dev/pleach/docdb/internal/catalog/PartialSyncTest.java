@@ -24,7 +24,7 @@ import dev.pleach.docdb.Node;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.StorageSync;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.pleach.docdb.internal.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.EventQueue;
-import dev.pleach.docdb.QueueBudget;
+import dev.pleach.docdb.internal.EventQueue;
+import dev.pleach.docdb.internal.QueueBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -25,7 +25,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
-import dev.pleach.replica.Archives;
+import dev.pleach.replica.internal.Archives;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.pleach.docdb.internal.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.ValueOrder;
-import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.DecimalCodec;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DocumentArbitraries;
 import java.math.BigDecimal;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.BaseEncoding;
 import com.google.common.io.ByteStreams;
-import dev.pleach.dag.Backports;
-import dev.pleach.port.support.FutureBackports;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.port.support.internal.FutureBackports;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.pleach.mvds.internal;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.mvds.Order;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;

@@ -1,6 +1,6 @@
 package dev.pleach.mvds.internal;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;

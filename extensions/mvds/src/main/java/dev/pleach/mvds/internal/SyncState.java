@@ -1,8 +1,8 @@
 package dev.pleach.mvds.internal;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;

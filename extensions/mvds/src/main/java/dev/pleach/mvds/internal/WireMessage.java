@@ -1,13 +1,13 @@
 package dev.pleach.mvds.internal;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.ProtoReader;
-import dev.pleach.dag.codec.ProtoWriter;
+import dev.pleach.dag.codec.internal.ProtoReader;
+import dev.pleach.dag.codec.internal.ProtoWriter;
+import dev.pleach.dag.internal.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.ProtoWriter;
+import dev.pleach.dag.codec.internal.ProtoWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.pleach.transport.noise;
 
-import dev.pleach.dag.ChaChaPoly;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.internal.ChaChaPoly;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

@@ -25,7 +25,7 @@ import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.pleach.node.internal.cli.options.EncryptOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
-import dev.pleach.port.support.RetryingFiles;
+import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

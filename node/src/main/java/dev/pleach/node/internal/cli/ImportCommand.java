@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.cli;
 
-import dev.pleach.dag.car.CarReader;
+import dev.pleach.dag.car.internal.CarReader;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;

@@ -6,7 +6,7 @@ import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
-import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.internal.StoreCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -3,7 +3,7 @@ package dev.pleach.node.internal.monitor;
 import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.Ticker;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.process;
 
-import dev.pleach.port.support.RetryingFiles;
+import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import dev.pleach.node.internal.http.AdminClient;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
-import dev.pleach.port.support.RetryingFiles;
+import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;

@@ -5,7 +5,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 
 /** Wraps a store to count commits and measure their duration. */
 record CountingStore(Store inner, Counters counters) implements ForwardingStore {

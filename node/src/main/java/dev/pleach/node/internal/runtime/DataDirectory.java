@@ -10,7 +10,7 @@ import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
-import dev.pleach.port.support.RetryingFiles;
+import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;

@@ -8,7 +8,7 @@ import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreInUseException;
 import dev.pleach.port.StoreProvider;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

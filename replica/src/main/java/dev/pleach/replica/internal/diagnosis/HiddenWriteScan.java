@@ -6,7 +6,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.replica.WriteFinding.Cause;
+import dev.pleach.replica.internal.WriteFinding.Cause;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;

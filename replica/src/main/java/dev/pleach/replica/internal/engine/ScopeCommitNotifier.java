@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.engine;
 
-import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
 import dev.pleach.replica.internal.kernel.scope.Scopes;

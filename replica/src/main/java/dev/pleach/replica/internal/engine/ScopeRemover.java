@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.internal.feature.erasure.ErasureApplier;
 import dev.pleach.replica.internal.feature.member.MembershipChangeHandler;
 import dev.pleach.replica.internal.feature.view.ViewManager;

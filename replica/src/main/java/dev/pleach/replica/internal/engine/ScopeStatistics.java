@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.ScopeView;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.replica.internal.feature.purge.PurgeService;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
 import dev.pleach.replica.internal.kernel.store.LocalStore;

@@ -2,12 +2,12 @@ package dev.pleach.replica.internal.upgrade;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Device;
-import dev.pleach.dag.member.Hosts;
-import dev.pleach.dag.member.Member;
-import dev.pleach.dag.member.MemberLog;
-import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.Device;
+import dev.pleach.dag.member.internal.Hosts;
+import dev.pleach.dag.member.internal.Member;
+import dev.pleach.dag.member.internal.MemberLog;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ScopeMembership;

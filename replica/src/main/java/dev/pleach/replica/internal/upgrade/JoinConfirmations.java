@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.upgrade;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.JoinReceipts;
-import dev.pleach.dag.member.JoinReceipts.OpenJoin;
+import dev.pleach.dag.member.internal.JoinReceipts;
+import dev.pleach.dag.member.internal.JoinReceipts.OpenJoin;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.upgrade;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.member.MemberLog;
+import dev.pleach.dag.member.internal.MemberLog;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.store.LocalStore;

@@ -9,7 +9,7 @@ import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.sql.Connection;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

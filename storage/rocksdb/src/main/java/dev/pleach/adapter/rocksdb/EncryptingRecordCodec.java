@@ -2,7 +2,7 @@ package dev.pleach.adapter.rocksdb;
 
 import dev.pleach.dag.Hex;
 import dev.pleach.port.StoreKey;
-import dev.pleach.port.support.RecordCipher;
+import dev.pleach.port.support.internal.RecordCipher;
 import java.util.OptionalInt;
 
 /** Encrypts the records of all column families except the default one with {@link RecordCipher}. */

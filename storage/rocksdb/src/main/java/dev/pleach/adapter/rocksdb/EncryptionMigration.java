@@ -2,7 +2,7 @@ package dev.pleach.adapter.rocksdb;
 
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.support.RetryingFiles;
+import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

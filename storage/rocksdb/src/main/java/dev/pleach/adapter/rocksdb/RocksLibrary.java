@@ -1,7 +1,7 @@
 package dev.pleach.adapter.rocksdb;
 
 import dev.pleach.port.StoreException;
-import dev.pleach.port.support.NativeLibraryFolder;
+import dev.pleach.port.support.internal.NativeLibraryFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;

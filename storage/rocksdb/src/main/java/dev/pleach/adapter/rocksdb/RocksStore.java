@@ -9,7 +9,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.WallClock;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package dev.pleach.adapter.sqlite;
 
-import dev.pleach.dag.Backports;
-import dev.pleach.port.support.RecordCipher;
-import dev.pleach.port.support.StoreTables;
-import dev.pleach.port.support.ViewKeyCache;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.port.support.internal.RecordCipher;
+import dev.pleach.port.support.internal.StoreTables;
+import dev.pleach.port.support.internal.ViewKeyCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.pleach.adapter.sqlite;
 
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;

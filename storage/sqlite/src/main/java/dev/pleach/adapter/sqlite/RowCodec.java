@@ -1,7 +1,7 @@
 package dev.pleach.adapter.sqlite;
 
 import dev.pleach.port.IndexRow;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;

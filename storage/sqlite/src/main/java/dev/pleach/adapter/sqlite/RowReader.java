@@ -1,7 +1,7 @@
 package dev.pleach.adapter.sqlite;
 
-import dev.pleach.dag.Backports;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.port.support.internal.StoreTables;
 import java.sql.ResultSet;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.sqlite;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.BlockStore;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoredBlock;
-import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.internal.StoreTables;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.sqlite;
 
-import dev.pleach.port.support.RecordCipher;
+import dev.pleach.port.support.internal.RecordCipher;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collections;

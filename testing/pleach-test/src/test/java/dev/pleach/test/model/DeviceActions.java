@@ -6,7 +6,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import dev.pleach.simulator.CrashPoint;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.NetworkInspector;

@@ -1,12 +1,12 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.car.CarReader;
+import dev.pleach.dag.car.internal.CarReader;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.UnsentChanges;
-import dev.pleach.replica.Archives;
+import dev.pleach.replica.internal.Archives;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.TestDevice;
 import java.io.ByteArrayInputStream;

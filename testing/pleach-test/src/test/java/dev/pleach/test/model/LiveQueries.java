@@ -153,6 +153,7 @@ final class LiveQueries {
         peer.device
             .pleach()
             .replica()
+            .internal()
             .readOnLane(change.document(), change.headsBefore())
             .flatMap(LiveQueries::content);
     if (!merged.equals(before)) {

@@ -162,7 +162,7 @@ final class PurgeActions {
           Invariant.CONVERGENCE,
           () -> peer + " has " + name + ", but has not joined its scope");
       if (isJoined) {
-        run.ask(peer, replica -> replica.purges().setRetention(scope, retention));
+        run.ask(peer, replica -> replica.internal().purges().setRetention(scope, retention));
       }
     }
   }

@@ -592,7 +592,7 @@ final class Rights {
   }
 
   private boolean reportsRevokedPurge(DocumentView view) {
-    return run.ask(view.peer(), replica -> replica.purges().problems()).stream()
+    return run.ask(view.peer(), replica -> replica.internal().purges().problems()).stream()
         .anyMatch(one -> one.document().equals(view.document().id()) && one.purger().isPresent());
   }
 

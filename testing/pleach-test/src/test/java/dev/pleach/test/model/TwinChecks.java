@@ -187,7 +187,7 @@ final class TwinChecks {
   }
 
   List<PurgeProblem.Kind> problemsOf(Copy copy) {
-    return run.ask(copy.peer(), replica -> replica.purges().problems()).stream()
+    return run.ask(copy.peer(), replica -> replica.internal().purges().problems()).stream()
         .filter(problem -> problem.document().equals(copy.id()))
         .map(PurgeProblem::kind)
         .toList();

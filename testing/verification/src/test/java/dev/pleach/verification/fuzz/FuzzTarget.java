@@ -11,7 +11,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.sync.SyncDecoders;
+import dev.pleach.dag.sync.internal.SyncDecoders;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;

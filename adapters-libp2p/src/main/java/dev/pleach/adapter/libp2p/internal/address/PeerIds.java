@@ -1,9 +1,9 @@
 package dev.pleach.adapter.libp2p.internal.address;
 
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.internal.Backports;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
-import dev.pleach.dag.BoundedFifoMap;
+import dev.pleach.dag.internal.BoundedFifoMap;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

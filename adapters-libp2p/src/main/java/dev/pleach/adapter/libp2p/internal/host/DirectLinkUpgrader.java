@@ -13,7 +13,7 @@ import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

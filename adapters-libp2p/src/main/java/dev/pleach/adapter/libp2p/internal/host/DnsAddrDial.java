@@ -6,7 +6,7 @@ import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -21,7 +21,7 @@ import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
 import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.Lane;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

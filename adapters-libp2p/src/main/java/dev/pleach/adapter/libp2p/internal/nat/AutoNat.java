@@ -7,7 +7,7 @@ import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p.internal.stream;
 
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.stream;
 
-import dev.pleach.dag.sync.IdleTick;
+import dev.pleach.dag.sync.internal.IdleTick;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 

@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc.internal.jvm;
 
 import dev.onvoid.webrtc.RTCConfiguration;
-import dev.pleach.port.support.NativeLibraryFolder;
+import dev.pleach.port.support.internal.NativeLibraryFolder;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

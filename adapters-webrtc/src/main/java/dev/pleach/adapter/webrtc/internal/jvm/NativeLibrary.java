@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc.internal.jvm;
 import dev.onvoid.webrtc.PeerConnectionFactory;
 import dev.onvoid.webrtc.media.audio.HeadlessAudioDeviceModule;
 import dev.pleach.port.TransportException;
-import dev.pleach.port.support.NativeLibraryFolder;
+import dev.pleach.port.support.internal.NativeLibraryFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

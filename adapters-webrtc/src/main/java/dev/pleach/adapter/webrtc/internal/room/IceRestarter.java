@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc.internal.room;
 
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.ExponentialBackoff;
 
 /**
  * Schedules ICE restarts while a connection has no network path. The first restart is offered after

@@ -1,9 +1,9 @@
 package dev.pleach.dag.sync.internal.compare;
 
-import dev.pleach.dag.BoundedFifoMap;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
 import dev.pleach.dag.sync.internal.session.BulkSource;
 import dev.pleach.dag.sync.internal.session.Exchange;
 import dev.pleach.dag.sync.internal.session.SessionContext;

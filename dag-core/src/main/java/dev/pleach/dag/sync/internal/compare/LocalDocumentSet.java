@@ -1,10 +1,10 @@
 package dev.pleach.dag.sync.internal.compare;
 
-import dev.pleach.dag.sketch.SketchItem;
-import dev.pleach.dag.sketch.SketchKey;
-import dev.pleach.dag.sketch.SketchSet;
-import dev.pleach.dag.sync.DocumentState;
-import dev.pleach.dag.sync.StateKey;
+import dev.pleach.dag.sketch.internal.SketchItem;
+import dev.pleach.dag.sketch.internal.SketchKey;
+import dev.pleach.dag.sketch.internal.SketchSet;
+import dev.pleach.dag.sync.internal.DocumentState;
+import dev.pleach.dag.sync.internal.StateKey;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayList;
 import java.util.HashMap;

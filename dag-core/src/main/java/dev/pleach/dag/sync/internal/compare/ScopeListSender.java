@@ -1,10 +1,10 @@
 package dev.pleach.dag.sync.internal.compare;
 
-import dev.pleach.dag.sync.DocumentState;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.ScopeItems;
-import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sync.internal.DocumentState;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.ScopeItems;
+import dev.pleach.dag.sync.internal.ScopeView;
 import dev.pleach.dag.sync.internal.session.BulkSource;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;

@@ -1,12 +1,12 @@
 package dev.pleach.dag.sync.internal.compare;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.SketchSizing;
-import dev.pleach.dag.sync.ScopeAgreement;
-import dev.pleach.dag.sync.ScopeMemory;
-import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.SketchSizing;
+import dev.pleach.dag.sync.internal.ScopeAgreement;
+import dev.pleach.dag.sync.internal.ScopeMemory;
+import dev.pleach.dag.sync.internal.ScopeView;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.HashMap;
 import java.util.HashSet;

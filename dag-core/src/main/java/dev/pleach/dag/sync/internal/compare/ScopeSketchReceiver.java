@@ -1,16 +1,16 @@
 package dev.pleach.dag.sync.internal.compare;
 
-import dev.pleach.dag.sketch.SketchDecoder;
-import dev.pleach.dag.sketch.SketchDifference;
-import dev.pleach.dag.sketch.SketchKey;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.DocumentState;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.ScopeSketches;
-import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.dag.sync.StateKey;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.SketchDecoder;
+import dev.pleach.dag.sketch.internal.SketchDifference;
+import dev.pleach.dag.sketch.internal.SketchKey;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.DocumentState;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.ScopeSketches;
+import dev.pleach.dag.sync.internal.ScopeView;
+import dev.pleach.dag.sync.internal.StateKey;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.pleach.dag.sync.internal.documents;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.internal.Message;
 import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package dev.pleach.dag.sync.internal.documents;
 
-import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.ExponentialBackoff;
-import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.internal.ExponentialBackoff;
+import dev.pleach.dag.sync.internal.ErrorCode;
 import dev.pleach.dag.sync.internal.exchange.ExchangeEffect;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.ArrayList;

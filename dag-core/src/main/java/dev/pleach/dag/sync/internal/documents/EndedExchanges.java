@@ -1,8 +1,8 @@
 package dev.pleach.dag.sync.internal.documents;
 
-import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.sync.internal.Message;
 import dev.pleach.dag.sync.internal.exchange.AnnouncedHeads;
 import dev.pleach.dag.sync.internal.exchange.DocumentExchange;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.pleach.dag.sync.internal.documents;
 
-import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackContent;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;

@@ -2,9 +2,9 @@ package dev.pleach.dag.sync.internal.documents;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.sync.BlockHeader;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.StateKey;
+import dev.pleach.dag.sync.internal.BlockHeader;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.StateKey;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.pleach.dag.sync.internal.documents;
 
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.internal.Message;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 
 /**

@@ -1,12 +1,12 @@
 package dev.pleach.dag.sync.internal.exchange;
 
-import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.Heads;
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.Heads;
+import dev.pleach.dag.sync.internal.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.pleach.dag.sync.internal.exchange;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.sync.BlockHeader;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.Heads;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.TipItem;
+import dev.pleach.dag.sync.internal.BlockHeader;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.Heads;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.TipItem;
 import dev.pleach.dag.sync.internal.pack.ChainSegment;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.TipTable;

@@ -2,9 +2,9 @@ package dev.pleach.dag.sync.internal.exchange;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

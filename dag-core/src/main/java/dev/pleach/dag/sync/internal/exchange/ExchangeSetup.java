@@ -1,6 +1,6 @@
 package dev.pleach.dag.sync.internal.exchange;
 
-import dev.pleach.dag.sync.SessionOptions;
+import dev.pleach.dag.sync.internal.SessionOptions;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.function.LongSupplier;
 

@@ -1,10 +1,10 @@
 package dev.pleach.dag.sync.internal.exchange;
 
-import dev.pleach.dag.sync.BlockHeader;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.BlockHeader;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.TipTable;
 import java.nio.ByteBuffer;

@@ -1,16 +1,16 @@
 package dev.pleach.dag.sync.internal.exchange;
 
-import dev.pleach.dag.sketch.SketchItem;
-import dev.pleach.dag.sketch.SketchKey;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.SketchSizing;
-import dev.pleach.dag.sketch.SymbolStream;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.OpenBody;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.Sum128;
-import dev.pleach.dag.sync.TipItem;
+import dev.pleach.dag.sketch.internal.SketchItem;
+import dev.pleach.dag.sketch.internal.SketchKey;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.SketchSizing;
+import dev.pleach.dag.sketch.internal.SymbolStream;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.OpenBody;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.Sum128;
+import dev.pleach.dag.sync.internal.TipItem;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;

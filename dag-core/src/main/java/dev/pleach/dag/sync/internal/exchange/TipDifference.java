@@ -2,8 +2,8 @@ package dev.pleach.dag.sync.internal.exchange;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.TipItem;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.TipItem;
 import dev.pleach.dag.sync.internal.pack.ChainSegment;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.TipTable;

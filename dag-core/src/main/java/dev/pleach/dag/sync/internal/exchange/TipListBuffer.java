@@ -1,7 +1,7 @@
 package dev.pleach.dag.sync.internal.exchange;
 
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.TipItem;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.TipItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

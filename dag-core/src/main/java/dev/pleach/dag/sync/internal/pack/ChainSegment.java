@@ -2,9 +2,9 @@ package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.sync.BlockHeader;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.sync.internal.BlockHeader;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.PackedItems;
 import java.util.List;
 import java.util.Optional;
 

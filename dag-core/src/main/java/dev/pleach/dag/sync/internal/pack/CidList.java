@@ -2,7 +2,7 @@ package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.sync.internal.PackedItems;
 import java.util.Arrays;
 
 /**

@@ -7,8 +7,8 @@ import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.RepeatCodec;
 import dev.pleach.dag.history.internal.columns.BlockRowCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackRecord;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package dev.pleach.dag.sync.internal.session;
 
 import dev.pleach.dag.ScopeSecret;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.Sum128;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,15 +1,15 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.sketch.SketchDecoder;
-import dev.pleach.dag.sketch.SketchDifference;
-import dev.pleach.dag.sketch.SketchItem;
-import dev.pleach.dag.sketch.SketchKey;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.SketchSet;
-import dev.pleach.dag.sketch.SymbolStream;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.SketchDecoder;
+import dev.pleach.dag.sketch.internal.SketchDifference;
+import dev.pleach.dag.sketch.internal.SketchItem;
+import dev.pleach.dag.sketch.internal.SketchKey;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.SketchSet;
+import dev.pleach.dag.sketch.internal.SymbolStream;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.Sum128;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

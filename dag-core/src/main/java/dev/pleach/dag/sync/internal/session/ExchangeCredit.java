@@ -1,6 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.sync.SessionOptions;
+import dev.pleach.dag.sync.internal.SessionOptions;
 
 /** The flow-control credit of one exchange or of the connection, in both directions. */
 public final class ExchangeCredit {

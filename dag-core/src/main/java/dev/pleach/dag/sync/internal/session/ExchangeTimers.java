@@ -1,6 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import java.util.function.LongSupplier;
 
 /** Decides when an exchange is retried and when it is abandoned. Times are in nanoseconds. */

@@ -1,9 +1,9 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.sync.FrameCodec;
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.dag.sync.internal.FrameCodec;
+import dev.pleach.dag.sync.internal.Message;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,8 +1,8 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.sync.FrameCodec;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.MessageCodec;
+import dev.pleach.dag.sync.internal.FrameCodec;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.MessageCodec;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.MessageCodec;
-import dev.pleach.dag.sync.UnreadableDocumentException;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.MessageCodec;
+import dev.pleach.dag.sync.internal.UnreadableDocumentException;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,10 +1,11 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.dag.FaultCause;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.SessionOutput;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -37,8 +38,7 @@ public final class PeerFaultCounter {
   private static final int DOCUMENTS_MAX = 1_024;
 
   private final SessionContext context;
-  private final Map<SessionOutput.Cause, Integer> consecutive =
-      new EnumMap<>(SessionOutput.Cause.class);
+  private final Map<FaultCause, Integer> consecutive = new EnumMap<>(FaultCause.class);
   private final Map<DocumentId, Integer> openCounts = new BoundedFifoMap<>(DOCUMENTS_MAX);
   private boolean hasReceivedSinceFailure;
   private boolean isSuspected;
@@ -68,7 +68,7 @@ public final class PeerFaultCounter {
    */
   public void onSilence() {
     if (isSuspected) {
-      fault(SessionOutput.Cause.STALLING, "sends no messages");
+      fault(FaultCause.STALLING, "sends no messages");
       silenceAt = context.now() + SILENCE + SILENCE_CONFIRMED;
       isSuspected = false;
     } else {
@@ -89,9 +89,7 @@ public final class PeerFaultCounter {
   public void recordOpen(DocumentId document) {
     int times = openCounts.merge(document, 1, Integer::sum);
     if (isDue(times, OPENINGS_MAX)) {
-      fault(
-          SessionOutput.Cause.REPETITION,
-          "opened one document " + times + " times without a result");
+      fault(FaultCause.REPETITION, "opened one document " + times + " times without a result");
     }
   }
 
@@ -114,21 +112,21 @@ public final class PeerFaultCounter {
   public void recordFailure(ErrorCode code, boolean isPeersFault, String reason) {
     boolean isGrave = isPeersFault && code == ErrorCode.GARBAGE;
     if (isGrave) {
-      context.reportFault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.GARBAGE, reason);
+      context.reportFault(SessionOutput.Severity.GRAVE, FaultCause.GARBAGE, reason);
     } else if (isPeersFault) {
-      count(SessionOutput.Cause.FALSE_CLAIMS, CLAIMS_MAX, reason);
+      count(FaultCause.FALSE_CLAIMS, CLAIMS_MAX, reason);
     } else if (hasReceivedSinceFailure) {
       hasReceivedSinceFailure = false;
-      count(SessionOutput.Cause.STALLING, FAILURES_MAX, "exchanges fail without a result");
+      count(FaultCause.STALLING, FAILURES_MAX, "exchanges fail without a result");
     }
   }
 
   /** Records a message that belongs to no valid exchange. */
   public void recordUnexpected(String reason) {
-    count(SessionOutput.Cause.CONFUSION, UNEXPECTED_MAX, reason);
+    count(FaultCause.CONFUSION, UNEXPECTED_MAX, reason);
   }
 
-  private void count(SessionOutput.Cause cause, int limit, String reason) {
+  private void count(FaultCause cause, int limit, String reason) {
     int times = consecutive.merge(cause, 1, Integer::sum);
     if (isDue(times, limit)) {
       fault(cause, times + " times in a row: " + reason);
@@ -139,7 +137,7 @@ public final class PeerFaultCounter {
     return times >= limit && times % limit == 0 && Integer.bitCount(times / limit) == 1;
   }
 
-  private void fault(SessionOutput.Cause cause, String reason) {
+  private void fault(FaultCause cause, String reason) {
     context.reportFault(SessionOutput.Severity.MINOR, cause, reason);
   }
 }

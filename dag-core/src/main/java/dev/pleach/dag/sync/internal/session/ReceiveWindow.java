@@ -1,6 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.internal.Message;
 
 /**
  * Tracks the number of bytes that the peer may send without further credit. Credit for processed

@@ -1,7 +1,7 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.BoundedFifoMap;
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.BoundedFifoMap;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import java.util.Map;
 
 /**

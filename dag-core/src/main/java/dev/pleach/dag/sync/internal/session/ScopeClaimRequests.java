@@ -1,10 +1,10 @@
 package dev.pleach.dag.sync.internal.session;
 
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.dag.sync.SessionOutput;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.ScopeView;
+import dev.pleach.dag.sync.internal.SessionOutput;
+import dev.pleach.dag.sync.internal.Sum128;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.pleach.dag.sync.internal.wire;
 
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.sync.internal.PackedItems;
 
 /**
  * Encodes and decodes the doc items of a large scope, grouped by the first two bytes of doc8. Each

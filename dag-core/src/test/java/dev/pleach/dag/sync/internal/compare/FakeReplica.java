@@ -2,12 +2,12 @@ package dev.pleach.dag.sync.internal.compare;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.Flow;
-import dev.pleach.dag.sync.ReplicaView;
-import dev.pleach.dag.sync.ScopeAgreement;
-import dev.pleach.dag.sync.ScopeMemory;
-import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.Flow;
+import dev.pleach.dag.sync.internal.ReplicaView;
+import dev.pleach.dag.sync.internal.ScopeAgreement;
+import dev.pleach.dag.sync.internal.ScopeMemory;
+import dev.pleach.dag.sync.internal.ScopeView;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

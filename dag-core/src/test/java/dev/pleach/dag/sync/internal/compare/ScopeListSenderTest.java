@@ -2,14 +2,14 @@ package dev.pleach.dag.sync.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.dag.sync.ManyDocumentsReplica;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.ScopeItems;
-import dev.pleach.dag.sync.ScopeMemory;
-import dev.pleach.dag.sync.SessionOptions;
-import dev.pleach.dag.sync.Sum128;
-import dev.pleach.dag.sync.TestReplica;
+import dev.pleach.dag.sync.internal.ManyDocumentsReplica;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.ScopeItems;
+import dev.pleach.dag.sync.internal.ScopeMemory;
+import dev.pleach.dag.sync.internal.SessionOptions;
+import dev.pleach.dag.sync.internal.Sum128;
+import dev.pleach.dag.sync.internal.TestReplica;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayList;

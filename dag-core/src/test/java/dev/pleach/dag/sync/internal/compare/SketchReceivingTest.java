@@ -2,13 +2,13 @@ package dev.pleach.dag.sync.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.Flow;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.Flow;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
+import dev.pleach.dag.sync.internal.Sum128;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,12 +2,12 @@ package dev.pleach.dag.sync.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.MessageCodec;
-import dev.pleach.dag.sync.PeerSession;
-import dev.pleach.dag.sync.ScopeAgreement;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.MessageCodec;
+import dev.pleach.dag.sync.internal.PeerSession;
+import dev.pleach.dag.sync.internal.ScopeAgreement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
 package dev.pleach.dag.sync.internal.compare;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.PackedItems;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import java.util.List;
 import java.util.stream.Stream;

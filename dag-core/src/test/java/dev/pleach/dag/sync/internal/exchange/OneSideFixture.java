@@ -3,7 +3,7 @@ package dev.pleach.dag.sync.internal.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.OpenBody;
+import dev.pleach.dag.sync.internal.OpenBody;
 import java.util.List;
 
 /** Provides the blocks and the first steps of tests that drive only one side of an exchange. */

@@ -7,8 +7,8 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.MessageSamples;
+import dev.pleach.dag.sync.internal.DocumentView;
+import dev.pleach.dag.sync.internal.MessageSamples;
 import java.util.List;
 import java.util.Optional;
 

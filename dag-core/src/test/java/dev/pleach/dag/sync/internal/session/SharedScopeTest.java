@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.sync.DocumentState;
-import dev.pleach.dag.sync.ManyDocumentsReplica;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.ScopeDigest;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.DocumentState;
+import dev.pleach.dag.sync.internal.ManyDocumentsReplica;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.ScopeDigest;
+import dev.pleach.dag.sync.internal.Sum128;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

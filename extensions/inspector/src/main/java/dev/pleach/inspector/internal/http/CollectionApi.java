@@ -161,7 +161,7 @@ final class CollectionApi {
         .filter(peer -> peer.isInSync() && peer.shared().contains(scope))
         .filter(
             peer ->
-                AdminApi.await(node.replica().syncedScopes(peer.peer(), Set.of(scope)))
+                AdminApi.await(node.replica().internal().syncedScopes(peer.peer(), Set.of(scope)))
                     .contains(scope))
         .forEach(peer -> copies.add(peer.peer().toString()));
     node.storages().stream()

@@ -2,10 +2,10 @@ package dev.pleach.inspector.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.docdb.MessageQueue;
 import dev.pleach.docdb.MessageTopic;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.internal.MessageQueue;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.port.PeerId;

@@ -1,7 +1,7 @@
 package dev.pleach.inspector.internal.http;
 
 import dev.pleach.docdb.Watch;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

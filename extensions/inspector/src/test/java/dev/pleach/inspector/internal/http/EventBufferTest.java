@@ -3,8 +3,8 @@ package dev.pleach.inspector.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.EventQueue;
-import dev.pleach.docdb.QueueBudget;
+import dev.pleach.docdb.internal.EventQueue;
+import dev.pleach.docdb.internal.QueueBudget;
 import dev.pleach.inspector.internal.text.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

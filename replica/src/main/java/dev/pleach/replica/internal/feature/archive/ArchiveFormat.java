@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.feature.archive;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
@@ -9,12 +8,13 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.car.ArchiveVersion;
+import dev.pleach.dag.car.internal.ArchiveVersion;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.dag.member.InviteSecret;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

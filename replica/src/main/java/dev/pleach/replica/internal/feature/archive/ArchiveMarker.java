@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.replica.ArchiveSeries;
+import dev.pleach.replica.internal.ArchiveSeries;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.kernel.store.RowKeys;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.sync.DocumentBlocks;
+import dev.pleach.dag.sync.internal.DocumentBlocks;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.ScopeMembership;

@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.feature.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.port.Ticker;
-import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.internal.ChunkHold;
 import java.time.Duration;
 
 /** A lease on a chunk set, for one reader or writer. Thread-safe. */

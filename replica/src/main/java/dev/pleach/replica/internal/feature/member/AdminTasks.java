@@ -1,13 +1,13 @@
 package dev.pleach.replica.internal.feature.member;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.AwaitedParts;
-import dev.pleach.dag.member.Extension;
-import dev.pleach.dag.member.OpenDecision;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.AwaitedParts;
+import dev.pleach.dag.member.internal.Extension;
+import dev.pleach.dag.member.internal.OpenDecision;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaPorts;

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;

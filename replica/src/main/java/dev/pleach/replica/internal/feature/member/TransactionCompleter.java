@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.member.AwaitedParts;
+import dev.pleach.dag.member.internal.AwaitedParts;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.ChangeCause;

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.feature.member;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.util.HashSet;

@@ -2,11 +2,11 @@ package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.member.Accounts;
-import dev.pleach.dag.member.Member;
-import dev.pleach.dag.member.MemberLog;
 import dev.pleach.dag.member.Role;
-import dev.pleach.dag.member.VoidedEntries;
+import dev.pleach.dag.member.internal.Accounts;
+import dev.pleach.dag.member.internal.Member;
+import dev.pleach.dag.member.internal.MemberLog;
+import dev.pleach.dag.member.internal.VoidedEntries;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;

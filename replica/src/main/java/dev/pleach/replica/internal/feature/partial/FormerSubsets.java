@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.feature.partial;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.DocumentState;
+import dev.pleach.dag.sync.internal.DocumentState;
 import dev.pleach.port.PeerId;
 import java.util.Collection;
 import java.util.HashMap;

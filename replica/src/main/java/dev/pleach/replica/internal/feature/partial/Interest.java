@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
-import dev.pleach.replica.DocumentSelection;
+import dev.pleach.replica.internal.DocumentSelection;
 import dev.pleach.replica.internal.kernel.store.Tombstones;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
-import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.internal.FilterEvaluator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sync.internal.ScopeView;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;

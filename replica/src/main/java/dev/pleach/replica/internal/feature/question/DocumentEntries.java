@@ -1,12 +1,12 @@
 package dev.pleach.replica.internal.feature.question;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.dag.sync.internal.ScopeView;
 import dev.pleach.replica.internal.kernel.store.BlockKey;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
 import dev.pleach.replica.internal.kernel.store.LocalStore;

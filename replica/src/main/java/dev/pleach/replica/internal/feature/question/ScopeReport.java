@@ -4,7 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;

@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.ProtoReader;
-import dev.pleach.dag.codec.ProtoWriter;
+import dev.pleach.dag.codec.internal.ProtoReader;
+import dev.pleach.dag.codec.internal.ProtoWriter;
 import dev.pleach.port.ContentStore;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package dev.pleach.replica.internal.feature.remote;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.ProtoReader;
-import dev.pleach.dag.codec.ProtoWriter;
-import dev.pleach.dag.sync.DocumentPacks;
-import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.codec.internal.ProtoReader;
+import dev.pleach.dag.codec.internal.ProtoWriter;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.dag.sync.internal.DocumentPacks;
+import dev.pleach.dag.sync.internal.PackRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.codec.ProtoReader;
-import dev.pleach.dag.codec.ProtoWriter;
+import dev.pleach.dag.codec.internal.ProtoReader;
+import dev.pleach.dag.codec.internal.ProtoWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

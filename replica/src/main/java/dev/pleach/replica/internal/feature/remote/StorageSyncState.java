@@ -1,11 +1,11 @@
 package dev.pleach.replica.internal.feature.remote;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;

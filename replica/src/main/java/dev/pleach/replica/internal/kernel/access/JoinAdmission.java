@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.member.ReceivedJoin;
+import dev.pleach.dag.member.internal.ReceivedJoin;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.JoinReceipts.OpenJoin;
+import dev.pleach.dag.member.internal.JoinReceipts.OpenJoin;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;

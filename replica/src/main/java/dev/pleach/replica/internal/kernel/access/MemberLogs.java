@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.kernel.access;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Keyring;
+import dev.pleach.dag.member.internal.Keyring;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;

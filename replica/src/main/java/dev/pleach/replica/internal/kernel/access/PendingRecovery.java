@@ -1,10 +1,10 @@
 package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.member.InviteSecret;
-import dev.pleach.dag.member.MemberEntries;
-import dev.pleach.dag.member.MemberLog;
-import dev.pleach.dag.member.MemberState;
-import dev.pleach.dag.member.WrittenRecovery;
+import dev.pleach.dag.member.internal.MemberEntries;
+import dev.pleach.dag.member.internal.MemberLog;
+import dev.pleach.dag.member.internal.MemberState;
+import dev.pleach.dag.member.internal.WrittenRecovery;
 import java.util.Optional;
 
 /**

@@ -2,9 +2,9 @@ package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.AuthorRights;
-import dev.pleach.dag.member.Keyring;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.AuthorRights;
+import dev.pleach.dag.member.internal.Keyring;
+import dev.pleach.dag.member.internal.MemberState;
 import java.util.stream.Stream;
 
 /**

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.kernel.access;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.internal.MemberState;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,13 +1,13 @@
 package dev.pleach.replica.internal.kernel.access;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Extension;
-import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.dag.member.internal.Extension;
+import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.replica.CollectionRules;
-import dev.pleach.replica.RulesHandle;
+import dev.pleach.replica.internal.RulesHandle;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.member.Seen;
+import dev.pleach.dag.member.internal.Seen;
 import dev.pleach.replica.internal.kernel.scope.BlockOpener;
 import dev.pleach.replica.internal.kernel.scope.HistoryReader;
 import dev.pleach.replica.internal.kernel.store.LocalStore;

@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.kernel.dial;
 
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import dev.pleach.port.Entropy;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.kernel.dial;
 
-import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.internal.Message;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;

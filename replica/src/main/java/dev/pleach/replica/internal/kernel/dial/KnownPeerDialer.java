@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.kernel.dial;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.internal.kernel.discovery.AddressBook;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.kernel.dial;
 
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.function.Predicate;
 
 /**

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.kernel.dial;
 
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.PeerStatus;

@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.kernel.discovery;
 
-import dev.pleach.dag.sync.IdleTick;
+import dev.pleach.dag.sync.internal.IdleTick;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;

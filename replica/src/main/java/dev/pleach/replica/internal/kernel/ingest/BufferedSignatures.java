@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.member.ReceivedJoin;
+import dev.pleach.dag.member.internal.ReceivedJoin;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.kernel.store.SignatureChainFinder;
 import java.util.Collection;

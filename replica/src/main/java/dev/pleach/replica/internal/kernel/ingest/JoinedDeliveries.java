@@ -1,9 +1,9 @@
 package dev.pleach.replica.internal.kernel.ingest;
 
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.Delivery;
-import dev.pleach.dag.sync.DeliveryResult;
-import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.internal.Delivery;
+import dev.pleach.dag.sync.internal.DeliveryResult;
+import dev.pleach.dag.sync.internal.PackRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

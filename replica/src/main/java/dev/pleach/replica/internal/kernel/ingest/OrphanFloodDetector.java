@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.ingest;
 
-import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.dag.FaultCause;
+import dev.pleach.dag.sync.internal.SessionOutput;
 import dev.pleach.port.PeerId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,13 +44,13 @@ public final class OrphanFloodDetector {
         state.nextReportAt *= 2;
         addFault(
             state,
-            SessionOutput.Cause.FLOOD,
+            FaultCause.FLOOD,
             orphans + " blocks evicted because the peer does not send their parents");
       }
     }
   }
 
-  private static void addFault(PeerState state, SessionOutput.Cause cause, String reason) {
+  private static void addFault(PeerState state, FaultCause cause, String reason) {
     state.faults.add(new SessionOutput.PeerFault(SessionOutput.Severity.MINOR, cause, reason));
   }
 

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.kernel.ingest;
 
-import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Rejection;
+import dev.pleach.dag.internal.BoundedFifoMap;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,11 +1,12 @@
 package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.FaultCause;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.Delivery;
-import dev.pleach.dag.sync.DeliveryResult;
-import dev.pleach.dag.sync.ErrorCode;
-import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.dag.sync.internal.Delivery;
+import dev.pleach.dag.sync.internal.DeliveryResult;
+import dev.pleach.dag.sync.internal.ErrorCode;
+import dev.pleach.dag.sync.internal.SessionOutput;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Direction;
@@ -135,8 +136,8 @@ final class LinkProblemReporter {
 
   /** A slow peer breaks no rule, and neither does a peer that requests refused blocks again. */
   private boolean isViolation(SessionOutput.PeerFault fault) {
-    return fault.cause() != SessionOutput.Cause.STALLING
-        && !(fault.cause() == SessionOutput.Cause.REPETITION && hasPeerRefused);
+    return fault.cause() != FaultCause.STALLING
+        && !(fault.cause() == FaultCause.REPETITION && hasPeerRefused);
   }
 
   private void reportFailedExchange(SessionOutput.ExchangeFailed failed) {

@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.kernel.peers;
 
-import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.dag.FaultCause;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Offender;
 import java.util.EnumMap;
@@ -26,10 +26,10 @@ public final class PeerFaultLog {
 
   private final LinkedHashMap<PeerId, Offender> byPeer = new LinkedHashMap<>();
 
-  public void recordFault(PeerId peer, SessionOutput.Cause cause, String fault) {
+  public void recordFault(PeerId peer, FaultCause cause, String fault) {
     Offender before = byPeer.remove(peer);
     long faults = before == null ? 1 : before.faults() + 1;
-    Map<SessionOutput.Cause, Long> causes = new EnumMap<>(SessionOutput.Cause.class);
+    Map<FaultCause, Long> causes = new EnumMap<>(FaultCause.class);
     if (before != null) {
       causes.putAll(before.causes());
     }
@@ -38,9 +38,9 @@ public final class PeerFaultLog {
     if (byPeer.size() > PEERS_MAX) {
       byPeer.remove(byPeer.keySet().iterator().next());
     }
-    if (cause == SessionOutput.Cause.STALLING) {
+    if (cause == FaultCause.STALLING) {
       LOG.debug("peer {} is slow: {}", peer, fault);
-    } else if (Long.bitCount(faults - causes.getOrDefault(SessionOutput.Cause.STALLING, 0L)) == 1) {
+    } else if (Long.bitCount(faults - causes.getOrDefault(FaultCause.STALLING, 0L)) == 1) {
       LOG.warn("peer {}, fault {}, {}: {}", peer, faults, cause, fault);
     }
   }

@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.sync.Delivery;
-import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.internal.Delivery;
+import dev.pleach.dag.sync.internal.PackRecord;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;

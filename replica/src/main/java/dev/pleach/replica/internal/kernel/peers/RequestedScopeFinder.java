@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sync.internal.ScopeView;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;

@@ -2,10 +2,10 @@ package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.dag.sync.SessionOutput;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Message;
+import dev.pleach.dag.sync.internal.ScopeView;
+import dev.pleach.dag.sync.internal.SessionOutput;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.kernel.peers;
 
-import dev.pleach.dag.sync.Flow;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Flow;
+import dev.pleach.dag.sync.internal.Sum128;
 
 /**
  * The state of one scope on one connection.

@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.kernel.peers;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.ScopeAgreement;
-import dev.pleach.dag.sync.ScopeMemory;
+import dev.pleach.dag.sync.internal.ScopeAgreement;
+import dev.pleach.dag.sync.internal.ScopeMemory;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.feature.partial.LinkSubscriptions;
 import dev.pleach.replica.internal.kernel.scope.StoredReplica;

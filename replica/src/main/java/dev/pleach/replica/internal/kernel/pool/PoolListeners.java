@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.kernel.pool;
 
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.ApplicationWarnings;
 import dev.pleach.replica.PoolListener;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

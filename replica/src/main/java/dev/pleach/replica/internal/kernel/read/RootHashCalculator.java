@@ -1,12 +1,12 @@
 package dev.pleach.replica.internal.kernel.read;
 
 import dev.pleach.crdt.DocumentSnapshot;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.StateRoot;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.HeadStore;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ReplicaRoots;

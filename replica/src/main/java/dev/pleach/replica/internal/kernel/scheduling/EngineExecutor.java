@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.kernel.scheduling;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -179,6 +179,15 @@ public final class EngineExecutor implements ForwardingScheduler {
         },
         task);
     return result;
+  }
+
+  /** Runs a task without a result, like {@link #call}. */
+  public CompletionStage<Void> callVoid(Runnable task) {
+    return call(() -> {
+          task.run();
+          return true;
+        })
+        .thenAccept(_ -> {});
   }
 
   /** Runs a task that completes the result, then or later. An exception fails the result. */

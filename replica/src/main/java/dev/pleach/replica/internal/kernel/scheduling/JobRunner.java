@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.kernel.scheduling;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
-import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.internal.FutureBackports;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.ArrayList;

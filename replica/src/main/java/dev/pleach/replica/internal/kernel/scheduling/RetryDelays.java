@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.kernel.scheduling;
 
-import dev.pleach.dag.ExponentialBackoff;
+import dev.pleach.dag.internal.ExponentialBackoff;
 import java.time.Duration;
 
 /** Applies {@link ExponentialBackoff} to durations, which the core does not use. */

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.kernel.scheduling;
 
 import dev.pleach.port.Scheduler;
-import dev.pleach.replica.ApplicationWarnings;
+import dev.pleach.replica.internal.ApplicationWarnings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -9,7 +9,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import dev.pleach.replica.internal.kernel.access.RightsSnapshot;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;

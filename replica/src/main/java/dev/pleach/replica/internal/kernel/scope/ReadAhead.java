@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.kernel.scope;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.internal.Backports;
 import java.util.List;
 
 /**

@@ -2,9 +2,9 @@ package dev.pleach.replica.internal.kernel.scope;
 
 import com.google.common.collect.Sets;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sketch.SketchKind;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.SketchKind;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.kernel.scope;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.Sum128;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.sync.DocumentView;
+import dev.pleach.dag.sync.internal.DocumentView;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;

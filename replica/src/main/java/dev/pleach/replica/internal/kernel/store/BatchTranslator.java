@@ -11,7 +11,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.UnreadableDocumentException;
+import dev.pleach.dag.sync.internal.UnreadableDocumentException;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;

@@ -1,10 +1,10 @@
 package dev.pleach.replica.internal.kernel.store;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.IndexRow;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.kernel.store;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;

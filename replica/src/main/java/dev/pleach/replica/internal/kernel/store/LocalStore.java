@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.Store;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.List;

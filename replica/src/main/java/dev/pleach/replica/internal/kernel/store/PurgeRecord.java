@@ -2,7 +2,6 @@ package dev.pleach.replica.internal.kernel.store;
 
 import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -13,6 +12,7 @@ import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.internal.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.pleach.replica.internal.kernel.store;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.IndexRow;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.kernel.store;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.IndexStore;
-import dev.pleach.replica.SnapshotExpiredException;
+import dev.pleach.replica.internal.SnapshotExpiredException;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiPredicate;

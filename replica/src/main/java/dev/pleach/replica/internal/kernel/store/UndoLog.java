@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.kernel.store;
 
-import dev.pleach.dag.Backports;
+import dev.pleach.dag.internal.Backports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -7,7 +7,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
-import dev.pleach.replica.SnapshotExpiredException;
+import dev.pleach.replica.internal.SnapshotExpiredException;
 import dev.pleach.replica.internal.kernel.store.UndoLog.FormerValue;
 import dev.pleach.replica.internal.kernel.store.UndoLog.Table;
 import java.util.Arrays;

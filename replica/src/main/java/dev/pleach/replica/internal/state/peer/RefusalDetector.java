@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.state.peer;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.feature.question.Answer;
 import dev.pleach.replica.internal.feature.question.ScopeReport.Flag;

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.state.status;
 
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.internal.Accounts;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;

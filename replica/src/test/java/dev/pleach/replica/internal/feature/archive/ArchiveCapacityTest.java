@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.car.ArchiveVersion;
+import dev.pleach.dag.car.internal.ArchiveVersion;
 import dev.pleach.dag.member.InviteSecret;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

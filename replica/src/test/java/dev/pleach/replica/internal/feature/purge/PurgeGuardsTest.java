@@ -22,14 +22,14 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.InstrumentedDevice;
 import dev.pleach.replica.ManualScheduler;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.PackageAccess;
-import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StandaloneReplica;
-import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.SubscribedReplica;
+import dev.pleach.replica.internal.MembersHandle;
+import dev.pleach.replica.internal.PurgeResult;
+import dev.pleach.replica.internal.StoreCheck;
+import dev.pleach.replica.internal.StoredMarks;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
 import dev.pleach.replica.internal.kernel.store.PurgeRecord;
@@ -90,7 +90,7 @@ class PurgeGuardsTest {
   }
 
   private static PurgeResult purge(SubscribedReplica replica) {
-    return replica.await(replica.replica.purges().purge(List.of(NAME)));
+    return replica.await(replica.replica.internal().purges().purge(List.of(NAME)));
   }
 
   private static List<RecordDocument> records(SubscribedReplica replica) {
@@ -113,7 +113,7 @@ class PurgeGuardsTest {
   private void assertPurgedLikeSource(SubscribedReplica replica) {
     assertThat(stubCount(replica)).isPositive().isEqualTo(stubCount(source));
     assertThat(read(replica)).isEqualTo(read(source));
-    assertThat(replica.await(replica.replica.purges().problems())).isEmpty();
+    assertThat(replica.await(replica.replica.internal().purges().problems())).isEmpty();
     assertThat(StoreCheck.run(replica.store, blocks -> {}).findings()).isEmpty();
   }
 
@@ -189,7 +189,8 @@ class PurgeGuardsTest {
     InMemNetwork network = InMemNetwork.on(scheduler::run);
     InstrumentedDevice admin = new InstrumentedDevice(scheduler, network, 1);
     InstrumentedDevice writer = new InstrumentedDevice(scheduler, network, 2);
-    MembersHandle members = scheduler.await(admin.replica.createPrivateDatabase("Alice"));
+    MembersHandle members =
+        scheduler.await(admin.replica.internal().createPrivateDatabase("Alice"));
     byte[] secret = new byte[32];
     scheduler.await(
         members.write(
@@ -197,7 +198,9 @@ class PurgeGuardsTest {
                 List.of(
                     entries.invite(now, Role.WRITE, Set.of(), OptionalLong.empty(), "x", secret))));
     scheduler.await(
-        scheduler.await(writer.replica.members(members.database())).accept(secret, "Bob"));
+        scheduler
+            .await(writer.replica.internal().members(members.database()))
+            .accept(secret, "Bob"));
     scheduler.await(writer.replica.connect(admin.address()));
     scheduler.advance(MINUTE);
     scheduler.await(writer.replica.disconnect(admin.replica.peerId()));
@@ -519,7 +522,7 @@ class PurgeGuardsTest {
       } else {
         replica.failBeforeWriting(fails);
       }
-      assertThat(replica.run(replica.replica.purges().purge(List.of(NAME)))).isDone();
+      assertThat(replica.run(replica.replica.internal().purges().purge(List.of(NAME)))).isDone();
       if (remaining.get() >= 0) {
         assertThat(write).isGreaterThan(1);
         return;
@@ -566,10 +569,13 @@ class PurgeGuardsTest {
   void purge_moreCommitsThanOneRecordLists_purgesAllOnEveryDevice() {
     int commits = PurgeRecord.ROWS_MAX + 100;
     source.await(
-        source.replica.editMany(
-            IntStream.range(0, commits)
-                .mapToObj(i -> SubscribedReplica.titleEdit("doc", "title " + i))
-                .toList()));
+        source
+            .replica
+            .internal()
+            .editMany(
+                IntStream.range(0, commits)
+                    .mapToObj(i -> SubscribedReplica.titleEdit("doc", "title " + i))
+                    .toList()));
     source.scheduler.advance(MINUTE);
     device.receive(source, "doc");
     assertThat(purge(source).purged()).isOne();
@@ -588,10 +594,13 @@ class PurgeGuardsTest {
   void purge_longHistoryThatIsNotPackedYet_packsTheHistoryFirst() {
     int commits = PurgeRecord.ROWS_MAX + 100;
     source.await(
-        source.replica.editMany(
-            IntStream.range(0, commits)
-                .mapToObj(i -> SubscribedReplica.titleEdit("doc", "title " + i))
-                .toList()));
+        source
+            .replica
+            .internal()
+            .editMany(
+                IntStream.range(0, commits)
+                    .mapToObj(i -> SubscribedReplica.titleEdit("doc", "title " + i))
+                    .toList()));
     assertThat(purge(source).purged()).isOne();
     assertThat(stubCount(source)).isEqualTo(commits - 1);
 

@@ -13,9 +13,9 @@ import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.StandaloneReplica;
-import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewFunction;
+import dev.pleach.replica.internal.StoredMarks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +55,7 @@ class BulkEditTest {
         device.await(
             device
                 .replica()
+                .internal()
                 .editMany(IntStream.range(0, 200).mapToObj(BulkEditTest::incrementEdit).toList()));
 
     assertThat(device.await(device.replica().status()).documentsHot()).isEqualTo(1);
@@ -96,7 +97,7 @@ class BulkEditTest {
               .mapToObj(BulkEditTest::incrementEdit)
               .toList();
       edits.forEach(edit -> expected.merge(edit.name().documentId(), 1L, Long::sum));
-      requests.add(device.replica().editMany(edits));
+      requests.add(device.replica().internal().editMany(edits));
     }
     requests.forEach(device::await);
 
@@ -127,14 +128,14 @@ class BulkEditTest {
           byCount(document, state, rows);
         };
     View view = device.await(device.replica().openView(StandaloneReplica.ID, "counts", 1, counts));
-    device.await(device.replica().editInSteps(increments()));
+    device.await(device.replica().internal().editInSteps(increments()));
     derived.clear();
     List<DocumentEdit> edits = new ArrayList<>(increments());
     edits.add(
         new DocumentEdit(
             Histories.name("last"), (editor, now) -> assertThat(derived).hasSize(100)));
 
-    device.await(device.replica().editInSteps(edits));
+    device.await(device.replica().internal().editInSteps(edits));
 
     assertThat(derived).hasSize(100);
     assertThat(view.get(new byte[] {1})).isEmpty();
@@ -160,7 +161,7 @@ class BulkEditTest {
         new DocumentEdit(
             Histories.name("last"), (editor, now) -> assertThat(opened.get(0)).isCompleted()));
 
-    device.await(device.replica().editInSteps(edits));
+    device.await(device.replica().internal().editInSteps(edits));
 
     assertThat(device.await(opened.get(0)).get(new byte[] {1})).hasSize(100);
   }

@@ -12,9 +12,9 @@ import dev.pleach.replica.Erasures;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.PackageAccess;
 import dev.pleach.replica.StandaloneReplica;
-import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.SubscribedReplica;
 import dev.pleach.replica.View;
+import dev.pleach.replica.internal.StoredMarks;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.store.ChangeLog;
 import java.time.Duration;
@@ -200,7 +200,7 @@ class InDoubtCommitTest {
     device.failAfterWriting(batch -> true);
     CompletionStage<?> left =
         isDeferred
-            ? device.replica.leaves().discardWhenSent(StandaloneReplica.ID, "label")
+            ? device.replica.internal().leaves().discardWhenSent(StandaloneReplica.ID, "label")
             : device.replica.leave(StandaloneReplica.ID);
     assertThat(device.run(left)).isCompletedExceptionally();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.internal.DeliveryResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.PartialHistorySyncTest;

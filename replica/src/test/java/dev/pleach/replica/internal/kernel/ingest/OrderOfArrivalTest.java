@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.internal.Delivery;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ForkedHistories;
 import dev.pleach.replica.Histories;

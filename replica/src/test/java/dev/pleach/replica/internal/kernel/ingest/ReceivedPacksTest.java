@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.Delivery;
-import dev.pleach.dag.sync.DeliveryResult;
-import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.internal.Delivery;
+import dev.pleach.dag.sync.internal.DeliveryResult;
+import dev.pleach.dag.sync.internal.PackRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;

@@ -11,7 +11,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.BlockColumns;
+import dev.pleach.dag.history.internal.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.KeyStore;
@@ -26,10 +26,10 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreArchives;
-import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.StoreLoader;
-import dev.pleach.replica.StoredMarks;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.StoreCheck;
+import dev.pleach.replica.internal.StoreLoader;
+import dev.pleach.replica.internal.StoredMarks;
+import dev.pleach.replica.internal.Thresholds;
 import dev.pleach.replica.internal.kernel.checkpoint.CheckpointTable;
 import dev.pleach.replica.internal.kernel.scope.StoredDocument;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
@@ -288,7 +288,7 @@ class HistoryCompactorTest {
     DocumentEdit edit =
         new DocumentEdit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("n"), 1));
     for (int i = 0; i < 3; i++) {
-      scheduler.await(alice.replica.editMany(Collections.nCopies(70, edit)));
+      scheduler.await(alice.replica.internal().editMany(Collections.nCopies(70, edit)));
     }
     assertThat(alice.records()).isZero();
     assertThat(packs(alice)).hasSize(3);

@@ -7,7 +7,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Connection;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ManualScheduler;
-import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.Thresholds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

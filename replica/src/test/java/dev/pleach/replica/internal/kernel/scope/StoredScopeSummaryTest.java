@@ -3,9 +3,9 @@ package dev.pleach.replica.internal.kernel.scope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
-import dev.pleach.dag.sketch.Symbols;
-import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.dag.sync.Sum128;
+import dev.pleach.dag.sketch.internal.Symbols;
+import dev.pleach.dag.sync.internal.ScopeView;
+import dev.pleach.dag.sync.internal.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;

@@ -18,7 +18,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Histories;
-import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.internal.StoreCheck;
 import dev.pleach.replica.internal.kernel.commit.WriteBatch;
 import dev.pleach.replica.internal.upgrade.SmallDocumentConverter;
 import java.util.ArrayList;

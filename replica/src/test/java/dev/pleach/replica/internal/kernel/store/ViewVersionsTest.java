@@ -11,7 +11,7 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.SnapshotExpiredException;
+import dev.pleach.replica.internal.SnapshotExpiredException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

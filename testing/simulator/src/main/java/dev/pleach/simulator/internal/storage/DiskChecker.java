@@ -7,7 +7,7 @@ import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import dev.pleach.simulator.ApiBridge;
 import dev.pleach.simulator.SimulatedDisk;
 import dev.pleach.simulator.SimulationFailedException;

@@ -1,7 +1,7 @@
 package dev.pleach.simulator.internal.storage;
 
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.replica.Purges;
+import dev.pleach.replica.internal.Purges;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -13,7 +13,7 @@ import dev.pleach.dag.Signature;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.internal.StoreLoader;
 import dev.pleach.simulator.EnginePeer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

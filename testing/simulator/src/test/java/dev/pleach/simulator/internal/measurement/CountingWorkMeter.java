@@ -9,7 +9,7 @@ import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
-import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.internal.StoredMarks;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;

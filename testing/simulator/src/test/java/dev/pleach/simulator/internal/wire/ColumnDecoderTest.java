@@ -14,7 +14,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.BlockColumns;
+import dev.pleach.dag.history.internal.BlockColumns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

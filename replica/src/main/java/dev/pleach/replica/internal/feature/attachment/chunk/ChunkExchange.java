@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.feature.attachment.chunk;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.sync.LinkMonitor;
+import dev.pleach.dag.sync.internal.LinkMonitor;
 import dev.pleach.port.Ticker;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.feature.attachment.chunk;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.sync.FrameCodec;
+import dev.pleach.dag.sync.internal.FrameCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

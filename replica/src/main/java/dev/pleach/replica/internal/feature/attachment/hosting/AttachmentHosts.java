@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.feature.attachment.hosting;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Hosts;
+import dev.pleach.dag.member.internal.Hosts;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.feature.attachment.hosting;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.UploadOutcome;
+import dev.pleach.replica.internal.UploadOutcome;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostingMessage.MessageType;
 import java.util.List;
 import java.util.Optional;

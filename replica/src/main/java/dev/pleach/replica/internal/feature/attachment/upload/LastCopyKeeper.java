@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.feature.attachment.upload;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.member.Hosts;
+import dev.pleach.dag.member.internal.Hosts;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory;

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.feature.attachment.chunk;
 
 import dev.pleach.dag.PublicKey;
-import dev.pleach.dag.sync.LinkMonitor;
+import dev.pleach.dag.sync.internal.LinkMonitor;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import java.util.Optional;

@@ -9,12 +9,12 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.InstrumentedDevice;
 import dev.pleach.replica.ManualScheduler;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.AttachmentQuota;
+import dev.pleach.replica.internal.MembersHandle;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostingMessage.MessageType;
 import java.lang.reflect.Field;
@@ -37,7 +37,8 @@ class AttachmentHostTest {
   private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Random random = new Random(1);
   private final Replica owner = device();
-  private final MembersHandle members = scheduler.await(owner.createPrivateDatabase("ann"));
+  private final MembersHandle members =
+      scheduler.await(owner.internal().createPrivateDatabase("ann"));
   private final ScopeId log = ScopeMembership.memberLog(members.database()).scopeId();
   private final Replica host = invite(Role.RELAY);
   private long usedBytes;
@@ -70,7 +71,7 @@ class AttachmentHostTest {
 
   @BeforeEach
   void startHosting() {
-    scheduler.await(host.limit(scope -> Optional.of(new FixedQuota())));
+    scheduler.await(host.internal().limit(scope -> Optional.of(new FixedQuota())));
   }
 
   @Test
@@ -118,7 +119,7 @@ class AttachmentHostTest {
         MessageType.STORE,
         declaredBytes,
         ID,
-        scheduler.await(source.chunks().put(List.of(new byte[bytes]))));
+        scheduler.await(source.internal().chunks().put(List.of(new byte[bytes]))));
   }
 
   private MessageType send(Replica sender, HostingMessage request)
@@ -161,7 +162,8 @@ class AttachmentHostTest {
                     entries.invite(
                         now, role, Set.of(), OptionalLong.empty(), role.word(), secret))));
     Replica device = device();
-    scheduler.await(scheduler.await(device.members(members.database())).accept(secret, ""));
+    scheduler.await(
+        scheduler.await(device.internal().members(members.database())).accept(secret, ""));
     connect(device, owner);
     return device;
   }

@@ -19,10 +19,10 @@ import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
 import dev.pleach.replica.LegacyPurgeWriter;
 import dev.pleach.replica.ManualScheduler;
-import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.MembersHandle;
 import dev.pleach.replica.internal.kernel.store.Tombstones;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ class HistoryGenerationsTest {
   private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Random random = new Random(1);
   private final Device ann = new Device();
-  private final MembersHandle members = await(ann.replica.createPrivateDatabase("Ann"));
+  private final MembersHandle members = await(ann.replica.internal().createPrivateDatabase("Ann"));
   private final DatabaseId names = await(members.names()).orElseThrow();
   private final ScopeMembership list = scope("list");
   private final ScopeMembership jobs = scope("jobs");
@@ -125,7 +125,7 @@ class HistoryGenerationsTest {
             (entries, now) ->
                 List.of(entries.invite(now, role, Set.of(), OptionalLong.empty(), "x", secret))));
     Device device = new Device();
-    await(await(device.replica.members(members.database())).accept(secret, "y"));
+    await(await(device.replica.internal().members(members.database())).accept(secret, "y"));
     await(device.replica.join(list));
     await(device.replica.join(jobs));
     sync(device, ann);
@@ -291,7 +291,7 @@ class HistoryGenerationsTest {
     sync(bob, ann);
 
     assertThat(bob.fields()).contains("report");
-    assertThat(await(await(bob.replica.members(members.database())).ownUncounted()))
+    assertThat(await(await(bob.replica.internal().members(members.database())).ownUncounted()))
         .containsEntry(jobs.scopeId(), List.of(job.documentId()));
 
     setRole(bob, Optional.of(Role.WRITE));

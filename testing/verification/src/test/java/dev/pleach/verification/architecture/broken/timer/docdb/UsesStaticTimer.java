@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.timer.docdb;
 
-import dev.pleach.port.support.FutureBackports;
+import dev.pleach.port.support.internal.FutureBackports;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

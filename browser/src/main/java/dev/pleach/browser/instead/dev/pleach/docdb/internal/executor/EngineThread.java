@@ -7,7 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
-import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.internal.PartialSync;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,2 +1,0 @@
-/** Encodes the blocks of one document in a compact columnar format. */
-package dev.pleach.dag.history;

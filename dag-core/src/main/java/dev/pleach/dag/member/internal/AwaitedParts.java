@@ -1,0 +1,191 @@
+package dev.pleach.dag.member.internal;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of transactions that listings need but could not list, because the listing device
+ * lacked the parts (docs/spec/members.md#transactions). Immutable.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class AwaitedParts {
+  /**
+   * The blocks of one author in one document.
+   *
+   * @param document the first 8 bytes of the document id
+   * @param scope the first 2 bytes of the scope id
+   * @param author the first 2 bytes of the author key
+   */
+  public record Chain(long document, short scope, short author) {
+    public static Chain of(DocumentId document, ScopeId scope, AuthorId author) {
+      return new Chain(document.prefix64(), start(scope.prefix64()), start(author.prefix64()));
+    }
+
+    /** Returns true if the chain may belong to a collection and an author. */
+    public boolean matches(ScopeId otherScope, AuthorId otherAuthor) {
+      return scope == start(otherScope.prefix64()) && author == start(otherAuthor.prefix64());
+    }
+
+    private static short start(long prefix) {
+      return (short) (prefix >>> (Long.SIZE - Short.SIZE));
+    }
+  }
+
+  private final Set<AuthorId> authors;
+  private final List<Decision> decisions = new ArrayList<>();
+  private final List<Listing> listings = new ArrayList<>();
+  private final List<Listing> accepted = new ArrayList<>();
+
+  private AwaitedParts(MemberState state, Set<AuthorId> authors) {
+    this.authors = authors;
+    Set<Digest> subjects = new TreeSet<>();
+    for (AuthorId author : authors) {
+      state.memberOf(author).ifPresent(id -> subjects.add(id.digest()));
+      state.memberId(author).ifPresent(id -> subjects.add(id.digest()));
+      // The removal of a device also applies to its retired keys.
+      Optional.ofNullable(state.authors().get(author))
+          .ifPresent(key -> subjects.add(Revocations.subjectOf(key)));
+    }
+    for (Digest subject : subjects) {
+      Revocations about = state.adminRecords().about(subject);
+      accepted.addAll(about.accepted());
+      decisions.addAll(about.decisions());
+      about
+          .decisions()
+          .forEach(one -> one.listings().stream().filter(one::accepts).forEach(listings::add));
+    }
+    listings.addAll(accepted);
+  }
+
+  /** Returns the parts that admins await from the member and the device of an author. */
+  public static AwaitedParts of(MemberState state, AuthorId author) {
+    return new AwaitedParts(state, Set.of(author));
+  }
+
+  /** Returns the parts of each primary or linked member from which a listing awaits parts. */
+  public static Map<Cid, AwaitedParts> byMember(MemberState state) {
+    List<Listing> all = new ArrayList<>();
+    state
+        .adminRecords()
+        .revocations()
+        .forEach(
+            about -> {
+              all.addAll(about.accepted());
+              about.decisions().forEach(decision -> all.addAll(decision.listings()));
+            });
+    Map<Cid, AwaitedParts> found = new TreeMap<>();
+    if (awaitsParts(all)) {
+      Map<Cid, Set<AuthorId>> authors = new HashMap<>();
+      state.members().stream()
+          .flatMap(member -> member.devices().stream())
+          .flatMap(device -> device.authors().stream())
+          .forEach(
+              author ->
+                  authors
+                      .computeIfAbsent(state.memberOf(author).orElseThrow(), any -> new HashSet<>())
+                      .add(author));
+      authors.forEach((member, own) -> found.put(member, new AwaitedParts(state, own)));
+      found.values().removeIf(parts -> !awaitsParts(parts.listings));
+    }
+    return found;
+  }
+
+  private static boolean awaitsParts(List<Listing> listings) {
+    return listings.stream().anyMatch(listing -> listing.cutoff().has(CutoffMarker.AWAITED));
+  }
+
+  List<Decision> decisions() {
+    return decisions;
+  }
+
+  /** Returns the authors whose listings were read. */
+  public Set<AuthorId> authors() {
+    return Collections.unmodifiableSet(authors);
+  }
+
+  /** Decodes the sequence number of the last awaited part of each chain. */
+  public Map<Chain, Long> seqs() {
+    Map<Chain, Long> seqs = new HashMap<>();
+    for (Listing listing : listings) {
+      ByteBuffer in =
+          ByteBuffer.wrap(listing.cutoff().items(CutoffMarker.AWAITED).orElse(new byte[0]));
+      while (in.hasRemaining()) {
+        seqs.merge(
+            new Chain(in.getLong(), in.getShort(), in.getShort()),
+            Integer.toUnsignedLong(in.getInt()),
+            Math::max);
+      }
+    }
+    return seqs;
+  }
+
+  /** Returns the number of acceptances that a device has written since the last other listing. */
+  public long acceptancesBy(PublicKey device) {
+    List<Listing> others = listings.subList(0, listings.size() - accepted.size());
+    return accepted.stream()
+        .filter(
+            one ->
+                !one.cutoff().has(CutoffMarker.CONTINUED)
+                    && one.node().authorization().orElseThrow().device().equals(device)
+                    && others.stream().allMatch(other -> other.node().compareTo(one.node()) < 0))
+        .count();
+  }
+
+  /**
+   * Returns true if each listing that decides a collection, but not another one, awaits all parts
+   * that its transactions have in the other collection.
+   */
+  public boolean isCompleteFor(ScopeId scope, ScopeId other) {
+    byte[] item = Arrays.copyOf(scope.bytes(), Seen.PREFIX_BYTES);
+    return listings.stream()
+        .filter(listing -> listing.decides(scope) && !listing.decides(other))
+        .allMatch(
+            listing ->
+                Seen.containsPrefix(
+                    listing.cutoff().items(CutoffMarker.SEARCHED).orElse(new byte[0]), item));
+  }
+
+  /** Returns true if both were read from the same entries. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof AwaitedParts parts && entries().equals(parts.entries());
+  }
+
+  @Override
+  public int hashCode() {
+    return entries().hashCode();
+  }
+
+  private List<Cid> entries() {
+    return listings.stream().map(listing -> listing.node().cid()).toList();
+  }
+
+  static byte[] encode(Chain chain, long seq) {
+    return ByteBuffer.allocate(Seen.PREFIX_BYTES)
+        .putLong(chain.document())
+        .putShort(chain.scope())
+        .putShort(chain.author())
+        .putInt((int) seq)
+        .array();
+  }
+}

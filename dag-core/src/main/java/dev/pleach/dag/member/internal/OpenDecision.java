@@ -1,0 +1,216 @@
+package dev.pleach.dag.member.internal;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.internal.Backports;
+import dev.pleach.dag.member.Role;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A removal or demotion whose undecided collections an admin device may decide. Immutable.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class OpenDecision {
+  private final Decision decision;
+  private final MemberState state;
+
+  private OpenDecision(Decision decision, MemberState state) {
+    this.decision = decision;
+    this.state = state;
+  }
+
+  /**
+   * Returns the decisions of admins that a device may amend without a call, and in which one of the
+   * collections is undecided.
+   */
+  public static List<OpenDecision> find(MemberState state, PublicKey device, List<ScopeId> scopes) {
+    List<Decision> found = new ArrayList<>();
+    state
+        .adminRecords()
+        .revocations()
+        .forEach(
+            all -> all.decisions().stream().filter(one -> !one.isVoluntary()).forEach(found::add));
+    return amendable(found, state, device, one -> !scopes.stream().allMatch(one::isDecided));
+  }
+
+  /**
+   * Returns the decisions that an admin amends by removing a device again. These include the last
+   * sign-out of the device, which applies to all its earlier author keys.
+   */
+  public static List<OpenDecision> findAbout(
+      PublicKey subject, MemberState state, PublicKey device, List<ScopeId> scopes) {
+    List<Decision> all = state.adminRecords().about(Revocations.subjectOf(subject)).decisions();
+    List<OpenDecision> found = new ArrayList<>(find(state, device, scopes));
+    found.removeIf(one -> one.devices().stream().noneMatch(any -> any.key().equals(subject)));
+    if (!all.isEmpty() && all.get(all.size() - 1).isVoluntary()) {
+      found.addAll(
+          amendable(
+              all.subList(all.size() - 1, all.size()),
+              state,
+              device,
+              one -> !scopes.stream().allMatch(one::isDecided)));
+    }
+    return found;
+  }
+
+  /** Returns the decisions that a device may amend, that have amendments, and that await parts. */
+  public static List<OpenDecision> findAmended(
+      AwaitedParts parts, MemberState state, PublicKey device) {
+    return amendable(
+        parts.decisions(),
+        state,
+        device,
+        one ->
+            one.listings().stream()
+                    .filter(listing -> !listing.cutoff().has(CutoffMarker.CONTINUED))
+                    .count()
+                > 1);
+  }
+
+  private static List<OpenDecision> amendable(
+      List<Decision> decisions,
+      MemberState state,
+      PublicKey device,
+      Predicate<Decision> isSelected) {
+    DeviceRecord self = state.devices().get(device);
+    if (self == null || state.role(device).filter(Role::mayInvite).isEmpty()) {
+      return List.of();
+    }
+    return decisions.stream()
+        .filter(
+            one ->
+                one.isCurrent()
+                    && !one.subject().equals(self.member().digest())
+                    && !one.subject().equals(Revocations.subjectOf(device))
+                    && isSelected.test(one))
+        .sorted(Comparator.comparing(Decision::node))
+        .map(one -> new OpenDecision(one, state))
+        .toList();
+  }
+
+  /** Returns true if some admin has decided a collection. */
+  public boolean isDecided(ScopeId scope) {
+    return decision.isDecided(scope);
+  }
+
+  /**
+   * Returns true if another listing than those of one collection has decided another collection.
+   */
+  public boolean isDecidedSeparately(ScopeId scope, ScopeId other) {
+    return isDecided(other)
+        && !staysWritable(other)
+        && decision.listings().stream().noneMatch(one -> one.decides(scope) && one.decides(other));
+  }
+
+  /** Returns true if a listing of this decision names a block. */
+  public boolean lists(ScopeId scope, Cid block) {
+    return Seen.of(
+            decision.listings().stream()
+                .flatMap(one -> one.cutoff().prefixesIn(scope).stream())
+                .toList())
+        .names(block);
+  }
+
+  /**
+   * Returns the payload of the extension that removes blocks from the current listings, and lists
+   * their predecessors instead. The blocks must fit into one entry.
+   */
+  public byte[] withdraw(Set<Cid> blocks, Map<ScopeId, List<Cid>> tips) {
+    List<byte[]> items =
+        Stream.concat(blocks.stream(), decision.listings().stream().map(one -> one.node().cid()))
+            .map(Seen::digestPrefix)
+            .sorted(Backports::compareUnsigned)
+            .toList();
+    RevocationCutoff cutoff =
+        RevocationCutoff.of(tips, Extension.BYTES_MAX)
+            .get(0)
+            .with(CutoffMarker.CURRENT)
+            .with(CutoffMarker.WITHDRAWN, items);
+    return new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff).encode();
+  }
+
+  /** Returns true if the decision revokes no write in a collection. */
+  public boolean staysWritable(ScopeId scope) {
+    return !decision.deniesWriting(scope);
+  }
+
+  /** Returns the devices that lose a right. */
+  public List<Device> devices() {
+    if (decision.coversAccount()) {
+      return new Accounts(state).devicesOf(Cid.ofBlock(decision.subject()));
+    }
+    return state.members().stream()
+        .flatMap(
+            member ->
+                member.devices().stream()
+                    .filter(
+                        device ->
+                            member.id().digest().equals(decision.subject())
+                                || Revocations.subjectOf(device.key()).equals(decision.subject())))
+        .toList();
+  }
+
+  /** Returns the payloads of the extensions that decide collections. */
+  public List<byte[]> amend(ReceivedBlocks received) {
+    return CutoffEncoder.encode(received, this::staysWritable).stream()
+        .map(
+            cutoff ->
+                new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff)
+                    .encode())
+        .toList();
+  }
+
+  /** Returns the payloads of the extensions that accept writes, and await further parts. */
+  public static List<byte[]> accept(Cid member, ReceivedBlocks listing) {
+    return accept(member.digest(), listing);
+  }
+
+  /** Returns the payloads of the extensions that give the listed writes of a device effect. */
+  public static List<byte[]> acceptOfDevice(PublicKey device, Map<ScopeId, List<Cid>> tips) {
+    return accept(Revocations.subjectOf(device), new ReceivedBlocks(tips, Optional.empty()));
+  }
+
+  private static List<byte[]> accept(Digest subject, ReceivedBlocks listing) {
+    return CutoffEncoder.encode(listing, scope -> false).stream()
+        .map(cutoff -> new Amendment(subject, Optional.empty(), cutoff).encode())
+        .toList();
+  }
+
+  /**
+   * Returns the payloads of the extensions that give revoked writes effect. The extensions name
+   * devices, because a concurrent entry can assign an author key to another member.
+   */
+  public static List<byte[]> acceptByDevice(MemberState state, Map<ScopeId, List<Tip>> tips) {
+    Map<Digest, Map<ScopeId, List<Cid>>> byDevice = new TreeMap<>();
+    tips.forEach(
+        (scope, ofScope) -> {
+          for (Tip tip : ofScope) {
+            PublicKey device = Objects.requireNonNull(state.authors().get(tip.author()));
+            byDevice
+                .computeIfAbsent(Revocations.subjectOf(device), any -> new TreeMap<>())
+                .computeIfAbsent(scope, any -> new ArrayList<>())
+                .add(tip.cid());
+          }
+        });
+    List<byte[]> payloads = new ArrayList<>();
+    byDevice.forEach(
+        (device, blocks) ->
+            payloads.addAll(accept(device, new ReceivedBlocks(blocks, Optional.empty()))));
+    return payloads;
+  }
+}

@@ -1,0 +1,2 @@
+/** Traverses directed acyclic graphs, independently of blocks and stores. */
+package dev.pleach.dag.walk.internal;

@@ -1,2 +1,0 @@
-/** Traverses directed acyclic graphs, independently of blocks and stores. */
-package dev.pleach.dag.walk;
