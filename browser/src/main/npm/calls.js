@@ -1,6 +1,12 @@
 // Classifies the calls of the engine by the way in which they are retried on the next engine. A call that is not listed
 // here, and that starts no observation, is a write with a receipt: the engine applies the write exactly once.
 
+/**
+ * The level of the messages between tabs. A client uses only an engine of the same level, so raise the level with each
+ * change of a call or a message. The messages of level 1 name no level.
+ */
+export const LEVEL = 2
+
 /** The calls that store nothing. */
 const READ_ONLY = new Set([
   'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'schemaViolations', 'spans', 'cursor', 'indexOf',

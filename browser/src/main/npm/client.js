@@ -1,6 +1,6 @@
-// Connects a tab to the engine, which may run in the worker of another tab. Tabs of earlier versions of this package
-// use the same channel, so a message may gain fields but must keep its existing fields.
-import { DOWNLOADS, isIdempotent, isReadOnly, needsReceipt } from './calls.js'
+// Connects a tab to the engine, which may run in the worker of another tab. Tabs of all versions of this package use
+// the same channel and the same lock, so that they find each other, and only one of them opens the files.
+import { DOWNLOADS, LEVEL, isIdempotent, isReadOnly, needsReceipt } from './calls.js'
 import { keyMismatchError } from './encryption.js'
 import { PleachError, reportFailure } from './error.js'
 import { Locks } from './locks.js'
@@ -15,12 +15,10 @@ const CLOSED_DURING_WRITE = `close() was called during this call: ${CHECK_OUTCOM
 const PAUSE_MILLIS_MIN = 50
 const PAUSE_MILLIS_MAX = 1000
 
-const OUTDATED_ENGINE = 'another tab of this site runs an earlier version of Pleach: reload or close the other tabs, and try again'
+const OLDER_ENGINE = 'another tab of this site runs an older version of Pleach: reload or close the other tabs, and try again'
+export const NEWER_ENGINE = 'this site now runs a newer version of Pleach: reload this tab'
 
-/** Converts the failure of a call. An engine of an earlier version reports a newer call as an invalid argument. */
-const errorOf = ({ kind, message }) => message?.startsWith("there is no call '")
-  ? new PleachError('Unsupported', `${message}, because ${OUTDATED_ENGINE}`)
-  : new PleachError(kind, message)
+const errorOf = ({ kind, message }) => new PleachError(kind, message)
 
 export class Client {
   #channel
@@ -85,7 +83,7 @@ export class Client {
     if (data.cleared) {
       if (data.cleared === this.#storeId) this.close(clearedError())
     } else if (data.failedEngine) {
-      this.close(errorOf(data.failedEngine))
+      if (!data.level) this.close(errorOf(data.failedEngine)) // A failure with a level addresses only tabs of level 1.
     } else if (data.engine && data.call === undefined) {
       this.#switchEngine(data)
     } else if (data.to === this.#self) {
@@ -121,10 +119,11 @@ export class Client {
   }
 
   /**
-   * Switches to another engine, and resends the pending calls in order. An engine of an earlier version has no
+   * Switches to another engine, and resends the pending calls in order. An engine without shared files has no
    * receipts. If such an engine is involved, a write that may have started is rejected, because its outcome is unknown.
    */
-  #switchEngine ({ engine, hasReceipts = false, storeId = this.#storeId, keyId }) {
+  #switchEngine ({ engine, level = 1, hasReceipts, storeId = this.#storeId, keyId }) {
+    if (level !== LEVEL) return this.close(new PleachError('Unsupported', level < LEVEL ? OLDER_ENGINE : NEWER_ENGINE))
     if (this.#engine === engine) return
     if (this.#storeId && this.#storeId !== storeId) return this.close(clearedError())
     if (this.#keyId !== keyId) return this.close(keyMismatchError(keyId, this.#keyId))
@@ -149,7 +148,7 @@ export class Client {
     const oldest = needsReceipt(message) ? this.#oldestWrite() : undefined
     call.isSent = true
     if (oldest && this.#hasReceipts) call.isTaken = true // The engine does not acknowledge a call with a receipt.
-    this.#channel.postMessage({ ...message, engine: this.#engine, oldest, sentAt: Date.now() })
+    this.#channel.postMessage({ ...message, engine: this.#engine, level: LEVEL, oldest, sentAt: Date.now() })
   }
 
   /** Returns the id of the oldest pending write. The engine removes the receipts of all earlier writes. */

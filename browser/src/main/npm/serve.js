@@ -1,5 +1,6 @@
 // Serves the calls of clients with an engine, in a web worker or in Node.
-import { isReadOnly } from './calls.js'
+import { LEVEL, isReadOnly } from './calls.js'
+import { NEWER_ENGINE } from './client.js'
 import { openEngine } from './engine.js'
 import { PleachError } from './error.js'
 import { watchHandles } from './handles.js'
@@ -91,8 +92,10 @@ class Server {
     this.#announce()
   }
 
+  /** A tab of level 1 ignores the level of an announcement, but closes after a failure, and shows its message. */
   #announce (check) {
-    this.#output.send({ engine: this.#engine, hasReceipts: this.#hasReceipts, storeId: this.#files.storeId, keyId: this.#keyId }, check)
+    this.#output.send({ failedEngine: { kind: 'Unsupported', message: NEWER_ENGINE }, level: LEVEL })
+    this.#output.send({ engine: this.#engine, level: LEVEL, hasReceipts: this.#hasReceipts, storeId: this.#files.storeId, keyId: this.#keyId }, check)
   }
 
   /** Stops this server if the browser has deleted the files. */
@@ -121,7 +124,7 @@ class Server {
       this.#java.seen()
     }
     if (message.cached) this.#stopObservations(message.cached)
-    if (message.call !== undefined && message.engine === this.#engine) this.#run(message)
+    if (message.call !== undefined && message.engine === this.#engine && message.level === LEVEL) this.#run(message)
   }
 
   async #run (message) {

@@ -37,11 +37,10 @@ export class Text {
 
   #call (call, args) { return this.#client.call(call, { ...args, ...this.#place }) }
   async read () { return textOf(await this.spans()) }
-  async spans () { return this.#receive(await this.#call('spans', { withExistence: true })) }
+  async spans () { return this.#receive(await this.#call('spans')) }
 
-  /** Returns the spans of a read, and records whether the document exists. An earlier engine sends only the spans. */
-  #receive (result) {
-    const [exists, spans] = typeof result[0] === 'boolean' ? result : [result.length > 0, result]
+  /** Returns the spans of a read, and records whether the document exists. */
+  #receive ([exists, spans]) {
     this.#hasSeenDocument ||= exists
     return spans
   }
@@ -82,7 +81,7 @@ export class Text {
       const spans = this.#receive(event)
       next(textOf(spans), spans)
     }
-    return this.#client.observe('observeText', { ...this.#place, withExistence: true }, listen, failed, isBeforeCollection)
+    return this.#client.observe('observeText', this.#place, listen, failed, isBeforeCollection)
   }
 
   /** Calls `next` with the spans, and then with the patches of each version. Returns a function that stops the watch. */

@@ -100,8 +100,8 @@ test('a late call of a closed tab does not invalidate a newer link', OPTIONS, as
   await assertRecovers(t, database, onRecoveryLink.mock.calls[0].arguments[0])
 })
 
-test('privateDatabase reports invalid arguments, a taken name and an outdated engine', OPTIONS, async t => {
-  const { client, pleach } = await connect(t)
+test('privateDatabase reports invalid arguments and a taken name', OPTIONS, async t => {
+  const { pleach } = await connect(t)
   const onRecoveryLink = assert.fail
   for (const args of [[], ['', { onRecoveryLink }], ['a', 'Alice'], ['a', { onRecoveryLink: true }], ['a', { owner: 'Alice' }]]) {
     await assert.rejects(pleach.privateDatabase(...args), { kind: 'InvalidArgument' })
@@ -109,10 +109,6 @@ test('privateDatabase reports invalid arguments, a taken name and an outdated en
   await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink: () => pleach.publicDatabase('a') }), { kind: 'InvalidState', message: /discard the link/ })
   await assert.rejects(pleach.privateDatabase('a', { onRecoveryLink }), { kind: 'InvalidState', message: /is public/ })
   assert.ok((await pleach.databases()).every(one => !one.isPrivate))
-
-  const call = client.call.bind(client)
-  client.call = (name, args) => call(`${name}OfNextRelease`, args)
-  await assert.rejects(pleach.privateDatabase('b', { onRecoveryLink }), { kind: 'Unsupported', message: /reload or close the other tabs/ })
 })
 
 test('a key per collection limits a reader to the collections of the invite', OPTIONS, async t => {

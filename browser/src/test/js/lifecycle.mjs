@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { test } from 'node:test'
+import { LEVEL } from '../../../target/npm/calls.js'
 import { Client } from '../../../target/npm/client.js'
 import { open } from '../../../target/npm/node.js'
 import { coalescing, skippingCancelled } from '../../../target/npm/queues.js'
@@ -153,10 +154,10 @@ for (const [first, second] of [[undefined, true], [true, undefined]]) {
     const sent = []
     const channel = { postMessage: message => sent.push(message) }
     const client = new Client(channel)
-    channel.onmessage({ data: { engine: 'first', hasReceipts: first } })
+    channel.onmessage({ data: { engine: 'first', level: LEVEL, hasReceipts: first } })
     const [started] = [client.call('insert'), client.call('find'), client.call('publish')]
     for (const { id } of sent.splice(0).slice(first ? 1 : 0, 2)) channel.onmessage({ data: { to: client.self, id, isTaken: true } })
-    channel.onmessage({ data: { engine: 'second', hasReceipts: second } })
+    channel.onmessage({ data: { engine: 'second', level: LEVEL, hasReceipts: second } })
     await assert.rejects(started, { kind: 'Interrupted' })
     assert.deepEqual(sent.map(message => message.call), ['find', 'publish'])
   })
@@ -165,9 +166,9 @@ for (const [first, second] of [[undefined, true], [true, undefined]]) {
 test('a client is closed if the next engine has another store', async () => {
   const channel = { postMessage () {}, close () {} }
   const client = new Client(channel)
-  channel.onmessage({ data: { engine: 'first', storeId: 'deleted' } })
+  channel.onmessage({ data: { engine: 'first', level: LEVEL, storeId: 'deleted' } })
   const write = client.call('publicDatabase', { name: 'todos' })
-  channel.onmessage({ data: { engine: 'second', storeId: 'new' } })
+  channel.onmessage({ data: { engine: 'second', level: LEVEL, storeId: 'new' } })
   await assert.rejects(write, { kind: 'Cleared' })
 })
 

@@ -156,7 +156,7 @@ test('the sync state reports unsent documents and attachments, and a removal', {
   assert.match(remedy, /Check the network/)
   assert.deepEqual(alone, {
     isSaved: false, isComplete: true, unsentDocuments: 1, unsentAttachments: 0, missingAttachments: 0, incompleteCollections: [], lastSync: null, reason: 'no_route',
-    peersWithFormerRules: [], isLoading: false, isCurrent: false
+    isLoading: false, isCurrent: false
   })
 
   const joined = await bob.join(await owned.invite({ role: 'write', name: 'Bob' }))

@@ -29,18 +29,19 @@ export class TestFile {
 }
 
 /**
- * Connects a client to an engine. `restart` replaces the engine as if its tab had been closed, and `addTab` connects
- * another client.
+ * Connects a client to an engine. `restart` replaces the engine as if its tab had been closed, `addTab` connects
+ * another client, and `newChannel` returns the channel for such a client.
  */
 export async function connect (t) {
   let far
   const nearEnds = []
   const acquireLock = inProcessLocks()
-  const newClient = () => {
+  const newChannel = () => {
     nearEnds.push({ postMessage: data => setImmediate(() => far.onmessage?.({ data })), close () {} })
-    return new Client(nearEnds.at(-1), undefined, undefined, new Locks(acquireLock))
+    return nearEnds.at(-1)
   }
-  const site = { files: ['keys', ...FILES].map(() => new TestFile()), client: newClient() }
+  const newClient = () => new Client(newChannel(), undefined, undefined, new Locks(acquireLock))
+  const site = { files: ['keys', ...FILES].map(() => new TestFile()), client: newClient(), newChannel }
   site.addTab = async () => {
     const client = newClient()
     await client.open()

@@ -70,17 +70,6 @@ function withFaults (text, random) {
   return { ...withEdit(text, editAt), watch }
 }
 
-const withEarlierEngine = text => ({
-  spans: () => text.spans(),
-  edit: (...args) => text.edit(...args),
-  observe: (...args) => text.observe(...args),
-  watch (next, failed) {
-    let isStopped = false
-    text.read().then(() => isStopped || failed(new Error("there is no call 'watchText'")))
-    return () => { isStopped = true }
-  }
-})
-
 /** Makes random edits with unique characters. Only the author formats a character, so the expected marks are known. */
 async function editRandomly (editors, text, random) {
   const expected = new Map()
@@ -165,7 +154,7 @@ export const tests = {
 
   async binding_randomEditsAndFaults_storesEachEditOnce ({ texts: [text], seed }) {
     const random = createRandom(Math.imul(seed, 0x9e3779b9))
-    const editors = [text, withEarlierEngine(text), ...[1, 2].map(i => withFaults(text, createRandom(seed + i)))].map(one => new ModelEditor(one))
+    const editors = [text, text, ...[1, 2].map(i => withFaults(text, createRandom(seed + i)))].map(one => new ModelEditor(one))
     try {
       const expected = await editRandomly(editors, text, random)
       const stored = applyToCharacters([], await text.spans())

@@ -72,16 +72,11 @@ final class TextCalls {
     leases.forEach(TextLease::renew);
   }
 
-  /**
-   * Returns the spans. With the argument {@code withExistence}, returns a pair of a boolean that is
-   * true if the document exists, and the spans.
-   */
+  /** Returns a pair of a boolean that is true if the document exists, and the spans. */
   private static Value read(Collection collection, Arguments in) {
     List<Document> spans = spans(collection, in);
     Value result = CallResults.ofDocuments(spans.stream());
-    return in.isSet("withExistence")
-        ? Value.of(List.of(Value.of(!spans.isEmpty() || exists(collection, in)), result))
-        : result;
+    return Value.of(List.of(Value.of(!spans.isEmpty() || exists(collection, in)), result));
   }
 
   private static boolean exists(Collection collection, Arguments in) {

@@ -65,6 +65,12 @@ class PackageUnderNodeTest {
 
   @Test
   @Timeout(300)
+  void tabsOfOtherVersions_underNode_areRefused() throws Exception {
+    assertScriptPasses("levels.mjs");
+  }
+
+  @Test
+  @Timeout(300)
   void richTextFormats_underNode_pass() throws Exception {
     assertScriptPasses("rich-text/formats.mjs");
   }

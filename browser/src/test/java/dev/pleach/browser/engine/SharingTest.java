@@ -61,8 +61,7 @@ class SharingTest {
     assertThat(alice.call("restore", version))
         .startsWith("InvalidArgument")
         .contains("were purged");
-    assertThat(alice.call("status", ""))
-        .contains("\"purgeProblems\":[]", "\"peersKeepingPurged\":[]");
+    assertThat(alice.call("status", "")).contains("\"purgeProblems\":[]");
   }
 
   @Test
@@ -102,17 +101,17 @@ class SharingTest {
     String text = "'id': 1, 'path': 'text', ";
     alice.call("mergeText", text + "'seen': '', 'text': 'milk'");
     bob.call("observeText", text + "'observation': 'o'");
-    bob.awaitEvent("o: [{\"insert\":\"milk\"}]");
+    bob.awaitEvent("o: [true,[{\"insert\":\"milk\"}]]");
     assertThat(alice.call("purgeHistory", "'filter': {}")).isEqualTo("{\"purgedCount\":1}");
     alice.call("mergeText", text + "'seen': 'milk', 'text': 'oat milk'");
-    bob.awaitEvent("o: [{\"insert\":\"oat milk\"}]");
+    bob.awaitEvent("o: [true,[{\"insert\":\"oat milk\"}]]");
     bob.call("mergeText", text + "'seen': 'oat milk', 'text': 'oat milk!'");
-    bob.awaitEvent("o: [{\"insert\":\"oat milk!\"}]");
+    bob.awaitEvent("o: [true,[{\"insert\":\"oat milk!\"}]]");
 
     assertThat(alice.call("erase", "'filter': {'_id': 1}")).isEqualTo("{\"erasedCount\":1}");
-    bob.awaitEvent("o: []");
+    bob.awaitEvent("o: [false,[]]");
     alice.call("mergeText", text + "'seen': '', 'text': 'eggs'");
-    bob.awaitEvent("o: [{\"insert\":\"eggs\"}]");
+    bob.awaitEvent("o: [true,[{\"insert\":\"eggs\"}]]");
   }
 
   @Test

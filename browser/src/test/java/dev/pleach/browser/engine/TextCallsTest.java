@@ -62,10 +62,10 @@ class TextCallsTest {
   void observeText_markAdded_sendsEvent() throws Exception {
     call("editText", "'edits': [{'insert': 'milk'}]");
     call("observeText", "'observation': 'o'");
-    assertThat(page.nextEvent()).isEqualTo("o: [{\"insert\":\"milk\"}]");
+    assertThat(page.nextEvent()).isEqualTo("o: [true,[{\"insert\":\"milk\"}]]");
     call("editText", "'edits': [{'retain': 4, 'attributes': {'bold': true}}]");
     assertThat(page.nextEvent())
-        .isEqualTo("o: [{\"insert\":\"milk\",\"attributes\":{\"bold\":true}}]");
+        .isEqualTo("o: [true,[{\"insert\":\"milk\",\"attributes\":{\"bold\":true}}]]");
   }
 
   @Test
