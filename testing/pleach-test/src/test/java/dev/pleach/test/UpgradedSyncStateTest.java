@@ -172,13 +172,29 @@ class UpgradedSyncStateTest {
     assertSavedAndComplete(ann);
   }
 
-  @Test
-  void upgrade_onlyCopyWasRestored_isUsableButUnsavedUntilANewDeviceHasSynced() throws IOException {
+  private TestDevice restoreOnlyCopy() throws IOException {
     ByteArrayOutputStream backup = new ByteArrayOutputStream();
     team.database(ann).backup(backup);
     ann.stop();
     TestDevice laptop = network.device("laptop");
     laptop.pleach().restore(new ByteArrayInputStream(backup.toByteArray()));
+    return laptop;
+  }
+
+  @Test
+  void declareComplete_unverifiedCollections_completesThem() throws IOException {
+    TestDevice laptop = restoreOnlyCopy();
+    upgrade(laptop, UpgradedSyncStateTest::withoutSyncState);
+    assertThat(state(laptop).isComplete()).isFalse();
+
+    team.database(laptop).declareComplete();
+
+    assertThat(state(laptop).isComplete()).isTrue();
+  }
+
+  @Test
+  void upgrade_onlyCopyWasRestored_isUsableButUnsavedUntilANewDeviceHasSynced() throws IOException {
+    TestDevice laptop = restoreOnlyCopy();
 
     upgrade(laptop, UpgradedSyncStateTest::withoutSyncState);
 
