@@ -160,6 +160,16 @@ class UpgradedSyncStateTest {
   }
 
   @Test
+  void upgrade_creatorHasAddedACollectionAfterItsLastSync_isComplete() {
+    team.join("bob");
+    team.database(ann).createCollection("offline").insertOne(Document.of("_id", "new"));
+
+    upgrade(ann, UpgradedSyncStateTest::withoutSyncState);
+
+    assertThat(state(ann).isComplete()).isTrue();
+  }
+
+  @Test
   void upgrade_onlyPeerHasDeletedItsCopy_isUnsavedUntilTheNextSync() {
     TestDevice bob = team.join("bob");
     bob.pleach().deleteDatabase(team.id, UnsentChanges.DISCARD);

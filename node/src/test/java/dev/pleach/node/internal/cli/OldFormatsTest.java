@@ -74,6 +74,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The folder of format 7 adds a collection "diaries" to each database. Its document "long" has a
  * checkpoint and pack summaries.
+ *
+ * <p>The folder of format 8 is the upgraded folder of format 7. Each database also has a collection
+ * "upgraded" with one document.
  */
 @Tag("long")
 class OldFormatsTest {
@@ -88,6 +91,7 @@ class OldFormatsTest {
     unpack("/golden/format-5.zip");
     unpack("/golden/format-6.zip");
     unpack("/golden/format-7.zip");
+    unpack("/golden/format-8.zip");
     unpack("/golden/generations.zip");
   }
 
@@ -248,7 +252,7 @@ class OldFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"generations", "format-5", "format-6"})
+  @ValueSource(strings = {"generations", "format-5", "format-6", "format-8"})
   void purgedDocuments_areCompleteAndEditableAndSyncToNewDevice(String data) {
     assertVerifies(data);
     for (int start = 0; start < 2; start++) {
@@ -295,10 +299,11 @@ class OldFormatsTest {
     assertVerifies("format-6");
   }
 
-  @Test
-  void format7_checkpointedDocuments_areCompleteAndEditable() {
-    assertVerifies("format-7");
-    DataDirectory directory = DataDirectory.of(folder.resolve("format-7"));
+  @ParameterizedTest
+  @ValueSource(strings = {"format-7", "format-8"})
+  void checkpointedDocuments_areCompleteAndEditable(String data) {
+    assertVerifies(data);
+    DataDirectory directory = DataDirectory.of(folder.resolve(data));
     try (Store store = directory.openStore();
         Pleach pleach = open(store, directory.keys(), InMemNetwork.create())) {
       assertThat(pleach.databases()).hasSize(2);
@@ -312,9 +317,24 @@ class OldFormatsTest {
             .contains(
                 Document.of("_id", "long", "count", edits + 1, "text", "!" + ".".repeat(edits)));
         assertThat(diaries.history("long")).hasSize(edits + 2);
+        assertThat(database.syncState().isComplete()).isTrue();
       }
     }
-    assertVerifies("format-7");
+    assertVerifies(data);
+  }
+
+  @Test
+  void format8_documentWrittenAfterTheUpgrade_isUnchanged() {
+    DataDirectory directory = DataDirectory.of(folder.resolve("format-8"));
+    try (Store store = directory.openStore();
+        Pleach pleach = open(store, directory.keys(), InMemNetwork.create())) {
+      assertThat(pleach.databases())
+          .hasSize(2)
+          .allSatisfy(
+              database ->
+                  assertThat(database.collection("upgraded").find().toList())
+                      .containsExactly(Document.of("_id", "new", "format", 8)));
+    }
   }
 
   /** The stores are open together, because each conversion starts after a delay. */

@@ -2,7 +2,12 @@ package dev.pleach.replica.internal.upgrade;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
+import dev.pleach.dag.member.internal.CollectionSecret;
+import dev.pleach.dag.member.internal.Keyring;
+import dev.pleach.dag.member.internal.MemberLog;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.KeyStore;
@@ -48,16 +53,18 @@ final class UnprovenSyncState {
   private static final int DOWNLOAD = 1;
 
   private final UpgradeStore store;
+  private final KeyStore keys;
   private final LocalStore local;
   private final Scopes scopes;
   private final Set<AuthorId> localAuthors;
   private final Set<ScopeId> storedScopes = new HashSet<>();
   private final Set<ScopeId> syncedScopes = new HashSet<>();
-  private final Map<DatabaseId, Boolean> sharedDatabases = new HashMap<>();
+  private final Map<DatabaseId, Boolean> createdHere = new HashMap<>();
   private boolean knowsPeers;
 
   private UnprovenSyncState(UpgradeStore store, KeyStore keys) {
     this.store = store;
+    this.keys = keys;
     this.local = new LocalStore(store, new ReplicaEvents());
     this.scopes = new Scopes();
     this.localAuthors = new LocalAuthor(keys, store).all();
@@ -135,15 +142,37 @@ final class UnprovenSyncState {
   private boolean mayHaveOtherCreator(ScopeId scope) {
     Optional<DatabaseId> database = scopes.find(scope).flatMap(ScopeMembership::closedDatabase);
     if (database.isPresent()) {
-      return sharedDatabases.computeIfAbsent(database.get(), this::hasOtherDevices);
+      return !createdHere.computeIfAbsent(database.get(), this::hasCreatedAllScopes);
     }
     return storedScopes.contains(scope) ? hasOtherAuthors(scope) : knowsPeers;
   }
 
-  /** The creator of a database has written the first entry of the member log. */
-  private boolean hasOtherDevices(DatabaseId database) {
-    ScopeId log = scopes.logScopeOf(database);
-    return !storedScopes.contains(log) || hasOtherAuthors(log);
+  /**
+   * Returns true if this device has written the first entry of a private database's member log, and
+   * all entries of the catalogue. No other device has then created a known scope of the database.
+   */
+  private boolean hasCreatedAllScopes(DatabaseId database) {
+    return StoredMemberLogs.read(local, scopes.logScopeOf(database))
+        .filter(log -> localAuthors.contains(founderOf(log)))
+        .flatMap(this::catalogueOf)
+        .filter(catalogue -> !hasOtherAuthors(catalogue))
+        .isPresent();
+  }
+
+  private AuthorId founderOf(MemberLog log) {
+    DocumentId document = ScopeMembership.memberLog(log.database()).memberLogName().documentId();
+    return local.blocks().history(document).get(0).author();
+  }
+
+  /** Returns empty if this device lacks the key from which the scope is derived. */
+  private Optional<ScopeId> catalogueOf(MemberLog log) {
+    Keyring keyring = new Keyring(keys.peerKey());
+    keyring.read(log);
+    Optional<ScopeSecret> secret =
+        log.now().hasKeyPerCollection()
+            ? Optional.of(CollectionSecret.catalogue(log.database()))
+            : keyring.names().map(names -> names.scopeSecret(""));
+    return secret.map(one -> ScopeMembership.closed(one, log.database()).scopeId());
   }
 
   private boolean hasOtherAuthors(ScopeId scope) {
