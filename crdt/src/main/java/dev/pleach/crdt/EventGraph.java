@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * per chain therefore describes the past completely, and an ancestry query is one lookup. An event
  * whose only parent is its {@code back} has the same vector as its {@code back}. Consecutive events
  * of this kind form one segment, which costs a few words of memory per block. Where branches merge,
- * their vectors are joined and share their common parts (see {@link VersionVector}). All traversals
- * are iterative, so a deep graph cannot overflow the stack.
+ * their vectors are joined and share their common parts. All traversals are iterative, so a deep
+ * graph cannot overflow the stack.
  *
  * <p>Not thread-safe.
  */

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type or member that is public only because another module of Pleach uses it.
+ * Marks a type or member that is public only because another module of Pleach uses it, and that
+ * cannot be in an {@code internal} package.
  *
  * <p>Applications should not use a marked element, and the Javadoc omits the element. Any release
  * may change or remove the element.

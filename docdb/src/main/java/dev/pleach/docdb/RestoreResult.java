@@ -20,9 +20,4 @@ public record RestoreResult(
     databases = List.copyOf(databases);
     warnings = List.copyOf(warnings);
   }
-
-  /** Creates a result without warnings. */
-  public RestoreResult(List<Database> databases, long documents, long blocks, long added) {
-    this(databases, documents, blocks, added, List.of());
-  }
 }

@@ -43,68 +43,8 @@ public record Revision(
     String member,
     boolean isPurged,
     String purgedBy) {
-  /** Creates a revision without the name of a purging admin. */
-  public Revision(
-      Cid commit,
-      AuthorId author,
-      long seq,
-      long height,
-      int opCount,
-      List<Cid> parents,
-      boolean counts,
-      Optional<Instant> time,
-      String member,
-      boolean isPurged) {
-    this(commit, author, seq, height, opCount, parents, counts, time, member, isPurged, "");
-  }
-
   /** Creates a revision with an immutable copy of the list. */
   public Revision {
     parents = List.copyOf(parents);
-  }
-
-  /** Creates a revision that is not purged. */
-  public Revision(
-      Cid commit,
-      AuthorId author,
-      long seq,
-      long height,
-      int opCount,
-      List<Cid> parents,
-      boolean counts,
-      Optional<Instant> time,
-      String member) {
-    this(commit, author, seq, height, opCount, parents, counts, time, member, false);
-  }
-
-  /** Creates a revision without a member name. */
-  public Revision(
-      Cid commit,
-      AuthorId author,
-      long seq,
-      long height,
-      int opCount,
-      List<Cid> parents,
-      boolean counts,
-      Optional<Instant> time) {
-    this(commit, author, seq, height, opCount, parents, counts, time, "");
-  }
-
-  /** Creates a revision that takes effect, without a time or a member name. */
-  public Revision(
-      Cid commit, AuthorId author, long seq, long height, int opCount, List<Cid> parents) {
-    this(commit, author, seq, height, opCount, parents, true);
-  }
-
-  /** Creates a revision without a time or a member name. */
-  public Revision(
-      Cid commit,
-      AuthorId author,
-      long seq,
-      long height,
-      int opCount,
-      List<Cid> parents,
-      boolean counts) {
-    this(commit, author, seq, height, opCount, parents, counts, Optional.empty());
   }
 }

@@ -42,32 +42,4 @@ public record PeerStatus(
   public PeerStatus {
     shared = Set.copyOf(shared);
   }
-
-  /** Creates the status of a connection with an unknown route and start time. */
-  public PeerStatus(
-      PeerId peer,
-      boolean isDialler,
-      Set<ScopeId> shared,
-      int exchanges,
-      boolean isInSync,
-      long bytesIn,
-      long bytesOut,
-      long blocksIn,
-      long faults,
-      Optional<String> lastFault) {
-    this(
-        peer,
-        isDialler,
-        shared,
-        exchanges,
-        isInSync,
-        bytesIn,
-        bytesOut,
-        blocksIn,
-        faults,
-        lastFault,
-        Route.UNKNOWN,
-        Instant.EPOCH,
-        exchanges);
-  }
 }

@@ -44,47 +44,4 @@ public record Replicator(
   public Replicator {
     scopes = Set.copyOf(scopes);
   }
-
-  /** Creates a replicator that replicates in both directions. */
-  public Replicator(
-      PeerAddress address,
-      Optional<PeerId> peer,
-      boolean isConnected,
-      long failures,
-      Optional<String> lastError,
-      Optional<Instant> lastErrorAt,
-      Set<ScopeId> scopes,
-      boolean isPaused,
-      OptionalLong behind) {
-    this(
-        address,
-        peer,
-        isConnected,
-        failures,
-        lastError,
-        lastErrorAt,
-        scopes,
-        isPaused,
-        behind,
-        Direction.BOTH);
-  }
-
-  /** Creates a replicator that replicates all scopes and has no further status details. */
-  public Replicator(
-      PeerAddress address,
-      Optional<PeerId> peer,
-      boolean isConnected,
-      long failures,
-      Optional<String> lastError) {
-    this(
-        address,
-        peer,
-        isConnected,
-        failures,
-        lastError,
-        Optional.empty(),
-        Set.of(),
-        false,
-        OptionalLong.empty());
-  }
 }

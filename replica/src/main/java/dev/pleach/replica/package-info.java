@@ -20,30 +20,25 @@
  *       ChangeCause}, {@link Subscription}, {@link Changes}, {@link Position}
  *   <li><b>Materialized views:</b> {@link View}, {@link ViewFunction}, {@link ViewOfView}, {@link
  *       ViewRow}
- *   <li><b>Syncing with peers:</b> {@link Replicator}, {@link Direction}, {@link Admission}, {@link
- *       Quota}
+ *   <li><b>Syncing with peers:</b> {@link Replicator}, {@link Direction}, {@link Admission}
  *   <li><b>Syncing with all peers in a topic:</b> {@link ReplicationPool}, {@link PoolOptions},
  *       {@link PoolListener}, {@link PoolStatus}, {@link PoolPeer}, {@link PoolCancelledException}
  *   <li><b>Syncing through remote storage:</b> {@link StorageSync}, {@link StorageStatus}, {@link
  *       StorageFinding}
  *   <li><b>Application messages:</b> {@link SealedBroadcaster}
- *   <li><b>Members and access control:</b> {@link MembersHandle}, {@link MemberRule}, {@link
- *       ReadAccess}, {@link NotAllowedException}
- *   <li><b>Erasure and history purging:</b> {@link Erasures}, {@link LostEdits}
- *   <li><b>Chunks of large data:</b> {@link Chunks}, {@link ChunkSet}, {@link ChunkSets}, {@link
- *       ChunkHold}, {@link RoomUsage}, {@link ChunkUnavailableException}
+ *   <li><b>Access control:</b> {@link CollectionRules}, {@link NotAllowedException}
+ *   <li><b>Erasure:</b> {@link Erasures}, {@link LostEdits}
+ *   <li><b>Attachments:</b> {@link ChunkSet}, {@link RoomUsage}, {@link ChunkUnavailableException}
  *   <li><b>Status and diagnostics:</b> {@link ReplicaStatus}, {@link PeerStatus}, {@link
  *       ReplicaRoots}, {@link Problem}, {@link Offender}, {@link Conviction}, {@link
  *       DamagedDocument}
- *   <li><b>Export and import:</b> {@link Archives}, {@link ExportReport}, {@link ImportReport},
- *       {@link TransferProgress}
- *   <li><b>Tools for a store without a running replica:</b> {@link StoreCheck}
+ *   <li><b>Backups:</b> {@link TransferProgress}
  * </ul>
  *
  * <h2>Implementation</h2>
  *
- * <p>The packages below {@code internal} are not part of the API. docs/ARCHITECTURE.md describes
- * each package.
+ * <p>The package {@code internal} has the operations for the other modules of Pleach. Neither that
+ * package nor its subpackages are part of the API. docs/ARCHITECTURE.md describes each subpackage.
  *
  * <ul>
  *   <li>{@code kernel} stores, commits, validates and syncs blocks.

@@ -31,7 +31,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -125,7 +127,18 @@ class LimitsTest {
   void archiveDatabaseAndBlockLists_overLimit_areRejected() {
     for (int excess = 0; excess < 2; excess++) {
       List<DatabaseId> databases = Collections.nCopies(16_384 + excess, DatabaseId.of(id(1)));
-      byte[] manifest = new ArchiveFormat.Manifest(Optional.empty(), 0, 0, databases, 0).encode();
+      byte[] manifest =
+          new ArchiveFormat.Manifest(
+                  Optional.empty(),
+                  0,
+                  0,
+                  databases,
+                  0,
+                  Map.of(),
+                  ArchiveVersion.CURRENT,
+                  Map.of(),
+                  Set.of())
+              .encode();
       assertThat(ArchiveFormat.Manifest.decode(manifest).value().isPresent())
           .isEqualTo(excess == 0);
 

@@ -1,18 +1,12 @@
 package dev.pleach.dag.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
 import java.util.Arrays;
 
-/**
- * Replaces JDK methods that Android lacks at API level 26, even with core library desugaring.
- *
- * @hidden
- */
-@InternalApi
+/** Replaces JDK methods that Android lacks at API level 26, even with core library desugaring. */
 public final class Backports {
   private static final int FIRST_BUFFER_BYTES = 8192;
 

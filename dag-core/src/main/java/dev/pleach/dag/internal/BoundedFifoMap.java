@@ -1,6 +1,5 @@
 package dev.pleach.dag.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -8,10 +7,7 @@ import java.util.Map;
  * A map with a maximum size that evicts the oldest inserted entry when it is full. Unlike in
  * Guava's caches, reads and updates do not delay an eviction, and iteration follows the order of
  * insertion. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class BoundedFifoMap<K, V> extends LinkedHashMap<K, V> {
   private static final long serialVersionUID = 1;
 

@@ -1,6 +1,5 @@
 package dev.pleach.dag.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.SealingKey;
 import java.security.GeneralSecurityException;
 import javax.crypto.AEADBadTagException;
@@ -21,10 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe. Consecutive calls on one instance must use different nonces, even for
  * decryption.
- *
- * @hidden
  */
-@InternalApi
 public final class ChaChaPoly {
   private static final boolean HAS_PLATFORM_CIPHER = platformCipher() != null;
 

@@ -1,6 +1,5 @@
 package dev.pleach.dag.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -24,10 +23,7 @@ import java.util.List;
  * <p>Items 2 to 4 are multiplied by the sign. For example, 12.50 is {@code [1, 2,
  * 12500000000000000, 0, 2]}. The encoding covers all finite values of IEEE 754 decimal128, which
  * MongoDB uses, except -0.
- *
- * @hidden
  */
-@InternalApi
 public final class DecimalCodec {
   public static final int DIGITS_MAX = 34;
   public static final int SCALE_MIN = -6111;

@@ -1,14 +1,9 @@
 package dev.pleach.dag.internal;
 
-import dev.pleach.dag.InternalApi;
-
 /**
  * Computes retry delays that double up to a maximum. No argument may be negative. The delays of a
  * call have the same unit, and the caller adds any jitter. Thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class ExponentialBackoff {
   private ExponentialBackoff() {}
 

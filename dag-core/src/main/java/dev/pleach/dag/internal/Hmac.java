@@ -1,6 +1,5 @@
 package dev.pleach.dag.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
@@ -9,12 +8,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Computes HMAC-SHA-256 under one key. Thread-safe.
- *
- * @hidden
- */
-@InternalApi
+/** Computes HMAC-SHA-256 under one key. Thread-safe. */
 public final class Hmac {
   private static final String ALGORITHM = "HmacSHA256";
 

@@ -1,6 +1,5 @@
 package dev.pleach.docdb.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import java.util.ArrayList;
@@ -15,9 +14,7 @@ import java.util.function.Function;
  * Thread-safe. The producer calls {@link QueueBudget#enforce} after adding an event.
  *
  * @param <E> the type of the events
- * @hidden
  */
-@InternalApi
 public final class EventQueue<E> {
   /** An event's wrapper objects, and its entries in the queue and in the budget. */
   private static final int ENTRY_BYTES = 320;
@@ -32,9 +29,7 @@ public final class EventQueue<E> {
    * The heap that an event retains. Values that several events share are counted once.
    *
    * @param bytes the size of the event without its values
-   * @hidden
    */
-  @InternalApi
   public record Size(long bytes, List<Value> values) {
     /** Returns the size of an event without values. */
     public static Size of(long bytes) {
@@ -50,12 +45,7 @@ public final class EventQueue<E> {
     }
   }
 
-  /**
-   * The rule by which a queue frees memory. The methods run on any thread, and must not block.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** The rule by which a queue frees memory. The methods run on any thread, and must not block. */
   public interface Overflow {
     /** Merges or defers events, or drops events whose delivery is not guaranteed. */
     default void shrink() {}
@@ -73,12 +63,7 @@ public final class EventQueue<E> {
     default void abort() {}
   }
 
-  /**
-   * The place of an event in the queue.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** The place of an event in the queue. */
   public final class Entry {
     private final QueueBudget.Charge charge;
     private volatile E event;

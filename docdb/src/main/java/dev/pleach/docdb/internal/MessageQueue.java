@@ -1,6 +1,5 @@
 package dev.pleach.docdb.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.port.PeerId;
 import java.util.Optional;
 
@@ -8,10 +7,7 @@ import java.util.Optional;
  * Queues the messages of a topic for one consumer. Thread-safe. Messages may be lost in the
  * network, so the queue drops new messages while {@value #MESSAGES_MAX} messages are unread, and
  * drops the unread messages beyond the {@link QueueBudget}.
- *
- * @hidden
  */
-@InternalApi
 public final class MessageQueue implements EventQueue.Overflow {
   public static final int MESSAGES_MAX = 1_024;
 
@@ -19,12 +15,7 @@ public final class MessageQueue implements EventQueue.Overflow {
       new EventQueue<>(
           QueueBudget.PROCESS, message -> EventQueue.Size.of(message.bytes.length), this);
 
-  /**
-   * A received message.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** A received message. */
   @SuppressWarnings("ArrayRecordComponent") // Messages are not compared.
   public record Message(PeerId from, byte[] bytes) {}
 

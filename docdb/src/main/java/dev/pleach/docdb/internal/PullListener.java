@@ -1,6 +1,5 @@
 package dev.pleach.docdb.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.ChangeListener;
 import java.util.Optional;
@@ -10,10 +9,7 @@ import java.util.function.Supplier;
  * A listener that takes the events from the queue of its watch, at its own speed and on its own
  * thread. A copy in a second queue could not be deferred. The watch merges the events of such a
  * listener only beyond the {@link QueueBudget}.
- *
- * @hidden
  */
-@InternalApi
 public interface PullListener extends ChangeListener {
   /**
    * Signals new events, on the listener thread.

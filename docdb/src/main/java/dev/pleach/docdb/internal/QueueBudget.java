@@ -1,6 +1,5 @@
 package dev.pleach.docdb.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.internal.limit.SharedValueCounter;
@@ -22,10 +21,7 @@ import java.util.function.Consumer;
  * queues unload data, and only after that do consumers fail. In each step, the queue with the
  * oldest unread event goes first, so a stalled consumer loses its events before a consumer that
  * reads.
- *
- * @hidden
  */
-@InternalApi
 public final class QueueBudget {
   /** All instances of Pleach in a process share the heap, and therefore share this budget. */
   public static final QueueBudget PROCESS = new QueueBudget(Runtime.getRuntime().maxMemory() / 4);

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,10 +17,7 @@ import org.slf4j.helpers.NOPLogger;
  * prints at most {@value #PRINTED_MAX} reports.
  *
  * <p>Thread-safe. A class keeps its instance in a static field, like a logger.
- *
- * @hidden
  */
-@InternalApi
 public final class ApplicationWarnings {
   static final int PRINTED_MAX = 100;
 

@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.replica.ChunkSet;
@@ -27,10 +26,7 @@ import java.util.stream.Collectors;
 /**
  * Writes one snapshot of a running replica as one or several archives. The last archive gets the
  * replica's own chunks. Not thread-safe, and must not be used on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public final class ArchiveSeries implements AutoCloseable {
   /**
    * Describes the archives of a backup.
@@ -39,9 +35,7 @@ public final class ArchiveSeries implements AutoCloseable {
    * @param databases the approximate number of databases in all archives
    * @param archiveOf returns the index of the archive of a scope, always the same for one scope
    * @param isSearched selects the scopes that may reference chunks of this replica
-   * @hidden
    */
-  @InternalApi
   public record Plan(
       int archives,
       long backup,
@@ -56,9 +50,7 @@ public final class ArchiveSeries implements AutoCloseable {
    * Lists the databases of one archive.
    *
    * @param records the records of the application, each of at most 60 KB
-   * @hidden
    */
-  @InternalApi
   public record Listing(
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites,
@@ -166,8 +158,6 @@ public final class ArchiveSeries implements AutoCloseable {
    * @param number the position of the archive, from 1 to {@code count}
    * @param blocks the approximate number of blocks in all archives
    * @param databases the approximate number of databases in all archives
-   * @hidden
    */
-  @InternalApi
   public record Position(int number, int count, long backup, long blocks, long databases) {}
 }

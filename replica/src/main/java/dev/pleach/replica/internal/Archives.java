@@ -3,7 +3,6 @@ package dev.pleach.replica.internal;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.car.internal.CarReader;
@@ -84,15 +83,6 @@ public final class Archives {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
     }
-
-    /** Creates a selection that includes all stored chunks if {@code chunks} is empty. */
-    public Content(
-        List<DatabaseId> databases,
-        Map<DatabaseId, InviteSecret> invites,
-        Predicate<ScopeId> scopes,
-        Optional<ChunkSet.Finder> chunks) {
-      this(databases, invites, scopes, chunks, chunks.isEmpty());
-    }
   }
 
   /** Creates the exporter and importer of a replica. */
@@ -139,12 +129,7 @@ public final class Archives {
     return write(content, names, incompleteScopes, List.of(), out, progress);
   }
 
-  /**
-   * Writes an archive that also contains records of the application, each of at most 60 KB.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Writes an archive that also contains records of the application, each of at most 60 KB. */
   public ExportReport write(
       Content content,
       Map<DatabaseId, String> names,
@@ -165,9 +150,7 @@ public final class Archives {
    * Takes a consistent snapshot for one or several archives. The caller must close the result.
    *
    * @throws IOException if a temporary file fails
-   * @hidden
    */
-  @InternalApi
   public ArchiveSeries snapshot(Content content, ArchiveSeries.Plan plan, TransferProgress progress)
       throws IOException {
     ArchiveSnapshot snapshot =
@@ -204,10 +187,7 @@ public final class Archives {
 
   /**
    * Allows the early eviction of member logs that the caller has used for a backup or a restore.
-   *
-   * @hidden
    */
-  @InternalApi
   public void releaseMemberLogs(List<DatabaseId> databases) {
     engineCalls.run(
         () -> databases.stream().filter(DatabaseId::isPrivate).forEach(evictor::onUsed));
@@ -276,12 +256,7 @@ public final class Archives {
     return take(in, progress, record -> {});
   }
 
-  /**
-   * Imports an archive, and passes its untrusted records of the application to a consumer.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Imports an archive, and passes its untrusted records of the application to a consumer. */
   public Decoded<ImportReport> take(
       InputStream in, TransferProgress progress, Consumer<byte[]> records) throws IOException {
     return take(in, progress, records, Optional.empty());
@@ -292,9 +267,7 @@ public final class Archives {
    * read only to the end of the archive, and the caller must check that no archive is missing.
    *
    * @param positions receives the position of the archive; if empty, only a single archive is valid
-   * @hidden
    */
-  @InternalApi
   public Decoded<ImportReport> take(
       InputStream in,
       TransferProgress progress,
@@ -314,9 +287,7 @@ public final class Archives {
    * Imports blocks of one document, with the same validation as blocks from a peer.
    *
    * @return the number of new blocks, or the reason why blocks were rejected
-   * @hidden
    */
-  @InternalApi
   public Decoded<Long> importBlocks(DocumentName name, List<SignedBlock> blocks)
       throws IOException {
     try (ArchiveImporter importer = newImporter.apply(List.of())) {

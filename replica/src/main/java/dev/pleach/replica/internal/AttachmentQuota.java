@@ -1,15 +1,11 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.Optional;
 
 /**
  * A quota that also admits the encrypted attachments of a private database. A relay stores these
  * attachments if the quota of the member log implements this interface.
- *
- * @hidden
  */
-@InternalApi
 public interface AttachmentQuota extends Quota {
   /** Returns the name of the user whose quota this is. */
   default Optional<String> user() {

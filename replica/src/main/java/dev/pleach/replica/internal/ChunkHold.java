@@ -37,9 +37,7 @@ public interface ChunkHold extends AutoCloseable {
    *
    * @param chunks may be empty
    */
-  default CompletionStage<List<Digest>> finish(List<byte[]> chunks) {
-    return put(chunks);
-  }
+  CompletionStage<List<Digest>> finish(List<byte[]> chunks);
 
   /** Extends the lease. */
   void renew();

@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.RoomUsage;
@@ -98,12 +97,7 @@ public final class ChunkSets {
     };
   }
 
-  /**
-   * Reports the missing sets of all stored and future documents to the only listener.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Reports the missing sets of all stored and future documents to the only listener. */
   public void watchMissing(MissingChunkListener listener) {
     executor.run(
         () -> {
@@ -136,12 +130,7 @@ public final class ChunkSets {
     return executor.call(collector::collect).thenCompose(done -> done);
   }
 
-  /**
-   * Deletes the chunk sets whose documents have all been removed from the store.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Deletes the chunk sets whose documents have all been removed from the store. */
   public CompletionStage<Void> deleteGarbage() {
     return executor.call(collector::deleteGarbage).thenCompose(done -> done);
   }
@@ -149,10 +138,7 @@ public final class ChunkSets {
   /**
    * Completes with true when the chunk sets of the imported archives are indexed, or with false if
    * the store has failed. Only an indexed set counts as unsent.
-   *
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Boolean> indexRestored() {
     return executor.call(collector::indexRestoredChunks).thenCompose(done -> done);
   }
@@ -201,10 +187,7 @@ public final class ChunkSets {
    * Returns true if all chunks of a set are stored. The root alone is no proof, because an
    * interrupted import may have stored the root first. Reads the store on the caller's thread, and
    * reads the other chunks only if the set is imported and not yet verified.
-   *
-   * @hidden
    */
-  @InternalApi
   public boolean isStored(ChunkSet set) {
     return isStored(set.id(), set.top());
   }
@@ -223,10 +206,7 @@ public final class ChunkSets {
   /**
    * Returns true if a chunk of a set is known to be stored with all its descendants. Reads the
    * store on the caller's thread, but reads no chunk.
-   *
-   * @hidden
    */
-  @InternalApi
   public boolean isIndexedTree(Digest id, Digest chunk) {
     return collector.isIndexedTree(id, chunk);
   }

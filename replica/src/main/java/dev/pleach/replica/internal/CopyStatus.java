@@ -1,16 +1,12 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
-
 /**
  * The part of a database that a peer has confirmed.
  *
  * @param documents the number of confirmed documents, including those of the metadata
  * @param attachments the number of confirmed attachments
  * @param hasProgressed true if the peer has received or confirmed anything since the last status
- * @hidden
  */
-@InternalApi
 public record CopyStatus(State state, long documents, long attachments, boolean hasProgressed) {
   /** What the peer lacks. A later constant is a more specific reason. */
   public enum State {

@@ -4,7 +4,6 @@ import dev.pleach.crdt.DataType;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -19,12 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The documents of custom data types in one scope, in a form that a test can compare.
- *
- * @hidden
- */
-@InternalApi
+/** The documents of custom data types in one scope, in a form that a test can compare. */
 public record CustomDocuments(ScopeMembership scope, SortedMap<DocumentId, Entry> documents) {
   /** One document. The state is empty if the replica does not know the data type. */
   public record Entry(int type, Frontier heads, Optional<State> state) {}

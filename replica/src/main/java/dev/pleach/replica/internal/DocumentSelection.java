@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,9 +10,7 @@ import java.util.stream.Stream;
  *
  * @param filters the filters in the encoding of a {@link FilterEvaluator}
  * @param names the original names, which also select the documents that replace erased documents
- * @hidden
  */
-@InternalApi
 public record DocumentSelection(List<Value.ByteString> filters, List<DocumentName> names) {
   public static final int FILTERS_MAX = 256;
 

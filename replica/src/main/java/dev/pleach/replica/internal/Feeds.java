@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.internal.feature.feed.FeedReader;
 import dev.pleach.replica.internal.feature.feed.FeedWriter;
@@ -13,10 +12,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Reads change feeds that name each document by a key of the caller, even after the document is
  * removed. Thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class Feeds {
   /** The reason for an entry. The ordinal is stored. */
   public enum Cause {

@@ -2,23 +2,18 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Evaluates filters on the documents of one scope. The engine knows no filter language. All methods
  * are called on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public interface FilterEvaluator {
   /** A filter that was added to an evaluator. Instances are compared by identity. */
   interface CompiledFilter {
@@ -81,18 +76,13 @@ public interface FilterEvaluator {
    * on the engine thread unless the replica is closed, and may fail with {@link
    * TooExpensiveException}.
    */
-  default CompletionStage<Optional<CompiledFilter>> addAsync(Value.ByteString filter) {
-    return CompletableFuture.completedFuture(add(filter));
-  }
+  CompletionStage<Optional<CompiledFilter>> addAsync(Value.ByteString filter);
 
   /**
    * Finds the filters that match a document on a worker thread. Completes like {@link #addAsync}.
    */
-  default CompletionStage<List<CompiledFilter>> matchAsync(
-      List<CompiledFilter> filters, DocumentId document, DocumentSnapshot state) {
-    return CompletableFuture.completedFuture(
-        filters.stream().filter(one -> one.matches(document, state)).toList());
-  }
+  CompletionStage<List<CompiledFilter>> matchAsync(
+      List<CompiledFilter> filters, DocumentId document, DocumentSnapshot state);
 
   /**
    * Returns the added filters that match a document or are undecided, if possible without testing
@@ -104,9 +94,7 @@ public interface FilterEvaluator {
    * Returns true if a state has content, but no id that currently names the document. No filter
    * matches such a state until the erasure of the id's previous document has arrived.
    */
-  default boolean lacksId(DocumentId document, DocumentSnapshot state) {
-    return false;
-  }
+  boolean lacksId(DocumentId document, DocumentSnapshot state);
 
   /** Returns false if the initial sync of the scope has not finished. */
   boolean hasAllDocuments();

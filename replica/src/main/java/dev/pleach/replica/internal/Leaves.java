@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.RemovalReason;
@@ -24,10 +23,7 @@ import java.util.function.BooleanSupplier;
  * accepted the data. Joining the scope again cancels the request.
  *
  * <p>Thread-safe. Results complete on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public final class Leaves {
   private final EngineExecutor executor;
   private final DeferredLeaves leaves;

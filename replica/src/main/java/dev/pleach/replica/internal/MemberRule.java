@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
@@ -27,42 +26,22 @@ public interface MemberRule {
    */
   boolean allows(Cid member, Role role, Payload payload);
 
-  /**
-   * Does what {@link #allows(Cid, Role, Payload)} does, with the document's {@code _id}.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Does what {@link #allows(Cid, Role, Payload)} does, with the document's {@code _id}. */
   default boolean allows(Cid member, Role role, Payload payload, Optional<Value> id) {
     return allows(member, role, payload);
   }
 
-  /**
-   * Returns false if a document lists a collection that the member may not drop.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns false if a document lists a collection that the member may not drop. */
   default boolean allowsDrop(Cid member, Role role, Value id) {
     return true;
   }
 
-  /**
-   * Returns the secret that verifies an {@code _id}, or empty if the rule needs no {@code _id}.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns the secret that verifies an {@code _id}, or empty if the rule needs no {@code _id}. */
   default Optional<ScopeSecret> idSecret() {
     return Optional.empty();
   }
 
-  /**
-   * Returns the version that is compared with the version in the member log.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns the version that is compared with the version in the member log. */
   default long version() {
     return RulesHandle.UNVERSIONED;
   }

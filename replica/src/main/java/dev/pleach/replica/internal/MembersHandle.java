@@ -4,7 +4,6 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
@@ -20,7 +19,6 @@ import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.dag.member.internal.ReceivedJoin;
 import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncReason;
@@ -49,7 +47,7 @@ import java.util.function.Predicate;
 
 /**
  * Reads and manages the members of one private database. Obtain an instance from {@link
- * Replica#members}.
+ * ReplicaInternals#members}.
  *
  * <p>Thread-safe. Results complete on the engine thread. They fail with a {@link
  * NotAllowedException} if this device lacks the required permission.
@@ -136,10 +134,7 @@ public final class MembersHandle {
   /**
    * Returns the reason why this device needs a new invite to become an accepted member. Must be
    * called on the engine thread.
-   *
-   * @hidden
    */
-  @InternalApi
   public Optional<SyncReason> joinRefusalOnEngineThread() {
     return logs.log(database).join().refusal();
   }
@@ -200,12 +195,7 @@ public final class MembersHandle {
             });
   }
 
-  /**
-   * Appends one extension for each payload, atomically. Requires an admin.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Appends one extension for each payload, atomically. Requires an admin. */
   public CompletionStage<Void> writeExtensions(
       Extension.Type type, BiFunction<MemberEntries, MemberState, List<byte[]>> payloads) {
     return memberWriter
@@ -289,12 +279,7 @@ public final class MembersHandle {
         .thenCompose(Function.identity());
   }
 
-  /**
-   * Returns true if this device has signed out, although the member log still lists the device.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns true if this device has signed out, although the member log still lists the device. */
   public CompletionStage<Boolean> isSignOutPending() {
     return executor.call(() -> logs.log(database).signOut().isPending(logs.log(database).state()));
   }
@@ -336,12 +321,7 @@ public final class MembersHandle {
         .thenAccept(done -> {});
   }
 
-  /**
-   * Returns the heads of the member log, which record what the caller of a decision has known.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns the heads of the member log, which record what the caller of a decision has known. */
   public CompletionStage<List<Cid>> heads() {
     return executor.call(() -> logs.log(database).heads());
   }
@@ -351,9 +331,7 @@ public final class MembersHandle {
    * gives no access that the decision is about to end.
    *
    * @param isHeld called on the engine thread
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Subscription> holdJoins(Predicate<ReceivedJoin> isHeld) {
     return executor.call(
         () -> {
@@ -366,10 +344,7 @@ public final class MembersHandle {
    * Does what {@link #decide(Cid, Optional, Set, Set)} does, and returns why a removal or demotion
    * is not final. The entries that have arrived since some {@link #heads} cannot make an admin's
    * decision fail.
-   *
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Optional<FinalityLimit>> decide(
       Cid member,
       Optional<Role> role,
@@ -382,10 +357,7 @@ public final class MembersHandle {
   /**
    * Removes a device, even a removed one, and returns why the removal is not final. An admin's
    * removal is concurrent with the entries that have arrived since some {@link #heads}.
-   *
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Optional<FinalityLimit>> removeDevice(
       PublicKey device, Set<ScopeId> incompleteScopes, List<Cid> knownHeads) {
     return decisions.removeDevice(device, incompleteScopes, knownHeads);

@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.ChunkSet;
 import java.util.List;
@@ -10,10 +9,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Receives the chunk sets that documents reference and this device lacks. The methods are called on
  * the engine thread, and must return at once.
- *
- * @hidden
  */
-@InternalApi
 public interface MissingChunkListener {
   /** Reports a search, which has reported its results when the stage completes. */
   void onSearch(CompletionStage<?> search);

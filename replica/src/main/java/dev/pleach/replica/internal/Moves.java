@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -19,10 +18,7 @@ import java.util.function.Supplier;
 /**
  * Provides the steps with which a host moves databases to another host (docs/spec/hosting.md). No
  * step is durable. Must be used only on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public final class Moves {
   private final Scopes scopes;
   private final ReplicatorEditor replicators;

@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Coverage;
@@ -20,10 +19,7 @@ import java.util.function.Supplier;
 /**
  * Limits the documents of a scope that this device stores, or syncs with one peer
  * (docs/design/0028-subscriptions.md). Thread-safe. Results complete on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public final class PartialSync {
   private final EngineExecutor executor;
   private final PartialSyncService service;
@@ -128,14 +124,10 @@ public final class PartialSync {
     History history(DocumentId document);
 
     /** Returns true if a connected peer may have a missing document, but has not answered. */
-    default boolean isUnknown(DocumentId document) {
-      return false;
-    }
+    boolean isUnknown(DocumentId document);
 
     /** Returns true if a document {@link #isUnknown}, although a peer has reported a copy. */
-    default boolean isUndelivered(DocumentId document) {
-      return false;
-    }
+    boolean isUndelivered(DocumentId document);
 
     /**
      * Records that a durable write has set or removed fields of a document with the state {@link

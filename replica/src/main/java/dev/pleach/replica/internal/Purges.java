@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.Erasures;
@@ -71,10 +70,7 @@ public final class Purges {
 
   /**
    * Sets or removes a retention on behalf of an owner whose scope can change, such as a collection.
-   *
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Void> setRetention(
       ScopeId scope, Optional<Retention> retention, String owner) {
     return executor
@@ -85,20 +81,12 @@ public final class Purges {
   /**
    * Durably moves the retention of an owner, if there is one, to the owner's current scope. Must be
    * called on the engine thread.
-   *
-   * @hidden
    */
-  @InternalApi
   public void continueRetentionOnEngineThread(String owner, ScopeId scope) {
     service.continueRetention(owner, scope);
   }
 
-  /**
-   * Durably removes the retentions of all owners whose names have a prefix.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Durably removes the retentions of all owners whose names have a prefix. */
   public CompletionStage<Void> removeRetentions(String ownerPrefix) {
     return executor.call(() -> service.removeRetentions(ownerPrefix)).thenAccept(isChanged -> {});
   }
@@ -121,10 +109,7 @@ public final class Purges {
   /**
    * Returns the ops that a purge record of a public scope contains, or no bytes for any other
    * block.
-   *
-   * @hidden
    */
-  @InternalApi
   public static byte[] plainContentsOf(Block block) {
     return PurgeRecord.plainContentsOf(block);
   }

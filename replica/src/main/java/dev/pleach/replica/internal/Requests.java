@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.kernel.peers.RequestExchange;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
@@ -14,10 +13,7 @@ import java.util.function.BiFunction;
  * document sync.
  *
  * <p>Thread-safe. Results complete on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public final class Requests {
   /**
    * The maximum size of a request or response, in bytes. Together with its header, a message of

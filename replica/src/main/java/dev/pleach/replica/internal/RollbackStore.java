@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
@@ -19,10 +18,7 @@ import java.util.TreeMap;
  * component that changes its settings in memory only after the commit therefore finds the same
  * settings at the next start. That component must write its records only through this store, and
  * only on the scheduler's thread. Reads can return the failed records until the rollback succeeds.
- *
- * @hidden
  */
-@InternalApi
 public final class RollbackStore implements ForwardingStore {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 

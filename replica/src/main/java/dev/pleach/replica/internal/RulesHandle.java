@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.member.Role;
@@ -23,12 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Reads and writes the rules in the member log of one private database. Thread-safe.
- *
- * @hidden
- */
-@InternalApi
+/** Reads and writes the rules in the member log of one private database. Thread-safe. */
 public final class RulesHandle {
   /** The version that stands for a missing write rule. */
   public static final long NO_WRITE_RULE = Long.MAX_VALUE;

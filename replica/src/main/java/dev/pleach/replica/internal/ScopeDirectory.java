@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.replica.ChunkSet;
@@ -15,10 +14,7 @@ import java.util.concurrent.CompletionStage;
  * Provides what only the application's layer knows about scopes and their documents. The replica
  * calls the methods on the engine thread, possibly before {@code Replica.open} has returned. The
  * methods must not block, and their results may complete on any thread.
- *
- * @hidden
  */
-@InternalApi
 public interface ScopeDirectory {
   /**
    * Completes with false if a scope is known and will not be joined, and with true if the scope is

@@ -1,14 +1,9 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
-
 /**
  * Thrown when a {@link ViewSnapshot} cannot provide the rows of a view. The caller can repeat the
  * read with a new snapshot.
- *
- * @hidden
  */
-@InternalApi
 public final class SnapshotExpiredException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 

@@ -3,7 +3,6 @@ package dev.pleach.replica.internal;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewFunction;
@@ -22,10 +21,7 @@ import java.util.function.Supplier;
  * {@linkplain #hasConstantValues constant values}. A commit therefore reads one former value per
  * document, however many rows the document has. All rows of one document in a {@code ViewOfView}
  * must have the same value.
- *
- * @hidden
  */
-@InternalApi
 public interface SnapshotViewFunction extends ViewFunction {
   /**
    * Returns true if the value of a row depends only on the document id and the key. An edit then

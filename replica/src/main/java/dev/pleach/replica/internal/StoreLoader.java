@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
@@ -19,10 +18,7 @@ import dev.pleach.replica.internal.kernel.store.StoredSignatureBlocks;
  *
  * <p>New documents get one record per block. The store must be new, or must have been opened by
  * this release before. No replica may be open on the store. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class StoreLoader {
   private static final int BLOCKS_PER_COMMIT = 4_096;
 

@@ -3,7 +3,6 @@ package dev.pleach.replica.internal;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.history.internal.BlockColumns;
 import dev.pleach.dag.internal.Backports;
@@ -28,10 +27,7 @@ import java.util.TreeMap;
  * Identifies the blocks that a store contains only because they authenticate earlier blocks. The
  * ancestors of such blocks may be missing. Also decodes stored stubs and small documents. This
  * class is for tools that read a replica's store directly.
- *
- * @hidden
  */
-@InternalApi
 public final class StoredMarks {
   private StoredMarks() {}
 

@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -47,10 +46,7 @@ import java.util.stream.Collectors;
 /**
  * Gives the document database access to the sync state. Thread-safe unless a method states
  * otherwise. Results complete on the engine thread.
- *
- * @hidden
  */
-@InternalApi
 public final class SyncStates {
   private final EngineExecutor executor;
   private final SyncStateService syncState;
@@ -180,9 +176,7 @@ public final class SyncStates {
    * storage, and is offline or has no way to a peer of the database.
    *
    * @param hasRelay true if the peers may find this device through a relay
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Boolean> maySync(ScopeId commonScope, boolean hasRelay) {
     return executor.call(
         () -> !storages.isEmpty() || syncState.mayReachPeers(commonScope, hasRelay));
@@ -191,10 +185,7 @@ public final class SyncStates {
   /**
    * Records durably whether a database is meant to have a host. A sync of all databases then does
    * not count as delivered while only this device has the database.
-   *
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Void> setHostingRequested(ScopeId commonScope, boolean isRequested) {
     return run(() -> syncState.sharedDatabases().setHostingRequested(commonScope, isRequested));
   }
@@ -251,10 +242,7 @@ public final class SyncStates {
   /**
    * Waits until this device has the keys for the initial sync of a scope. The result is false if a
    * key is still missing at the deadline.
-   *
-   * @hidden
    */
-  @InternalApi
   public CompletionStage<Boolean> awaitKeys(ScopeId scope, CompletionStage<Void> deadline) {
     return executor.composeWait(
         () -> {

@@ -1,16 +1,12 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.time.Duration;
 
 /**
  * The sizes at which a replica switches to its code for long histories and large commits. The
  * thresholds affect only speed and memory. A store can be opened with other thresholds than those
  * with which it was written, and peers need not agree on the thresholds.
- *
- * @hidden
  */
-@InternalApi
 public enum Thresholds {
   /** The thresholds for production. */
   DEFAULT,

@@ -1,13 +1,6 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
-
-/**
- * The result of an upload of attachments to the host of a private database.
- *
- * @hidden
- */
-@InternalApi
+/** The result of an upload of attachments to the host of a private database. */
 public enum UploadOutcome {
   /** The host has all attachments that this device can upload. */
   STORED(""),

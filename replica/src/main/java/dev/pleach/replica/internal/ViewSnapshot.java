@@ -1,15 +1,11 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.replica.internal.kernel.store.ViewVersions;
 
 /**
  * The state of all views of {@link SnapshotViewFunction}s between two commits. A snapshot blocks no
  * commit, and uses no resource of the store. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class ViewSnapshot implements AutoCloseable {
   private final ViewVersions.Reader reader;
 

@@ -2,7 +2,6 @@ package dev.pleach.replica.internal;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.SyncReason;
 import java.util.List;
@@ -14,9 +13,7 @@ import java.util.Optional;
  * @param obstacle why unsent data cannot be sent now
  * @param count the number of documents; 1 if the finding concerns the whole scope
  * @param listed some or all of the documents; empty if the documents are unknown
- * @hidden
  */
-@InternalApi
 public record WriteFinding(
     ScopeId scope, Cause cause, Optional<SyncReason> obstacle, long count, List<Item> listed) {
   /** Copies the list. */

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
  * on only one peer, and each peer made half of the changes. The measurement starts at the
  * handshake.
  *
- * <p>A large collection is not stored completely on two disks (see {@link LayeredStore}). For a
- * large collection, only the heads of the documents are compared, not their contents.
+ * <p>A large collection is not stored completely on two disks. For a large collection, only the
+ * heads of the documents are compared, not their contents.
  *
  * @param seed the seed of all randomness
  * @param documents the number of documents, each of which has one block before the change

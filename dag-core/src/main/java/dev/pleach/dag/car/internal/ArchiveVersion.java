@@ -1,6 +1,5 @@
 package dev.pleach.dag.car.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.MalformedException;
@@ -9,10 +8,7 @@ import dev.pleach.dag.codec.NewerVersionException;
 /**
  * The version of Pleach's archives (docs/spec/archives.md#versions), which the readers of backups
  * and of exported documents share.
- *
- * @hidden
  */
-@InternalApi
 public final class ArchiveVersion {
   /** The version that this release writes. */
   public static final int CURRENT = 3;

@@ -1,6 +1,5 @@
 package dev.pleach.dag.codec.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.codec.MalformedException;
 import java.util.Arrays;
 
@@ -10,10 +9,7 @@ import java.util.Arrays;
  * are rejected.
  *
  * <p>Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class ProtoReader {
   private final byte[] bytes;
   private final long tagMask;

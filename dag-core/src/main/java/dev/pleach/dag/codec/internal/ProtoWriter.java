@@ -1,6 +1,5 @@
 package dev.pleach.dag.codec.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.internal.Backports;
 import java.io.ByteArrayOutputStream;
 
@@ -11,9 +10,7 @@ import java.io.ByteArrayOutputStream;
  * <p>Not thread-safe.
  *
  * @see <a href="https://protobuf.dev/programming-guides/encoding/">Encoding</a>
- * @hidden
  */
-@InternalApi
 public final class ProtoWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

@@ -2,7 +2,6 @@ package dev.pleach.dag.history.internal;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -42,10 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>the rest</td><td>the columns as raw deflate (RFC 1951), with a ratio of at most 64:1;
  * docs/spec/columns.md describes the columns</td></tr>
  * </table>
- *
- * @hidden
  */
-@InternalApi
 public final class BlockColumns {
   private static final int CHECKSUM_BYTES = 8;
   private static final int SIGNATURE_ENTRY_BYTES = 4 + Signature.BYTES;
@@ -89,10 +85,7 @@ public final class BlockColumns {
   /**
    * Encodes the blocks of one document step by step, with the result of {@link #write}. Not
    * thread-safe.
-   *
-   * @hidden
    */
-  @InternalApi
   public static final class Writer {
     private final ColumnsWriter columns;
     private final MessageDigest hash = newHash();
@@ -218,12 +211,7 @@ public final class BlockColumns {
     return blocks;
   }
 
-  /**
-   * Stores decoded blocks in any form, so that a long history need not be in memory as objects.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Stores decoded blocks in any form, so that a long history need not be in memory as objects. */
   public interface Receiver {
     /** Receives the next block, before the checksum of the input is known to be right. */
     void add(SignedBlock block);

@@ -2,7 +2,6 @@ package dev.pleach.dag.history.internal;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -27,9 +26,7 @@ import java.util.stream.Stream;
  * @param blocks the blocks, ancestors first; their signatures are not verified yet
  * @param proofs later blocks whose signatures authenticate the blocks, and that must not be merged.
  *     Proofs are the last blocks in the columns, and their number is then a sixth item of the list.
- * @hidden
  */
-@InternalApi
 public record DocumentUpdates(
     DocumentName name, List<SignedBlock> blocks, List<SignedBlock> proofs) {
   private static final String MAGIC = "pld";
@@ -137,9 +134,7 @@ public record DocumentUpdates(
    *
    * @param name the document
    * @param blockCount the number of blocks before the proofs
-   * @hidden
    */
-  @InternalApi
   public record Header(DocumentName name, int blockCount) {}
 
   private record Envelope(DocumentName name, byte[] columns, int proofCount) {}

@@ -3,7 +3,6 @@ package dev.pleach.dag.member.internal;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
@@ -23,10 +22,7 @@ import java.util.stream.Stream;
 /**
  * Groups the members of a state into accounts. An account consists of a primary member, and of one
  * linked member for each device that an admin has added. Immutable.
- *
- * @hidden
  */
-@InternalApi
 public final class Accounts {
   private final MemberState state;
 

@@ -3,7 +3,6 @@ package dev.pleach.dag.member.internal;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
@@ -18,10 +17,7 @@ import java.util.stream.Stream;
  * Applies the revocation rule to one author in one collection: an act that is concurrent with the
  * loss of its right counts only if another admin has listed the act. In an undecided collection,
  * all acts count. Immutable.
- *
- * @hidden
  */
-@InternalApi
 public final class AuthorRights {
   private final MemberState state;
   private final ScopeId scope;

@@ -4,7 +4,6 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import java.nio.ByteBuffer;
@@ -24,10 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of transactions that listings need but could not list, because the listing device
  * lacked the parts (docs/spec/members.md#transactions). Immutable.
- *
- * @hidden
  */
-@InternalApi
 public final class AwaitedParts {
   /**
    * The blocks of one author in one document.

@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,9 +15,7 @@ import java.util.Optional;
  *
  * @param entry the block that contains the statement
  * @param payload unencrypted bytes that the type defines; a reader must tolerate any content
- * @hidden
  */
-@InternalApi
 public record Extension(Cid entry, Type type, Value.ByteString payload) {
   /** The maximum length of a payload. */
   public static final int BYTES_MAX = 200_000;

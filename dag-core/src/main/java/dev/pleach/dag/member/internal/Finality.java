@@ -2,7 +2,6 @@ package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
@@ -22,10 +21,7 @@ import java.util.stream.Stream;
  * can continue the log from every state in which the device had a role. A decision is final if an
  * admin's entry voids the entries that the device could write in any of these states. Not
  * thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class Finality {
   private final MemberLog log;
   private final MemberState now;

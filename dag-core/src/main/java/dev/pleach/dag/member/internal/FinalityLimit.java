@@ -1,13 +1,6 @@
 package dev.pleach.dag.member.internal;
 
-import dev.pleach.dag.InternalApi;
-
-/**
- * The reason why the affected devices can undo or evade a removal or a demotion.
- *
- * @hidden
- */
-@InternalApi
+/** The reason why the affected devices can undo or evade a removal or a demotion. */
 public enum FinalityLimit {
   /** Only the member has removed the device, and the caller is no admin. */
   NOT_AN_ADMIN,

@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.nio.ByteBuffer;
@@ -14,12 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Reads the hosts of a database from a member state. Immutable.
- *
- * @hidden
- */
-@InternalApi
+/** Reads the hosts of a database from a member state. Immutable. */
 public final class Hosts {
   private static final int KEY_BYTES = 32;
   private static final int ADDRESS_BYTES_MAX = 512;

@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,10 +16,7 @@ import java.util.stream.Stream;
  * receipt is an entry of another device that descends from the join, and is no join itself. The
  * removal of that device revokes its receipts. Each call reads only the entries that were added
  * since the last call, unless they contain a removal. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class JoinReceipts {
   /**
    * A join without a receipt.

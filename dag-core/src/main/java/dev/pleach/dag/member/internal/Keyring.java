@@ -3,7 +3,6 @@ package dev.pleach.dag.member.internal;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
@@ -73,22 +72,14 @@ public final class Keyring {
     hasKeyPerCollection = source.hasKeyPerCollection;
   }
 
-  /**
-   * Returns a keyring that is only for decrypting, with the keys that this keyring has now.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns a keyring that is only for decrypting, with the keys that this keyring has now. */
   public Keyring snapshot() {
     return new Keyring(this);
   }
 
   /**
    * Returns a copy of a keyring that has read no log, without deriving the key of the device again.
-   *
-   * @hidden
    */
-  @InternalApi
   public Keyring copyOfUnread() {
     Keyring copy = new Keyring(this);
     copy.agreementKeys.putAll(agreementKeys);
@@ -239,12 +230,7 @@ public final class Keyring {
     return ByteBuffer.allocate(ContentKey.ID_BYTES).putInt(id).array();
   }
 
-  /**
-   * Returns a number that grows whenever this keyring gains a content key or shared keys.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns a number that grows whenever this keyring gains a content key or shared keys. */
   public int keyCount() {
     return keyCount;
   }

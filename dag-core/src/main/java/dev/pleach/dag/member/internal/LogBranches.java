@@ -2,7 +2,6 @@ package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
@@ -22,10 +21,7 @@ import java.util.stream.Stream;
  * (docs/spec/members.md#final-removals). A revocation voids only concurrent entries, and a removed
  * device cannot be removed again at the heads. Such an entry therefore starts a branch at an
  * earlier state. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class LogBranches {
   private final MemberLog log;
   private final PublicKey self;

@@ -3,7 +3,6 @@ package dev.pleach.dag.member.internal;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
@@ -265,16 +264,6 @@ public final class MemberEntries {
    * @throws IllegalStateException if the seed is not the recovery key of the database, or if this
    *     device belongs to a member who is no owner
    */
-  public byte[] recover(MemberLog log, byte[] recoverySeed, String name) {
-    return recover(log, log.now(), recoverySeed, name);
-  }
-
-  /**
-   * Creates the entry of {@link #recover(MemberLog, byte[], String)} for a state of the log.
-   *
-   * @hidden
-   */
-  @InternalApi
   public byte[] recover(MemberLog log, MemberState state, byte[] recoverySeed, String name) {
     Recovery recovery =
         state
@@ -381,10 +370,7 @@ public final class MemberEntries {
   /**
    * Returns the factory for decisions under the current revocation rule. {@link #decide} and {@link
    * #removeDevice} create the entries of earlier releases.
-   *
-   * @hidden
    */
-  @InternalApi
   public RevocationEntries revocations(MemberState state) {
     return new RevocationEntries(this, state, author, random);
   }

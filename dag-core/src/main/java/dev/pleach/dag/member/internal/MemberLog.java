@@ -6,7 +6,6 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
@@ -249,10 +248,7 @@ public final class MemberLog {
    * entry that is not among their ancestors gives the device a role. Such an entry that removes the
    * device without its request counts too, unless the entry repeats a known removal. So does an
    * admin's removal of a device that has signed out. Entries that are not in the log are ignored.
-   *
-   * @hidden
    */
-  @InternalApi
   public boolean hadRoleSince(PublicKey device, List<Cid> entries, byte[] inviteSeed) {
     List<Cid> known = new ArrayList<>(entries);
     known.addAll(now().invitesWith(InviteKeys.of(inviteSeed)));
@@ -309,10 +305,7 @@ public final class MemberLog {
   /**
    * Returns the state after the entry of some authors that was added last, or the state without
    * members if the authors have no entry.
-   *
-   * @hidden
    */
-  @InternalApi
   public MemberState afterLastEntryOf(Predicate<AuthorId> authors) {
     for (int i = insertionOrder.size() - 1; i >= 0; i--) {
       if (authors.test(insertionOrder.get(i).author())) {

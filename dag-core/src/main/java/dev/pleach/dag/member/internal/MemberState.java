@@ -2,7 +2,6 @@ package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
@@ -142,12 +141,7 @@ public final class MemberState {
     return rights(author, scope).writes();
   }
 
-  /**
-   * Returns which acts of an author count in a collection.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns which acts of an author count in a collection. */
   public AuthorRights rights(AuthorId author, ScopeId scope) {
     return new AuthorRights(this, author, scope);
   }
@@ -155,10 +149,7 @@ public final class MemberState {
   /**
    * Returns the extensions of a type that are in effect, in the order of the log. Amendments and
    * expiries are not retained.
-   *
-   * @hidden
    */
-  @InternalApi
   public List<Extension> extensions(Extension.Type type) {
     return adminRecords.extensions().values().stream().filter(one -> one.type() == type).toList();
   }

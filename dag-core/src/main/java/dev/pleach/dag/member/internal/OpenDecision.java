@@ -2,7 +2,6 @@ package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
@@ -19,12 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * A removal or demotion whose undecided collections an admin device may decide. Immutable.
- *
- * @hidden
- */
-@InternalApi
+/** A removal or demotion whose undecided collections an admin device may decide. Immutable. */
 public final class OpenDecision {
   private final Decision decision;
   private final MemberState state;

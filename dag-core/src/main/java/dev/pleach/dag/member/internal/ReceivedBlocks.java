@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +17,7 @@ import java.util.Set;
  * @param searched the decided collections whose kept transactions were all read
  * @param provisional the collections of {@code tips} that stay undecided, although their listed
  *     blocks stay in effect
- * @hidden
  */
-@InternalApi
 public record ReceivedBlocks(
     Map<ScopeId, List<Cid>> tips,
     Optional<Set<ScopeId>> undecided,

@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import java.util.List;
@@ -12,10 +11,7 @@ import java.util.Optional;
  * A valid join that is not in the log yet. The methods find the evidence that the join needs for
  * its admission (docs/spec/members.md#admission). An instance describes the log at the time of its
  * creation. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class ReceivedJoin {
   private final MemberLog log;
   private final MemberState state;

@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
@@ -13,10 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the links of the first of two <i>recover</i> entries (docs/spec/accounts.md#recovery).
- *
- * @hidden
  */
-@InternalApi
 public final class RecoveryBranch {
   private RecoveryBranch() {}
 

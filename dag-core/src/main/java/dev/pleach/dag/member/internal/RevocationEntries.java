@@ -2,7 +2,6 @@ package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
@@ -24,10 +23,7 @@ import java.util.function.Supplier;
 /**
  * Creates the entries that take rights away under the current revocation rule, and those of
  * extensions. The contract is that of {@link MemberEntries}.
- *
- * @hidden
  */
-@InternalApi
 public final class RevocationEntries {
   /** The cutoff of a voluntary entry, which lists nothing and decides no collection. */
   static final RevocationCutoff VOLUNTARY =

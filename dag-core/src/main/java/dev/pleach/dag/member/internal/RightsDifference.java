@@ -3,7 +3,6 @@ package dev.pleach.dag.member.internal;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import java.util.HashSet;
 import java.util.Objects;
@@ -12,10 +11,7 @@ import java.util.Set;
 /**
  * Finds the authors whose {@link AuthorRights} may differ between two member states. This class
  * must compare every input of {@link AuthorRights}.
- *
- * @hidden
  */
-@InternalApi
 public final class RightsDifference {
   private final MemberState before;
   private final MemberState now;

@@ -1,6 +1,5 @@
 package dev.pleach.dag.member.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.internal.Hmac;
 import java.nio.ByteBuffer;
@@ -9,10 +8,7 @@ import java.util.Optional;
 /**
  * Encrypts the rules of a collection for the readers of that collection, because non-members can
  * read the member log.
- *
- * @hidden
  */
-@InternalApi
 public final class RuleCipher {
   private RuleCipher() {}
 

@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.internal.Backports;
 import java.nio.ByteBuffer;
@@ -90,12 +89,7 @@ public final class Seen {
     return ByteBuffer.wrap(bytes).getLong();
   }
 
-  /**
-   * Returns a value that differs for different sets.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns a value that differs for different sets. */
   public Value toValue() {
     return isAll ? Value.NULL : Value.of(prefixes.stream().map(Value::of).toList());
   }

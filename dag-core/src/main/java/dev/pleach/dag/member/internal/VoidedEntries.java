@@ -2,7 +2,6 @@ package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,10 +16,7 @@ import java.util.stream.Stream;
  * Finds the entries of one member log that a concurrent decision has voided. An entry is omitted
  * once its goal is reached anyway, or an admin who knows the entry has decided again. Not
  * thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class VoidedEntries {
   /** The purpose of a voided entry. */
   public enum Kind {

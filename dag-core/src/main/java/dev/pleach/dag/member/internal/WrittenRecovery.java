@@ -1,7 +1,6 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import java.util.Comparator;
 import java.util.List;
@@ -13,10 +12,7 @@ import java.util.stream.Stream;
 /**
  * Compares the recovery that a device has written with the entries that the device has received
  * since (docs/spec/accounts.md#recovery-from-an-outdated-log). Immutable.
- *
- * @hidden
  */
-@InternalApi
 public final class WrittenRecovery {
   private final PublicKey device;
   private final Cid entry;

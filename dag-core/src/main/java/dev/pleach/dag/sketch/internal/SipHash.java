@@ -1,6 +1,5 @@
 package dev.pleach.dag.sketch.internal;
 
-import dev.pleach.dag.InternalApi;
 import org.bouncycastle.crypto.Mac;
 import org.bouncycastle.crypto.macs.SipHash128;
 import org.bouncycastle.crypto.params.KeyParameter;
@@ -12,10 +11,7 @@ import org.bouncycastle.util.Pack;
  * follows the authors' reference code.
  *
  * <p>Thread-safe, because each call uses a new instance of Bouncy Castle's implementation.
- *
- * @hidden
  */
-@InternalApi
 public final class SipHash {
   /** The length of a key, in bytes. */
   public static final int KEY_BYTES = 16;
@@ -46,17 +42,10 @@ public final class SipHash {
    *
    * @param first the first 8 bytes, little-endian
    * @param second the last 8 bytes, little-endian
-   * @hidden
    */
-  @InternalApi
   public record Output(long first, long second) {}
 
-  /**
-   * Computes 128-bit hashes of 16-byte inputs under one key. Thread-safe.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Computes 128-bit hashes of 16-byte inputs under one key. Thread-safe. */
   public static final class Of16Bytes {
     private final KeyParameter key;
 

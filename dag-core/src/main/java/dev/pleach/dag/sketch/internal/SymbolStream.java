@@ -1,6 +1,5 @@
 package dev.pleach.dag.sketch.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.List;
 
 /**
@@ -9,10 +8,7 @@ import java.util.List;
  * one check per item plus the symbol updates.
  *
  * <p>Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class SymbolStream {
   private final SketchKind kind;
   private final SketchKey key;

@@ -1,6 +1,5 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
@@ -14,10 +13,7 @@ import java.util.List;
  * contains one complete message. Kind 2 contains a fragment: uvarint message number, uvarint (2 x
  * index + fin), bytes. Kind 3 requests and carries attachment chunks, independently of the
  * messages.
- *
- * @hidden
  */
-@InternalApi
 public final class FrameCodec {
   /** The kind of a frame that contains a complete message. */
   public static final int KIND_WHOLE = 0;
@@ -47,9 +43,7 @@ public final class FrameCodec {
    * @param index the index of the fragment in its message; 0 if the message is not fragmented
    * @param isLast true for the last fragment, and for a message that is not fragmented
    * @param bytes the payload, which must not be modified
-   * @hidden
    */
-  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // a view of raw bytes, never compared
   public record Frame(int kind, long message, int index, boolean isLast, byte[] bytes) {}
 

@@ -2,7 +2,6 @@ package dev.pleach.dag.sync.internal;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Frontier;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +12,7 @@ import java.util.List;
  *
  * @param count the number of heads
  * @param digests the digests of the heads, or the single hash
- * @hidden
  */
-@InternalApi
 public record Heads(long count, PackedItems digests) {
   /** The maximum number of heads that are listed individually. */
   public static final int LISTED_MAX = 1_024;

@@ -1,15 +1,11 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.OptionalLong;
 
 /**
  * Computes the times of periodic work. Ticks are multiples of their period in Unix time, so all
  * components and all devices use the radio in the same second (docs/design/0050-idle-devices.md).
- *
- * @hidden
  */
-@InternalApi
 public final class IdleTick {
   /** The period of keep-alive pings. */
   public static final long PING_MILLIS = 30_000;

@@ -1,6 +1,5 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
@@ -14,10 +13,7 @@ import java.util.function.BooleanSupplier;
  * the link (docs/design/0040-slow-links.md).
  *
  * <p>Times are nanoseconds on the clock of the session. Not thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class LinkMonitor {
   private static final long SECOND = 1_000_000_000L;
 

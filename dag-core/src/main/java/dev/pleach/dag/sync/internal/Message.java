@@ -1,7 +1,6 @@
 package dev.pleach.dag.sync.internal;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Optional;
@@ -10,10 +9,7 @@ import java.util.Optional;
  * A message of the head exchange protocol. Each record is one message type of the wire format, and
  * its components are the fields in wire order; docs/spec/wire.md specifies the layouts. {@link
  * MessageCodec} encodes and decodes messages.
- *
- * @hidden
  */
-@InternalApi
 public sealed interface Message {
   /**
    * The protocol level of this build. Only peers of the same level sync. Raise the level with each
@@ -89,9 +85,7 @@ public sealed interface Message {
    * @param tag the 16-byte scopeTag, derived with the sender's nonce
    * @param documents the unverified number of documents, masked
    * @param digest the digest of the documents, masked
-   * @hidden
    */
-  @InternalApi
   record ScopeClaim(Sum128 tag, long documents, Sum128 digest) {}
 
   /**
@@ -101,9 +95,7 @@ public sealed interface Message {
    * @param scopes the unverified number of scopes
    * @param symbols the symbols from index 0, as encoded by {@link
    *     dev.pleach.dag.sketch.internal.Symbols#bytes}
-   * @hidden
    */
-  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record ClaimSketch(long scopes, byte[] symbols) {
     /**
@@ -129,9 +121,7 @@ public sealed interface Message {
    *     immediately (a trailing field, absent if it is empty and no time follows)
    * @param timeOfDay the sender's time in milliseconds since 1970-01-01T00:00Z (a trailing field);
    *     0 if omitted
-   * @hidden
    */
-  @InternalApi
   record Hello(
       long caps,
       long maxFrame,
@@ -169,10 +159,7 @@ public sealed interface Message {
   /**
    * HELLO (type 0) of another protocol level. The level is the first field at every level, and the
    * other fields are not read.
-   *
-   * @hidden
    */
-  @InternalApi
   record OtherHello(long level) implements Message {
     @Override
     public int type() {
@@ -186,9 +173,7 @@ public sealed interface Message {
    *
    * @param hints the first {@link #HINT_BYTES} bytes of the id of each listed scope, if the peer
    *     has requested the scopes (a trailing field); otherwise empty
-   * @hidden
    */
-  @InternalApi
   record ScopeDigests(
       long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch, PackedItems hints)
       implements Message {
@@ -218,10 +203,7 @@ public sealed interface Message {
 
   /**
    * CREDIT (type 2): allows the receiver to send more bytes. An xid of 0 denotes the connection.
-   *
-   * @hidden
    */
-  @InternalApi
   record Credit(long xid, long bytes) implements Message {
     @Override
     public int type() {
@@ -229,12 +211,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * ERR (type 3): reports a refusal. An error code of a later version is preserved.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** ERR (type 3): reports a refusal. An error code of a later version is preserved. */
   record Err(long code, long xid, String text) implements Message {
     @Override
     public int type() {
@@ -242,12 +219,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * RESET (type 4): aborts an exchange.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** RESET (type 4): aborts an exchange. */
   record Reset(long xid, long code) implements Message {
     @Override
     public int type() {
@@ -264,9 +236,7 @@ public sealed interface Message {
    * @param documents the unverified number of documents in the scopes
    * @param from the index of the first symbol
    * @param symbols the symbols, as encoded by {@link dev.pleach.dag.sketch.internal.Symbols#bytes}
-   * @hidden
    */
-  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record ScopeSketch(
       long xid,
@@ -290,10 +260,7 @@ public sealed interface Message {
 
   /**
    * SCOPE_MORE (type 9): requests more symbols of a scope sketch, or the list if the count is 0.
-   *
-   * @hidden
    */
-  @InternalApi
   record ScopeMore(long xid, long from, long count) implements Message {
     @Override
     public int type() {
@@ -309,9 +276,7 @@ public sealed interface Message {
    *     of doc8 and the first 3 bytes of the sender's state8 (a trailing field, absent if empty)
    * @param found the number of differing items, used to size the next sketch; 0 if unspecified (a
    *     trailing field, absent if 0)
-   * @hidden
    */
-  @InternalApi
   record ScopeDiff(long xid, boolean last, PackedItems unknown, PackedItems behind, long found)
       implements Message {
 
@@ -326,12 +291,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * SCOPE_LIST (type 11): one part of the document list of a scope.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** SCOPE_LIST (type 11): one part of the document list of a scope. */
   record ScopeList(long xid, PackedItems scopeTags, long part, boolean last, ScopeItems items)
       implements Message {
     @Override
@@ -340,12 +300,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * DOC_OPEN (type 16): opens the exchange of a document.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** DOC_OPEN (type 16): opens the exchange of a document. */
   record DocOpen(long xid, DocumentId document, Heads heads, long blocks, OpenBody body)
       implements Message {
     @Override
@@ -354,12 +309,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * DOC_MORE (type 17): requests more symbols of a tip sketch, or the list if the count is 0.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** DOC_MORE (type 17): requests more symbols of a tip sketch, or the list if the count is 0. */
   record DocMore(long xid, long from, long count) implements Message {
     @Override
     public int type() {
@@ -371,9 +321,7 @@ public sealed interface Message {
    * DOC_SYMBOLS (type 18): symbols of a tip sketch.
    *
    * @param from the index of the first symbol
-   * @hidden
    */
-  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record DocSymbols(long xid, long from, byte[] symbols) implements Message {
     @Override
@@ -382,12 +330,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * DOC_LIST (type 19): a further part of the tip list.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** DOC_LIST (type 19): a further part of the tip list. */
   record DocList(long xid, boolean last, PackedItems tips) implements Message {
     @Override
     public int type() {
@@ -400,9 +343,7 @@ public sealed interface Message {
    *
    * @param more true if the requests continue in another DOC_DELTA (a trailing field, absent if
    *     false)
-   * @hidden
    */
-  @InternalApi
   record DocDelta(
       long xid,
       Heads heads,
@@ -424,17 +365,10 @@ public sealed interface Message {
    * @param scopeTag8 the first 8 bytes of the sender's tag for the scope
    * @param rootType the type of container 0, one byte
    * @param idHash 32 bytes
-   * @hidden
    */
-  @InternalApi
   record Intro(long scopeTag8, int rootType, PackedItems idHash) {}
 
-  /**
-   * PACK (type 21): blocks in topological order.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** PACK (type 21): blocks in topological order. */
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Pack(
       long xid,
@@ -458,9 +392,7 @@ public sealed interface Message {
    *
    * @param entries (seq uint32, id8)*, if the form is a list
    * @param sketch a sketch with one tip item for each block, if the form is a sketch
-   * @hidden
    */
-  @InternalApi
   record Forked(long author8, PackedItems entries, Optional<OpenBody.Sketched> sketch) {
     /** Creates a value in list form. */
     public Forked(long author8, PackedItems entries) {
@@ -471,10 +403,7 @@ public sealed interface Message {
   /**
    * NEED (type 22): requests individual blocks, and advertises the sender's blocks of forked
    * authors.
-   *
-   * @hidden
    */
-  @InternalApi
   record Need(long xid, PackedItems digests, PackedItems tips, List<Forked> forked)
       implements Message {
     /** Copies the list. */
@@ -491,10 +420,7 @@ public sealed interface Message {
   /**
    * ACK (type 23): confirms that the packs below an index are durable. The heads are absent if they
    * equal the heads that the other side announced last, and empty if they are unspecified.
-   *
-   * @hidden
    */
-  @InternalApi
   record Ack(long xid, long packs, Optional<PackedItems> heads) implements Message {
     @Override
     public int type() {
@@ -505,10 +431,7 @@ public sealed interface Message {
   /**
    * DONE (type 24): confirms that all requested blocks are durable, and acknowledges all packs of
    * the exchange. The heads can be absent, as in ACK.
-   *
-   * @hidden
    */
-  @InternalApi
   record Done(long xid, long headCount, Optional<Heads> heads, long blocks) implements Message {
     @Override
     public int type() {
@@ -519,10 +442,7 @@ public sealed interface Message {
   /**
    * PUSH (type 32): new blocks, sent without a request. The heads are absent or empty if they are
    * unspecified.
-   *
-   * @hidden
    */
-  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Push(
       DocumentId document,
@@ -540,10 +460,7 @@ public sealed interface Message {
 
   /**
    * NEED_ORIGINALS (type 64): requests the originals of blocks that the sender has only as stubs.
-   *
-   * @hidden
    */
-  @InternalApi
   record NeedOriginals(DocumentId document, PackedItems digests) implements Message {
     /** The maximum number of digests in one message. */
     public static final int DIGESTS_MAX = 1_024;
@@ -557,10 +474,7 @@ public sealed interface Message {
   /**
    * SUBSCRIBE (type 65): carries the drivers' negotiation of the documents that a scope contains on
    * this connection, together with the sender's current claim.
-   *
-   * @hidden
    */
-  @InternalApi
   record Subscribe(ScopeClaim claim, Value.ByteString body) implements Message {
     @Override
     public int type() {
@@ -568,11 +482,6 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * An optional message whose type this build does not know.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** An optional message whose type this build does not know. */
   record Skipped(int type) implements Message {}
 }

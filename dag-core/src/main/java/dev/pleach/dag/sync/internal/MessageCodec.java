@@ -1,6 +1,5 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
@@ -14,10 +13,7 @@ import dev.pleach.dag.sync.internal.wire.MessageWriter;
  * <p>Decoding is strict: only canonical bytes are accepted, so all peers accept and reject the same
  * inputs. Fields after the known ones are skipped, so that an optional field needs no new protocol
  * level.
- *
- * @hidden
  */
-@InternalApi
 public final class MessageCodec {
   private MessageCodec() {}
 

@@ -1,13 +1,6 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
-
-/**
- * The representation of the sender's tips in a DOC_OPEN message.
- *
- * @hidden
- */
-@InternalApi
+/** The representation of the sender's tips in a DOC_OPEN message. */
 public sealed interface OpenBody {
   /** Returns the number that represents the form on the wire. */
   long form();
@@ -17,9 +10,7 @@ public sealed interface OpenBody {
    *
    * @param last false if DOC_LIST messages follow
    * @param tips the tips in ascending order
-   * @hidden
    */
-  @InternalApi
   record Listed(boolean last, PackedItems tips) implements OpenBody {
     @Override
     public long form() {
@@ -33,9 +24,7 @@ public sealed interface OpenBody {
    * @param key the fresh 16-byte key of the sketch
    * @param count the unverified number of tips
    * @param symbols the symbols, as encoded by {@link dev.pleach.dag.sketch.internal.Symbols#bytes}
-   * @hidden
    */
-  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Sketched(Sum128 key, long count, byte[] symbols) implements OpenBody {
     @Override

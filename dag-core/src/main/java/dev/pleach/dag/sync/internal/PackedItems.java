@@ -1,7 +1,6 @@
 package dev.pleach.dag.sync.internal;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.internal.Backports;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,10 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A list of fixed-length items concatenated into one byte string. Every list of ids is sent in this
  * form. Immutable.
- *
- * @hidden
  */
-@InternalApi
 public final class PackedItems {
   /** The length of a "name", which is the 8-byte prefix of an id: author8, doc8 or scopeTag8. */
   public static final int NAME_BYTES = 8;

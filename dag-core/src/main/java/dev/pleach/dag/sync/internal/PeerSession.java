@@ -3,7 +3,6 @@ package dev.pleach.dag.sync.internal;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.FaultCause;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -298,12 +297,7 @@ public final class PeerSession {
     runPendingWork();
   }
 
-  /**
-   * Works like {@link #scopesChanged(long)}, but examines only the given scopes.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Works like {@link #scopesChanged(long)}, but examines only the given scopes. */
   public void scopesChanged(Collection<ScopeId> changed, long nowNanos) {
     context.setNow(nowNanos);
     if (hasPeerHello) {
@@ -354,20 +348,12 @@ public final class PeerSession {
   /**
    * Sends a document before the other documents, if the document is queued for the peer at the next
    * push.
-   *
-   * @hidden
    */
-  @InternalApi
   public void prioritize(DocumentId document) {
     documents.prioritize(document);
   }
 
-  /**
-   * Limits the length of the frames of later messages, to no less than 1,024 bytes.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Limits the length of the frames of later messages, to no less than 1,024 bytes. */
   public void limitFrameBytes(int bytes) {
     context.outbox().limitFrameBytes(Math.max(FRAME_BYTES_MIN, bytes));
   }
@@ -401,24 +387,14 @@ public final class PeerSession {
     compare(any -> true, nowNanos);
   }
 
-  /**
-   * Works like {@link #compare(long)}, but only for the shared scopes that match.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Works like {@link #compare(long)}, but only for the shared scopes that match. */
   public void compare(Predicate<ScopeId> selected, long nowNanos) {
     context.setNow(nowNanos);
     scopeExchanges.compare(selected);
     runPendingWork();
   }
 
-  /**
-   * Retries the documents that either side has refused, without waiting for their backoff.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Retries the documents that either side has refused, without waiting for their backoff. */
   public void retryRefused(long nowNanos) {
     context.setNow(nowNanos);
     documents.retryRefused();
@@ -483,12 +459,7 @@ public final class PeerSession {
 
   // ---- getters ----
 
-  /**
-   * Returns the monitor that delays retries while data is in transit.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns the monitor that delays retries while data is in transit. */
   public LinkMonitor linkMonitor() {
     return context.link();
   }
@@ -503,12 +474,7 @@ public final class PeerSession {
     return scopes.liveIds();
   }
 
-  /**
-   * Returns the scopes that have begun or ceased to be shared since the last call.
-   *
-   * @hidden
-   */
-  @InternalApi
+  /** Returns the scopes that have begun or ceased to be shared since the last call. */
   public List<ScopeId> takeSharingChanges() {
     return scopes.takeSharingChanges();
   }

@@ -1,6 +1,5 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.Optional;
 
 /**
@@ -9,9 +8,7 @@ import java.util.Optional;
  * @param firstGroup the two-byte prefix of the first item's group if the items are grouped on the
  *     wire; otherwise empty
  * @param items (doc8, state8)*, ungrouped in either case
- * @hidden
  */
-@InternalApi
 public record ScopeItems(Optional<Integer> firstGroup, PackedItems items) {
   /** The number of documents from which a scope is listed in groups. */
   public static final int GROUPED_FROM = 65_536;

@@ -2,7 +2,6 @@ package dev.pleach.dag.sync.internal;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import java.util.ArrayList;
@@ -20,10 +19,7 @@ import java.util.Optional;
  * {@code back} links authenticate. Parent links do not, because any author can name any block as a
  * parent. A {@code back} link also authenticates only a block of the same author and document;
  * otherwise an attacker's own signed block could authenticate a forged block of another author.
- *
- * @hidden
  */
-@InternalApi
 public final class SegmentSignatures {
   private SegmentSignatures() {}
 
@@ -35,9 +31,7 @@ public final class SegmentSignatures {
    * @param unproven the unsigned blocks that no given block authenticates, in the given order; a
    *     later signed block of the chain may still arrive
    * @param refused the blocks that have an invalid signature and that no given block authenticates
-   * @hidden
    */
-  @InternalApi
   public record Verdict(
       List<SignedBlock> authenticated, List<SignedBlock> unproven, List<SignedBlock> refused) {
     /** Copies the lists. */

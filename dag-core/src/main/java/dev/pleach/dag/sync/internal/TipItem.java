@@ -1,6 +1,5 @@
 package dev.pleach.dag.sync.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Tip;
 import java.nio.ByteBuffer;
 
@@ -12,9 +11,7 @@ import java.nio.ByteBuffer;
  * @param seq the sequence number in the author's chain; 0 with id8 = 0 means that the sender has no
  *     block of the author
  * @param id8 the first 8 bytes of the block's digest
- * @hidden
  */
-@InternalApi
 public record TipItem(long author8, long seq, long id8) implements Comparable<TipItem> {
   /** Checks the range of the sequence number. */
   public TipItem {

@@ -6,8 +6,8 @@
  * session reads the replica through {@link dev.pleach.dag.sync.internal.ReplicaView} and emits its
  * actions as {@link dev.pleach.dag.sync.internal.SessionOutput} values.
  *
- * <p>This package contains the public API. The implementation is in the following packages below
- * {@code internal}, each of which depends only on those listed before it:
+ * <p>This package contains the types that a driver uses. The implementation is in the following
+ * subpackages, each of which depends only on those listed before it:
  *
  * <ul>
  *   <li>{@code wire}: the encoding of messages

@@ -271,7 +271,8 @@ class BackupsTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new Archives(pleach.replica())
         .write(
-            new Archives.Content(List.of(database.id()), Map.of(), any -> true, Optional.empty()),
+            new Archives.Content(
+                List.of(database.id()), Map.of(), any -> true, Optional.empty(), true),
             out,
             (at, of) -> {});
     assertThat(other.restore(new ByteArrayInputStream(out.toByteArray())).warnings())

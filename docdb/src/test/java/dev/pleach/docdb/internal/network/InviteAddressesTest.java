@@ -7,11 +7,15 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Route;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Replicator;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,9 +42,22 @@ class InviteAddressesTest {
             0,
             0,
             0,
-            Optional.empty());
+            Optional.empty(),
+            Route.UNKNOWN,
+            Instant.EPOCH,
+            0);
     Replicator replicator =
-        new Replicator(new PeerAddress(address), Optional.of(BOB), true, 0, Optional.empty());
+        new Replicator(
+            new PeerAddress(address),
+            Optional.of(BOB),
+            true,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of(),
+            false,
+            OptionalLong.empty(),
+            Direction.BOTH);
     return new ReplicaStatus(
         BOB,
         AuthorId.of(new byte[32]),

@@ -12,7 +12,6 @@ import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.signal.SignalOptions;
 import dev.pleach.node.signal.SignalServer;
-import dev.pleach.node.web.TodoPage;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Settings;

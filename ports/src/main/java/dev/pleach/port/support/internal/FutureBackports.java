@@ -1,17 +1,11 @@
 package dev.pleach.port.support.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Replaces the methods of {@link CompletableFuture} that Android lacks at API level 26.
- *
- * @hidden
- */
-@InternalApi
+/** Replaces the methods of {@link CompletableFuture} that Android lacks at API level 26. */
 public final class FutureBackports {
   private static final ScheduledThreadPoolExecutor TIMER = createTimer();
 

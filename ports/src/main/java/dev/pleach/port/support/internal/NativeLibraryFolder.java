@@ -1,6 +1,5 @@
 package dev.pleach.port.support.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -10,10 +9,7 @@ import java.nio.file.Path;
 /**
  * A folder into which an adapter unpacks a native library, and which only the current user can
  * access. Closing deletes the folder, because a loaded library no longer needs its file.
- *
- * @hidden
  */
-@InternalApi
 public final class NativeLibraryFolder implements Closeable {
   private static final String PREFIX = "pleach-native-";
 

@@ -1,7 +1,6 @@
 package dev.pleach.port.support.internal;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.internal.ChaChaPoly;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreKey;
@@ -33,10 +32,7 @@ import org.jspecify.annotations.Nullable;
  * complete key. The encrypted value of such a record is key length(2) key value.
  *
  * <p>The records have the layout of {@link StoreTables}. Thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class RecordCipher {
   /** The kinds of records. A store has one table for each kind. */
   public enum Kind {

@@ -1,6 +1,5 @@
 package dev.pleach.port.support.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -24,10 +23,7 @@ import java.util.function.LongSupplier;
  * <p>The calling thread waits, and an interrupt ends the wait with an {@link
  * InterruptedIOException}. A thread that must not wait calls {@link #tryDelete}. The static methods
  * are thread-safe.
- *
- * @hidden
  */
-@InternalApi
 public final class RetryingFiles {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long PAUSE_MILLIS = 50;

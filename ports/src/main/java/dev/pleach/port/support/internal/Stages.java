@@ -1,6 +1,5 @@
 package dev.pleach.port.support.internal;
 
-import dev.pleach.dag.InternalApi;
 import java.util.ConcurrentModificationException;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletionException;
@@ -18,10 +17,7 @@ import org.slf4j.LoggerFactory;
  * peer disconnects or a disk is full, and those events have their own reports.
  *
  * <p>Thread-safe. A module that uses this class must depend on SLF4J.
- *
- * @hidden
  */
-@InternalApi
 public final class Stages {
   private Stages() {}
 

@@ -1,6 +1,5 @@
 package dev.pleach.port.support.internal;
 
-import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.internal.Backports;
 import dev.pleach.port.StoreException;
 import java.nio.ByteBuffer;
@@ -24,10 +23,7 @@ import java.util.function.Consumer;
  * and is removed only after it has been deleted and while no scan is running. A scan that iterates
  * over the cached keys therefore finds every row of its store snapshot. Thread-safe, but only one
  * thread may write at a time.
- *
- * @hidden
  */
-@InternalApi
 public final class ViewKeyCache {
   private static final byte[] VIEWS = StoreTables.indexKey("view", new byte[0]);
 

@@ -21,6 +21,7 @@ import com.tngtech.archunit.library.dependencies.Slice;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.Slices;
+import dev.pleach.dag.InternalApi;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -256,6 +257,30 @@ final class ArchitectureRules {
         .allowEmptyShould(true);
   }
 
+  /**
+   * Rule 5, part 3: an application can name every type in the signatures of the API. The compiler
+   * checks this only for modules with a descriptor, and ignores {@code InternalApi}.
+   */
+  ArchRule apiNamesNoInternalType() {
+    DescribedPredicate<JavaClass> isApi =
+        describe("are API", type -> !type.getPackageName().startsWith(root + ".") || isApi(type));
+    return classes()
+        .that(isApi)
+        .and()
+        .resideOutsideOfPackage(in("transport.noise"))
+        .should(
+            new SignatureTypesCondition(
+                isApi, member -> !member.isAnnotatedWith(InternalApi.class)))
+        .as("5. the signatures of the API name only types of the API");
+  }
+
+  private boolean isApi(JavaClass type) {
+    return visible(type)
+        && !(type.getPackageName().substring(root.length()) + ".").contains(".internal.")
+        && !type.isAnnotatedWith(InternalApi.class)
+        && type.getEnclosingClass().map(this::isApi).orElse(true);
+  }
+
   /** Rule 6: modules form no cycle. */
   ArchRule modulesFormNoCycle() {
     return slices()
@@ -273,7 +298,9 @@ final class ArchitectureRules {
     return new PackageSlices(root).areFreeOfCycles().as("6. no cycle between packages");
   }
 
-  /** Rule 6, part 3: an internal package is used only within its own module. */
+  /**
+   * Rule 6, part 3: an internal package is used only within its own module, unless it is shared.
+   */
   ArchRule internalStaysInside() {
     return classes()
         .that()
@@ -425,11 +452,11 @@ final class ArchitectureRules {
   }
 
   private boolean isStages(JavaClass type) {
-    return type.getName().equals(root + ".port.support.Stages");
+    return type.getName().equals(root + ".port.support.internal.Stages");
   }
 
   private boolean isRetryingFiles(JavaClass type) {
-    return type.getName().equals(root + ".port.support.RetryingFiles");
+    return type.getName().equals(root + ".port.support.internal.RetryingFiles");
   }
 
   private String in(String module) {
@@ -448,7 +475,10 @@ final class ArchitectureRules {
     return isAccessible && type.getEnclosingClass().map(ArchitectureRules::visible).orElse(true);
   }
 
-  /** Makes one slice of each package below a root package. */
+  /**
+   * Makes one slice of each package below a root package. A package {@code x.internal} belongs to
+   * the slice of {@code x}, because its types are the operations of {@code x} for other modules.
+   */
   private record PackageSlices(String root) implements SliceAssignment {
     ArchRule areFreeOfCycles() {
       return ArchRuleDefinition.all(Slices.assignedFrom(this))
@@ -466,12 +496,16 @@ final class ArchitectureRules {
      */
     private static boolean isOnOwnApi(Dependency dependency) {
       return (dependency.getOriginClass().getPackageName() + ".")
-          .startsWith(dependency.getTargetClass().getPackageName() + ".internal.");
+          .startsWith(apiPackage(dependency.getTargetClass()) + ".internal.");
+    }
+
+    private static String apiPackage(JavaClass type) {
+      return type.getPackageName().replaceFirst("\\.internal$", "");
     }
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
-      String name = type.getPackageName();
+      String name = apiPackage(type);
       return name.startsWith(root + ".")
           ? SliceIdentifier.of(name.substring(root.length() + 1))
           : SliceIdentifier.ignore();

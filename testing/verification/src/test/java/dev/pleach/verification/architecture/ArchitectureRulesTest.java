@@ -52,6 +52,8 @@ class ArchitectureRulesTest {
         broken("internalcycle", ArchitectureRules::packagesFormNoCycle, "Planner"),
         broken("cycleviainternal", ArchitectureRules::packagesFormNoCycle, "Cache"),
         broken("internal", ArchitectureRules::internalStaysInside, "UsesForeignInternals"),
+        broken(
+            "internal", ArchitectureRules::apiNamesNoInternalType, "UsesForeignInternals.secret"),
         broken("open", ArchitectureRules::publicClassesAreFinalOrAbstract, "Extendable"),
         broken("openstate", ArchitectureRules::noMutablePublicOrStaticFields, "HasStaticCounter"),
         broken("staticmutable", ArchitectureRules::noStaticMutableTypes, "HasStaticMap"),

@@ -50,6 +50,7 @@ class ArchitectureTest {
         rules.adaptersHaveMinimalApi(),
         rules.signaturesExposeNoLibrary(),
         rules.testkitExposesOnlyTestLibraries(),
+        rules.apiNamesNoInternalType(),
         rules.modulesFormNoCycle(),
         rules.packagesFormNoCycle(),
         rules.internalStaysInside(),

@@ -53,7 +53,8 @@ class KernelDependenciesTest {
       if (type.getName().startsWith(KERNEL)) {
         for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
           JavaClass target = dependency.getTargetClass().getBaseComponentType();
-          if (target.getName().startsWith(INTERNAL) && !target.getName().startsWith(KERNEL)) {
+          if (target.getPackageName().startsWith(INTERNAL)
+              && !target.getName().startsWith(KERNEL)) {
             edges.add(topLevelName(type) + " -> " + topLevelName(target));
           }
         }

@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Checks that the signatures of a class use only allowed types. The check covers supertypes, type
@@ -22,10 +23,16 @@ import java.util.List;
  */
 final class SignatureTypesCondition extends ArchCondition<JavaClass> {
   private final DescribedPredicate<JavaClass> allowed;
+  private final Predicate<JavaMember> isChecked;
 
   SignatureTypesCondition(DescribedPredicate<JavaClass> allowed) {
+    this(allowed, _ -> true);
+  }
+
+  SignatureTypesCondition(DescribedPredicate<JavaClass> allowed, Predicate<JavaMember> isChecked) {
     super("use only signature types that " + allowed.getDescription());
     this.allowed = allowed;
+    this.isChecked = isChecked;
   }
 
   @Override
@@ -35,7 +42,7 @@ final class SignatureTypesCondition extends ArchCondition<JavaClass> {
     header.addAll(bounds(type.getTypeParameters()));
     report(type, type.getFullName(), header, events);
     for (JavaMember member : type.getMembers()) {
-      if (isAccessible(member)) {
+      if (isAccessible(member) && isChecked.test(member)) {
         report(type, member.getFullName(), signature(member), events);
       }
     }

@@ -105,7 +105,18 @@ class CommitGroupTest {
     Optional<Instant> time =
         history.get(history.size() - 1).time().map(one -> one.plusSeconds(pauseSeconds));
     history.add(
-        new Revision(last.commit(), author, last.seq(), last.height(), 1, parents, true, time));
+        new Revision(
+            last.commit(),
+            author,
+            last.seq(),
+            last.height(),
+            1,
+            parents,
+            true,
+            time,
+            "",
+            false,
+            ""));
     return rows(history);
   }
 

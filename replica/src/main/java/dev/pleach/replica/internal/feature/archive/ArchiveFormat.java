@@ -113,20 +113,6 @@ public final class ArchiveFormat {
       names = Map.copyOf(names);
     }
 
-    public Manifest(
-        Optional<Cid> last, long blocks, long lists, List<DatabaseId> databases, long documents) {
-      this(
-          last,
-          blocks,
-          lists,
-          databases,
-          documents,
-          Map.of(),
-          ArchiveVersion.CURRENT,
-          Map.of(),
-          Set.of());
-    }
-
     /** Returns a copy with names and incomplete scopes, unless they make the manifest too long. */
     Manifest withNotes(Map<DatabaseId, String> newNames, Set<Long> incomplete) {
       Manifest named =

@@ -27,8 +27,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,7 +160,17 @@ class RearrangedArchiveTest {
       sections.addAll(run.sections());
     }
     byte[] root =
-        new ArchiveFormat.Manifest(last, blocks, runs.size(), List.of(), documents).encode();
+        new ArchiveFormat.Manifest(
+                last,
+                blocks,
+                runs.size(),
+                List.of(),
+                documents,
+                Map.of(),
+                ArchiveVersion.CURRENT,
+                Map.of(),
+                Set.of())
+            .encode();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
     car.add(Cid.ofDagCbor(root), root);

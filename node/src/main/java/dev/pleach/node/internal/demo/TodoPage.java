@@ -1,4 +1,4 @@
-package dev.pleach.node.web;
+package dev.pleach.node.internal.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -240,7 +240,7 @@ public final class TodoPage implements AutoCloseable {
 
   private void file(HttpExchange exchange, String path) throws IOException {
     String resource = path.equals("/") ? "todo.html" : path.substring(1);
-    try (InputStream in = TodoPage.class.getResourceAsStream(resource)) {
+    try (InputStream in = TodoPage.class.getResourceAsStream("/dev/pleach/node/web/" + resource)) {
       byte[] bytes = Objects.requireNonNull(in, resource).readAllBytes();
       exchange.getResponseHeaders().set("Content-Type", FILES.getOrDefault(path, ""));
       exchange

@@ -1,4 +1,4 @@
-package dev.pleach.node.web;
+package dev.pleach.node.internal.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

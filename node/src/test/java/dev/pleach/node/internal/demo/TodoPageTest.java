@@ -1,4 +1,4 @@
-package dev.pleach.node.web;
+package dev.pleach.node.internal.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -7,7 +7,6 @@ import dev.pleach.adapter.webrtc.WebRtcTransports;
 import dev.pleach.build.browser.BrowserTab;
 import dev.pleach.build.browser.Chromium;
 import dev.pleach.inspector.internal.text.Json;
-import dev.pleach.node.internal.demo.WebDemo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,0 +1,2 @@
+/** Reads and writes the wire format of Protocol Buffers. */
+package dev.pleach.dag.codec.internal;

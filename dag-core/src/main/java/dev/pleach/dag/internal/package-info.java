@@ -1,0 +1,2 @@
+/** Provides utilities that the modules of Pleach share. */
+package dev.pleach.dag.internal;
