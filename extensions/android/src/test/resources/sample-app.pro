@@ -8,3 +8,8 @@
 
 # The default rules of the Android Gradle plugin have the same effect.
 -keepclassmembers enum * { public static **[] values(); public static ** valueOf(java.lang.String); }
+
+# R8 names these classes when it rewrites AutoCloseable.close. The SDK has them, but PlatformJar does not.
+-dontwarn android.content.res.TypedArray
+-dontwarn android.media.MediaDrm
+-dontwarn android.media.MediaMetadataRetriever
