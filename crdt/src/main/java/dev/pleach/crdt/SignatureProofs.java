@@ -75,6 +75,7 @@ final class SignatureProofs {
   }
 
   /** Returns the proofs that continue the chains of some blocks, in causal order. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   List<SignedBlock> after(List<SignedBlock> blocks) {
     if (proofs.isEmpty()) {
       return List.of();

@@ -16,10 +16,11 @@ final class Bytes {
   }
 
   /**
-   * Returns a copy of the array, deliberately made with a loop. The C2 compiler of Java 17 reads
+   * Returns a copy of the array, deliberately made with a loop. The C2 compiler of HotSpot has read
    * wrong bytes from a copy that System.arraycopy, clone or copyOf made of the result of
    * Arrays.copyOfRange, if the compiler finds that neither array escapes the method. {@code
-   * X.of(Arrays.copyOfRange(…))} is exactly that pattern.
+   * X.of(Arrays.copyOfRange(…))} is exactly that pattern. Nobody has shown that Java 25 is free of
+   * the fault.
    */
   static byte[] copy(byte[] bytes) {
     byte[] copy = new byte[bytes.length];

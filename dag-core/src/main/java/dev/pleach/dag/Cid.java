@@ -140,6 +140,7 @@ public final class Cid implements Comparable<Cid>, JsonConvertible {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The same array needs no comparison.
   public int compareTo(Cid other) {
     return bytes == other.bytes ? 0 : Backports.compareUnsigned(bytes, other.bytes);
   }

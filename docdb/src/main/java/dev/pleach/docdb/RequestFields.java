@@ -32,6 +32,7 @@ public abstract class RequestFields {
   }
 
   /** Returns a field, or empty if the field is missing or null. */
+  @SuppressWarnings("ReferenceEquality") // NULL is a singleton.
   public final Optional<Value> get(String name) {
     return Optional.of(read(name)).filter(value -> value != Value.NULL);
   }

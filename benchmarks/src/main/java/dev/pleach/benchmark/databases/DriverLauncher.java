@@ -82,6 +82,7 @@ final class DriverLauncher {
   }
 
   /** Returns the class path of this JVM. {@code java -jar} takes the entries from the manifest. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<Path> ownClassPath() throws IOException {
     List<Path> entries = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

@@ -65,6 +65,7 @@ final class TransactionSplitter {
     return new ArrayList<>(List.of(splitTransactions.size() - 1));
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<Patch> pieces(Patch patch) {
     String text = patch.inserted();
     if (patch.deleted() <= PART_MAX && text.length() <= PART_MAX) {

@@ -22,6 +22,7 @@ public final class NodeLauncher {
    * Returns a Java command with the given JVM options if the node is on the class path. Otherwise
    * returns {@code ./pleach}, which reads {@code PLEACH_OPTS}.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   public static List<String> command(List<String> jvm) {
     if (ClassLoader.getSystemResource(MAIN.replace('.', '/') + ".class") == null) {
       return List.of("./pleach");

@@ -117,6 +117,7 @@ final class AllocationOptimizer {
    * Records the field assignment that starts at {@code first}. Returns the instruction after the
    * assignment, or null if no assignment starts there.
    */
+  @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
   private static @Nullable WasmInstruction recordFieldAssignment(
       AllocationSite site, WasmInstruction first) {
     if (!(first instanceof WasmGetLocal object && site.variables().contains(object.getLocal()))) {
@@ -199,6 +200,7 @@ final class AllocationOptimizer {
    * Returns the function that is called right after the allocation, if it is a constructor without
    * parameters.
    */
+  @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
   private static Optional<WasmFunction> constructor(AllocationSite site) {
     WasmTeeLocal name = (WasmTeeLocal) site.all().get(1);
     return site.all().get(ALLOCATION_INSTRUCTIONS - 1).getNext() instanceof WasmGetLocal object

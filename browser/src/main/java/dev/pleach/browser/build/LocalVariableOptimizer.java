@@ -104,6 +104,7 @@ final class LocalVariableOptimizer extends WasmDefaultInstructionVisitor {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
   private void removeShortLived() {
     for (WasmSetLocal set : sets) {
       WasmLocal local = set.getLocal();

@@ -101,6 +101,7 @@ final class ModuleOptimizer {
   /**
    * Finds the classes whose subtype test can be called, and the interfaces that the code tests for.
    */
+  @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
   private void findTestedClasses(WasmGCCodeGenContext context, DependencyInfo compiled) {
     ClassMetadataRequirements required = new ClassMetadataRequirements(compiled);
     Set<String> tested = new HashSet<>();
@@ -131,6 +132,7 @@ final class ModuleOptimizer {
           }
 
           @Override
+          @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
           public void visit(WasmStructGet instruction) {
             if (instruction.getType() == classInfo) {
               readFields.add(instruction.getFieldIndex());
@@ -209,6 +211,7 @@ final class ModuleOptimizer {
     return at;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
   private boolean isRemovable(WasmGetGlobal target, WasmInstruction value, WasmInstruction last) {
     WasmGlobal global = target.getGlobal();
     if (last instanceof WasmStructSet set) {

@@ -83,6 +83,7 @@ final class WrapperRemover {
     return function.getExportName() != null || function.getImportName() != null;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
   private void find(WasmFunction function) {
     List<WasmInstruction> body = new ArrayList<>();
     function.getBody().forEach(body::add);
@@ -118,6 +119,7 @@ final class WrapperRemover {
     List<WasmInstruction> writes = new ArrayList<>();
     new WasmDefaultInstructionVisitor() {
       @Override
+      @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
       public void visit(WasmGetLocal instruction) {
         if (instruction.getLocal() == object) {
           reads.add(instruction);
@@ -125,6 +127,7 @@ final class WrapperRemover {
       }
 
       @Override
+      @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
       public void visit(WasmSetLocal instruction) {
         if (instruction.getLocal() == object) {
           writes.add(instruction);
@@ -132,6 +135,7 @@ final class WrapperRemover {
       }
 
       @Override
+      @SuppressWarnings("ReferenceEquality") // The nodes of a module are unique objects.
       public void visit(WasmTeeLocal instruction) {
         if (instruction.getLocal() == object) {
           writes.add(instruction);

@@ -114,6 +114,7 @@ final class CollectionOpener {
     return true;
   }
 
+  @SuppressWarnings("ReferenceEquality") // NONE is a marker object.
   private void runQueuedCalls(String collectionKey) {
     for (Runnable call = next(collectionKey); call != NONE; call = next(collectionKey)) {
       call.run();

@@ -209,6 +209,7 @@ class DamagedFolderProperties extends DamagedFolderFixture {
    * Writes a note, and holds back one of the new objects or the end of the new record. The writer
    * stops, because the file is not late in the writer's own copy of the folder.
    */
+  @SuppressWarnings("ReferenceEquality")
   private String writeLate(TestDevice device) {
     List<TestDevice> others = devices.stream().filter(one -> !one.equals(device)).toList();
     others.forEach(TestDevice::stop);
@@ -271,6 +272,7 @@ class DamagedFolderProperties extends DamagedFolderFixture {
   }
 
   /** Returns the files after the sync tool has finished. A deletion wins against a late file. */
+  @SuppressWarnings("ReferenceEquality")
   private Map<String, byte[]> filesWithLateOnes() {
     Map<String, byte[]> all = files();
     late.keySet().removeIf(path -> !path.startsWith(CONTENTS) && all.get(path) != CORRUPT);

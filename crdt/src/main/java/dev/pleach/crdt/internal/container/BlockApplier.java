@@ -67,6 +67,7 @@ public final class BlockApplier {
         && top.causality.followsCurrentRules(op);
   }
 
+  @SuppressWarnings("ReferenceEquality") // The top map is one instance.
   private void beginAtomicWrite(Container container, long make) {
     if (container instanceof ListContainer list) {
       list.beginAtomicWrite(make);

@@ -113,6 +113,7 @@ public final class DecimalIncrements extends Container {
    * @param ranked the visible containers of the slot, including this container, with the winner
    *     first
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   List<Node> addTo(List<Container> ranked) {
     List<Container> others =
         ranked.stream().filter(one -> !(one instanceof DecimalIncrements)).toList();

@@ -42,6 +42,7 @@ public final class PagedList<T> {
    * Returns true if the element at an index is the given object. A caller of {@link #get} would
    * load the element from memory to cast it.
    */
+  @SuppressWarnings("ReferenceEquality") // The method tests for the same instance.
   boolean isSame(int index, T value) {
     return pages[index >>> BITS][index & (PAGE_LENGTH - 1)] == value;
   }

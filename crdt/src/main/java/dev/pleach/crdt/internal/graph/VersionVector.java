@@ -85,6 +85,7 @@ public final class VersionVector {
     differences(raised(needed), other.raised(needed), needed, 0, chains);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Vectors share their unchanged nodes.
   private static void differences(
       @Nullable Object left, @Nullable Object right, int level, int above, IntList chains) {
     for (int i = 0; left != right && i < FAN_OUT; i++) {
@@ -105,6 +106,7 @@ public final class VersionVector {
   }
 
   /** Returns the vector that has the greater count for each chain. */
+  @SuppressWarnings("ReferenceEquality") // Vectors share their unchanged nodes.
   public VersionVector join(VersionVector other) {
     if (this == other || other.root == null) {
       return this;
@@ -120,6 +122,7 @@ public final class VersionVector {
     return joined == other.root ? other : new VersionVector(needed, joined);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Vectors share their unchanged nodes.
   private static @Nullable Object join(@Nullable Object left, @Nullable Object right, int level) {
     if (left == right || right == null) {
       return left;
@@ -150,6 +153,7 @@ public final class VersionVector {
     return joined;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Vectors share their unchanged nodes.
   private static Object[] joinInner(Object[] left, Object[] right, int level) {
     Object[] joined = new Object[FAN_OUT];
     boolean isLeft = true;

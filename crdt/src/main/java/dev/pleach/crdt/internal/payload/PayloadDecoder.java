@@ -153,6 +153,7 @@ public final class PayloadDecoder {
     return checked;
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private List<OpRef> references(int kind, Column column) {
     int count = OpKindFlags.references(kind);
     if (count == 0) {

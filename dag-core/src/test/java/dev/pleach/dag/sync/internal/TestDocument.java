@@ -85,6 +85,7 @@ public final class TestDocument implements DocumentView {
   }
 
   @Override
+  @SuppressWarnings("MixedMutabilityReturnType")
   public List<Cid> vouchers(Cid cid) {
     List<Cid> descendants = new ArrayList<>();
     Optional<SignedBlock> at = Optional.ofNullable(blocks.get(cid));

@@ -240,6 +240,7 @@ public final class BackupManager {
    * Returns the databases of each archive. The last of several archives has no databases, and gets
    * the node's own attachments and the documents of all other scopes.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   private List<List<Summary>> distribute(List<Summary> all) {
     if (options.databasesPerArchive().isEmpty()
         && listing(all, Map.of(), List.of()).fitsOneArchive()) {

@@ -52,6 +52,7 @@ final class BackupWarnings {
    *
    * @param candidates the documents whose history references a missing attachment
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   List<String> missingAttachments(Database database, List<DocumentName> candidates) {
     if (candidates.isEmpty()) {
       return List.of();

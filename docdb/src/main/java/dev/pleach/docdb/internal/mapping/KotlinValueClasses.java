@@ -26,6 +26,7 @@ public final class KotlinValueClasses {
     return findUnwrapper(object).map(method -> invoke(method, object));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Class loaders have no other equality.
   private static Optional<Method> findUnwrapper(Object object) {
     Class<?> type = object.getClass();
     // Every stored object passes here, so the cheap tests come before the reflection.

@@ -111,6 +111,7 @@ public final class Template<T> {
    * @throws dev.pleach.docdb.InvalidDocumentException if an operand has no stored form
    * @throws dev.pleach.docdb.InvalidQueryException if an operand is invalid for its operator
    */
+  @SuppressWarnings("ReferenceEquality") // PLAIN is a singleton.
   public T get(OperandConverter converter) {
     return builder == null || (plain != null && converter == OperandConverter.PLAIN)
         ? Objects.requireNonNull(plain)

@@ -136,6 +136,7 @@ public final class PositionalResolver {
         "at '" + path + "': '" + String.join(".", list) + "' must be a list, found " + actual);
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private List<Integer> matchingIndexes(
       FieldPath path, String part, List<String> list, List<Value> elements) {
     if (part.equals(MATCHED)) {

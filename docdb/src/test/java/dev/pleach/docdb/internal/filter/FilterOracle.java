@@ -62,6 +62,7 @@ final class FilterOracle {
     return matchesOperator("$eq", path, operand, document);
   }
 
+  @SuppressWarnings("ReferenceEquality") // NULL is a singleton.
   private static boolean matchesOperator(
       String name, String[] path, Value operand, Value document) {
     List<Value> reached = new ArrayList<>();
@@ -131,6 +132,7 @@ final class FilterOracle {
    * Collects the values at the end of the path. Returns true if the path could not be followed at a
    * value that is not a list.
    */
+  @SuppressWarnings("ReferenceEquality")
   private static boolean walk(String[] path, int depth, Value value, List<Value> reached) {
     if (depth == path.length) {
       if (reached.stream().noneMatch(end -> end == value)) {

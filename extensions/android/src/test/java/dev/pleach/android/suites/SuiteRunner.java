@@ -23,7 +23,7 @@ import org.opentest4j.TestAbortedException;
 
 /**
  * Runs a test class, and prints a line for each test that begins with PASSED, SKIPPED or FAILED.
- * JUnit's own engine needs Java 17's class library, so this class supports the few annotations that
+ * JUnit's own engine needs a newer class library, so this class supports the few annotations that
  * the suites use.
  */
 public final class SuiteRunner {

@@ -74,6 +74,7 @@ final class DemoRunner implements AutoCloseable {
   }
 
   /** Returns the matching documents, or an empty list if the collection has not arrived yet. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   static List<JsonNode> find(NodeProcess node, String collection, ObjectNode filter) {
     List<JsonNode> found = new ArrayList<>();
     try {

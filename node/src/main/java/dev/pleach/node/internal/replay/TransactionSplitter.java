@@ -63,6 +63,7 @@ final class TransactionSplitter {
     return List.of(splitTransactions.size() - 1);
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<Trace.Patch> splitPatch(Trace.Patch patch) {
     if (patch.opCount() <= PART_MAX) {
       return List.of(patch);

@@ -39,6 +39,7 @@ final class FollowedDevice {
    * returns an empty map and does not query the device again for a while, because each query would
    * wait for a timeout.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   synchronized Map<String, String> files(String folder) {
     if (!hasResolved || System.nanoTime() - resolvedAtNanos >= refreshIntervalNanos) {
       resolve();

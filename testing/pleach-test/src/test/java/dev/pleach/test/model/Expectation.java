@@ -133,6 +133,7 @@ final class Expectation {
    * background edit extends the delete to the earlier writes of that device and their past. Returns
    * those writes.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   static Set<Edit> deletedWhileEvicted(Edit edit) {
     if (edit.kind != Edit.Kind.BACKGROUND) {
       return Set.of();

@@ -485,6 +485,7 @@ final class Rights {
   /**
    * Returns the roles that a device may believe to have, according to the decisions on its disk.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Role> possibleRoles(Peer peer) {
     if (!run.isPrivate()) {
       return Set.of(Role.OWNER);

@@ -20,6 +20,7 @@ public final class KeyFileDecoder {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // PLAIN is a singleton.
   private static void read(KeyFileFormat text, byte[] data) {
     try {
       byte[] seed = text.read(data);

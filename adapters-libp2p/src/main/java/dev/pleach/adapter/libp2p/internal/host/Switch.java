@@ -451,6 +451,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Dials a direct address of the peer. */
   @Override
+  @SuppressWarnings("ReferenceEquality") // Only one future owns the dial.
   public CompletableFuture<Link> connect(Multiaddr address, Optional<PeerId> expected) {
     Optional<TcpTarget> target = address.tcpTarget();
     if (!address.isDirect()) {

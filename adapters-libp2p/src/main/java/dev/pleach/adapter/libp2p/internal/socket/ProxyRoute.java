@@ -33,6 +33,7 @@ record ProxyRoute(
   /**
    * Returns the proxies that the default selector prefers to a direct HTTPS connection. May block.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   static List<ProxyRoute> select(TcpTarget target) {
     ProxySelector selector = ProxySelector.getDefault();
     List<ProxyRoute> routes = new ArrayList<>();

@@ -42,6 +42,7 @@ final class DocumentBackoff {
   }
 
   /** Ends the backoff of the matching documents that one side has refused, and returns them. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   List<DocumentId> removeRefused(Predicate<DocumentId> filter) {
     if (failures.isEmpty()) {
       return List.of();

@@ -190,6 +190,7 @@ public final class Outbox {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Only this source is removed.
   public void removeSource(BulkSource source) {
     if (deficits.remove(source) != null) {
       ring.removeIf(other -> other == source);

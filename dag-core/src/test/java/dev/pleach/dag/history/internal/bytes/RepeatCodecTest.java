@@ -38,6 +38,7 @@ class RepeatCodecTest {
     return raw;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The codec returns its input if nothing is saved.
   @Property(tries = 200)
   void removeAndRestoreRepeats_roundTrips(@ForAll long seed) {
     byte[] raw = randomBytesWithRepeats(new Random(seed));

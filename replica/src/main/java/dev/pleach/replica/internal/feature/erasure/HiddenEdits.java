@@ -132,6 +132,7 @@ final class HiddenEdits {
    * @param isDue true if this device has postponed its rebase, so that its writes to the restored
    *     document are no evidence of a rebase
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   private List<Block> findPending(RestoredDocument document, LocalMemberLog log, boolean isDue) {
     DocumentId hidden = document.hidden().documentId();
     if (local.name(hidden).isEmpty()) {

@@ -92,6 +92,7 @@ final class StubReplacer {
     return source.open(stub, key, access::decrypt);
   }
 
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   private boolean verify(Block known, Block row, StubKey key) {
     Payload payload = Payload.of(known);
     PurgeMask mask = record.maskOf(key).orElseThrow();

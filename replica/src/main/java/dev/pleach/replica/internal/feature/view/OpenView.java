@@ -181,6 +181,7 @@ public final class OpenView {
    * @throws CorruptDataException if rows are corrupt; the view is then rebuilt, and cannot be read
    *     until the rebuild is complete
    */
+  @SuppressWarnings("ReferenceEquality") // A later build replaces the future.
   public <T> T read(Function<ViewTable, T> reader) {
     CompletableFuture<OpenView> ready = caughtUp;
     ViewTable now = table;

@@ -529,6 +529,7 @@ public final class LocalMemberLog {
    * Returns and clears the documents that could not be decrypted, with the ids of the missing keys.
    * Returns an empty map until a key has arrived, which never happens on a relay.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   public Map<DocumentId, Set<Integer>> drainUndecrypted() {
     if (keys().keyCount() <= keyCountAtFailure) {
       return Map.of();

@@ -45,6 +45,7 @@ final class RevocationFilter {
   }
 
   /** Returns the blocks whose author has lost write access, and that no admin has listed. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Cid> revokedWrites(List<Block> blocks, Predicate<AuthorId> authorFilter) {
     if (blocks.stream().allMatch(block -> rights(block.author()).writes().isAll())) {
       return Set.of();

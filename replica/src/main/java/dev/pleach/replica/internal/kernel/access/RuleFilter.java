@@ -124,6 +124,7 @@ final class RuleFilter {
   }
 
   /** Returns the forbidden blocks among blocks of one document. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Cid> violations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
     if (!hasRules()) {
       return Set.of();
@@ -146,6 +147,7 @@ final class RuleFilter {
   }
 
   /** Returns the blocks for {@link ScopeAccess#violatesWriteRule}, including revoked blocks. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Cid> writeRuleViolations(List<Block> blocks, boolean onlyEarlier) {
     if (!hasRules() || writeRule.isEmpty()) {
       return Set.of();

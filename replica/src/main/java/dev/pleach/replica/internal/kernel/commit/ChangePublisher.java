@@ -76,6 +76,7 @@ public final class ChangePublisher implements CommitListener {
   // ---- new blocks
 
   /** Records the state of a watched document before the store changes. */
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
     if (!hasSubscribers(name, id)) {
@@ -110,6 +111,7 @@ public final class ChangePublisher implements CommitListener {
   }
 
   /** Retains the states that new blocks change before a later commit reevaluates the documents. */
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   void beforeWrite(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
     ScopeAccess access = histories.access(name.scope());

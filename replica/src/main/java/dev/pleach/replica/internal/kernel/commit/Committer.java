@@ -229,6 +229,7 @@ public final class Committer {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   private void publish(DocumentId id, WriteBatch.DocumentWrite write, Optional<PeerId> from) {
     publisher.afterNewBlocks(id, write, from.isEmpty());
     if (from.isPresent()) {
@@ -391,6 +392,7 @@ public final class Committer {
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
     private Optional<Batch> attachmentRows() {
       List<IndexRow> rows = new ArrayList<>();
       for (WriteBatch writeBatch : writeBatches) {

@@ -85,6 +85,7 @@ public final class BlockOpener {
   }
 
   /** Returns the strongest reason to trust the content of a block. */
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   public StubTrust trustIn(Block block) {
     if (!block.isStub() || access == ScopeAccess.PUBLIC) {
       return StubTrust.ADMIN;

@@ -233,6 +233,7 @@ public final class HistoryReader {
     return new Exclusions(access, access.excludedBlocks(headers), access.reducedRoles(headers));
   }
 
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   public boolean hasRestrictedAuthor(DocumentName name) {
     ScopeAccess access = access(name.scope());
     return access != ScopeAccess.PUBLIC

@@ -241,6 +241,7 @@ public final class LastAgreements {
   }
 
   /** Returns and clears the records that have not been written yet, except for most renewals. */
+  @SuppressWarnings("MixedMutabilityReturnType")
   List<StateRecord> drainUnwritten() {
     hasUnwrittenProgress = false;
     unwritten.forEach(renewed::remove);

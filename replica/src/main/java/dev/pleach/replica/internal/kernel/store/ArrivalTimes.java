@@ -51,6 +51,7 @@ public final class ArrivalTimes {
   /**
    * Returns the writes that add a checkpoint for changed heads, and delete needless checkpoints.
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   public List<IndexRow> record(
       Target target, Frontier heads, long arrivalMillis, long periodMillis) {
     NavigableMap<Long, byte[]> checkpoints = read(target);

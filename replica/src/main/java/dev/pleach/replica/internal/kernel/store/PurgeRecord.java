@@ -343,6 +343,7 @@ public final class PurgeRecord {
         : Optional.of(stub.opened(stub.fields().withPayload(Block.TYPE_STUB, payload)));
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<byte[]> readOps(Block decrypted) {
     List<byte[]> all = new ArrayList<>();
     Optional<byte[]> inflated =

@@ -126,6 +126,7 @@ public final class ViewSizes {
     }
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private Map<Size, Change> begin(Batch batch) {
     lock.lock();
     try {

@@ -229,6 +229,7 @@ public final class ViewVersions {
    * @param bytesMax the memory of the logs above which the snapshot may expire
    * @param processBytes counts the memory of all replicas that share the limit
    */
+  @SuppressWarnings("ReferenceEquality") // The counter may be shared.
   public Reader open(long bytesMax, AtomicLong processBytes) {
     BooleanSupplier failed = inDoubt;
     BooleanSupplier isInvalid = failed == null || failed.getAsBoolean() ? NEVER : failed;

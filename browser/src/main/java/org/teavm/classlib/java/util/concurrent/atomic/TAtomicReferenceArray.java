@@ -33,6 +33,7 @@ public class TAtomicReferenceArray<E> {
     return old;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The JDK compares the references too.
   public final boolean compareAndSet(int i, E expected, E value) {
     if (array[i] != expected) return false;
     array[i] = value;

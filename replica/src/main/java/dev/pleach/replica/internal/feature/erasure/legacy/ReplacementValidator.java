@@ -73,6 +73,7 @@ final class ReplacementValidator {
    * Returns true if the next generation may replace the document: the awaited block is stored and
    * takes effect, or the generation has a tombstone itself.
    */
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   boolean isReady(PendingPurge purge) {
     DocumentName next = purge.next();
     if (tombstones.find(next).isPresent()) {
