@@ -49,10 +49,10 @@ export class PleachDevices {
   notes (device) { return this.databases[device].collection('notes') }
   text (device, id) { return this.notes(device).text(id, 'body') }
 
-  async editor (device, id, { extensions = extensionsWith(), text = this.text(device, id), bind = sharedText, ...options } = {}) {
+  async editor (device, id, { extensions = extensionsWith(), text = this.text(device, id), ...options } = {}) {
     const { promise, resolve: onLoaded } = Promise.withResolvers()
     const defaults = { pleach: this.peers[device], database: this.databases[device], failed: error => this.errors.push(error) }
-    const editor = createEditor([...extensions, bind(text, { ...defaults, onLoaded, ...options })])
+    const editor = createEditor([...extensions, sharedText(text, { ...defaults, onLoaded, ...options })])
     this.editors.push(editor)
     await promise
     return editor

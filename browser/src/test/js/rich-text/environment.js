@@ -2,7 +2,7 @@
 import { registerHooks } from 'node:module'
 import { JSDOM } from 'jsdom'
 
-export const TARGET = new URL('../../../../target/', import.meta.url).href
+const TARGET = new URL('../../../../target/', import.meta.url).href
 const PACKAGE = `${TARGET}npm/`
 
 registerHooks({

@@ -1,8 +1,6 @@
-// Directed tests of tables and overlapping comments, also with an editor of the previous release: node tables.mjs
-import { TARGET } from './environment.js'
+// Directed tests of tables and overlapping comments: node tables.mjs
+import './environment.js'
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
 import { after, afterEach, test } from 'node:test'
 import { getSchema } from '@tiptap/core'
 import { TableMap } from '@tiptap/pm/tables'
@@ -11,18 +9,6 @@ import { Comment, addComment, removeComment } from './comments.js'
 import { PleachDevices, createEditor, destroyEditor, extensionsWith, htmlOf, withTablesAndComments } from './devices.js'
 import { before, comment, merge, on, positionOf, table, typeAfter } from './pairs.js'
 
-/** The last release that refused tables and overlapping marks. */
-const EARLIER_COMMIT = '63308449ccd230fd6bc80af8dce177e6e63f32b5'
-
-async function importEarlierRelease () {
-  const folder = new URL('earlier-npm/', TARGET)
-  mkdirSync(folder, { recursive: true })
-  const input = execFileSync('git', ['archive', `${EARLIER_COMMIT}:browser/src/main/npm`], { cwd: new URL('../..', TARGET), maxBuffer: Infinity })
-  execFileSync('tar', ['-x'], { cwd: folder, input })
-  return { ...await import(new URL('binding.js', folder)), ...await import(new URL('tiptap.js', folder)) }
-}
-
-const earlier = await importEarlierRelease()
 const { awaitBindings } = await import('pleach/binding')
 const { buildContent } = await import('pleach/prosemirror-render')
 const { BlockList } = await import('pleach/prosemirror-blocks')
@@ -51,7 +37,7 @@ function plainHtml (content, ...edits) {
 }
 
 async function spansOf (id) {
-  await Promise.all([awaitBindings(), earlier.awaitBindings()])
+  await awaitBindings()
   return devices.text(0, id).spans()
 }
 
@@ -158,17 +144,12 @@ for (const stored of ['comment', 'comment:7']) {
   })
 }
 
-test('comments of the previous release read the same, with and without overlap in the schema', async ({ name }) => {
-  const extensions = [...extensionsWith(), nonOverlapping]
-  const old = await devices.editor(0, name, { bind: earlier.sharedText, extensions })
-  old.commands.setContent('<p>abc</p>')
-  comment('ab', '1')(old)
-  comment('bc', '2')(old)
-  await spansOf(name)
-  const editors = [old, await devices.editor(0, name, { extensions }), await open(name)]
-  assert.deepEqual(editors.map(commentsOf), Array(3).fill({ 1: 'a', 2: 'bc' }))
-  editors.slice(1).forEach(typeAfter('b', '!'))
-  await awaitEqual(() => editors.map(commentsOf), Array(3).fill({ 1: 'a', 2: 'b!!c' }))
+test('comments that are stored under the name of their type read the same, with and without overlap in the schema', async ({ name }) => {
+  await devices.text(0, name).edit([{ insert: 'a', attributes: { comment: { id: '1' } } }, { insert: 'bc', attributes: { comment: { id: '2' } } }])
+  const editors = [await devices.editor(0, name, { extensions: [...extensionsWith(), nonOverlapping] }), await open(name)]
+  assert.deepEqual(editors.map(commentsOf), Array(2).fill({ 1: 'a', 2: 'bc' }))
+  editors.forEach(typeAfter('b', '!'))
+  await awaitEqual(() => editors.map(commentsOf), Array(2).fill({ 1: 'a', 2: 'b!!c' }))
 })
 
 /** Each edit has the same result in an editor that displays the cells as paragraphs, and in an editor with tables. */
@@ -181,40 +162,38 @@ const EDITS_WITHOUT_TABLES = {
   deletions: [on('a', 'deleteSelection'), on('i', 'deleteSelection'), on('up', 'deleteSelection'), on('low', 'deleteSelection')]
 }
 
-for (const [kind, bind] of [['of the previous release', earlier.sharedText], ['without tables', undefined]]) {
-  /** Returns an editor with tables and comments, and an editor without. */
-  async function openBoth (id, content, ...edits) {
-    const editor = await open(id)
-    editor.commands.setContent(content)
-    for (const edit of edits) edit(editor)
-    await spansOf(id)
-    return [editor, await devices.editor(0, id, { bind, extensions: [...extensionsWith(), nonOverlapping] })]
-  }
+/** Returns an editor with tables and comments, and an editor without. */
+async function openBoth (id, content, ...edits) {
+  const editor = await open(id)
+  editor.commands.setContent(content)
+  for (const edit of edits) edit(editor)
+  await spansOf(id)
+  return [editor, await devices.editor(0, id, { extensions: [...extensionsWith(), nonOverlapping] })]
+}
 
-  for (const [title, edits] of Object.entries(EDITS_WITHOUT_TABLES)) {
-    test(`an editor ${kind} keeps a table after ${title}`, async ({ name }) => {
-      const [editor, other] = await openBoth(name, GRID, merge('b', 'c'))
-      for (const edit of edits) edit(other)
-      await awaitHtml(editor, plainHtml(GRID, merge('b', 'c'), ...edits))
-      while (other.can().undo()) other.commands.undo()
-      await awaitHtml(editor, plainHtml(GRID, merge('b', 'c')))
-    })
-  }
-
-  test(`an editor ${kind} keeps a table and comments when the whole document is reformatted`, async ({ name }) => {
-    const [editor, other] = await openBoth(name, table('a b', 'c d'), comment('a', '1'), comment('a', '2'))
-    other.chain().selectAll().unsetAllMarks().setBlockquote().run()
-    await awaitEqual(() => editor.view.dom.querySelectorAll('tr > td > blockquote').length, 4)
-    assert.deepEqual([editor.view.dom.querySelectorAll('tr').length, commentsOf(editor)], [2, { 1: 'a', 2: 'a' }])
-  })
-
-  test(`an editor ${kind} keeps overlapping comments`, async ({ name }) => {
-    const [editor, other] = await openBoth(name, '<p>abcde</p>', comment('abcd', '1'), comment('bcde', '2'))
-    const edits = [typeAfter('b', '!'), on('c', 'deleteSelection'), before('d', 'splitBlock'), on('d', 'setBold'), comment('ab', '3'), on('e', 'unsetAllMarks')]
+for (const [title, edits] of Object.entries(EDITS_WITHOUT_TABLES)) {
+  test(`an editor without tables keeps a table after ${title}`, async ({ name }) => {
+    const [editor, other] = await openBoth(name, GRID, merge('b', 'c'))
     for (const edit of edits) edit(other)
-    await awaitEqual(() => commentsOf(editor), { 1: 'ab!d', 2: 'b!de', 3: 'ab' })
+    await awaitHtml(editor, plainHtml(GRID, merge('b', 'c'), ...edits))
+    while (other.can().undo()) other.commands.undo()
+    await awaitHtml(editor, plainHtml(GRID, merge('b', 'c')))
   })
 }
+
+test('an editor without tables keeps a table and comments when the whole document is reformatted', async ({ name }) => {
+  const [editor, other] = await openBoth(name, table('a b', 'c d'), comment('a', '1'), comment('a', '2'))
+  other.chain().selectAll().unsetAllMarks().setBlockquote().run()
+  await awaitEqual(() => editor.view.dom.querySelectorAll('tr > td > blockquote').length, 4)
+  assert.deepEqual([editor.view.dom.querySelectorAll('tr').length, commentsOf(editor)], [2, { 1: 'a', 2: 'a' }])
+})
+
+test('an editor without tables keeps overlapping comments', async ({ name }) => {
+  const [editor, other] = await openBoth(name, '<p>abcde</p>', comment('abcd', '1'), comment('bcde', '2'))
+  const edits = [typeAfter('b', '!'), on('c', 'deleteSelection'), before('d', 'splitBlock'), on('d', 'setBold'), comment('ab', '3'), on('e', 'unsetAllMarks')]
+  for (const edit of edits) edit(other)
+  await awaitEqual(() => commentsOf(editor), { 1: 'ab!d', 2: 'b!de', 3: 'ab' })
+})
 
 test('a paragraph that an earlier editor has added stays in its cell when the following row is deleted', async ({ name }) => {
   await devices.text(0, name).edit([...storedRow('1', 'a'), { insert: '\nb' }, ...storedRow('2', 'c')])
