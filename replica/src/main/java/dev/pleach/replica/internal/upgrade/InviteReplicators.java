@@ -97,6 +97,7 @@ final class InviteReplicators {
                 add(formerHostOf, formerHosts, scope);
                 add(namedBy, formerHosts, scope);
                 add(namedBy, invitersAndRelays(state), scope);
+                add(namedBy, hostsOfAdmin(state), scope);
               });
     }
   }
@@ -123,6 +124,16 @@ final class InviteReplicators {
           .forEach(other -> other.devices().forEach(device -> keys.add(device.key())));
     }
     return keys;
+  }
+
+  /**
+   * The sync of an admin needs each host, whatever the kind of its replicator. The replicator must
+   * still belong to the database, so that the replicator ends when the hosting ends.
+   */
+  private List<PublicKey> hostsOfAdmin(MemberState state) {
+    return state.role(self).filter(Role::mayInvite).isPresent()
+        ? List.copyOf(new Hosts(state).current().keySet())
+        : List.of();
   }
 
   /**
