@@ -66,17 +66,35 @@ import java.util.stream.Stream;
 final class ScenarioWriter {
   private static final String NEW_MEMBER = "new member";
 
+  /** Scenarios with these features get no random feature that needs a private database. */
+  private static final Set<Feature> PUBLIC_FEATURES =
+      Set.of(Feature.FOLDER, Feature.ERASE, Feature.PURGE);
+
   /** The features that are added to the random features of consecutive seeds. */
   private static final List<Set<Feature>> ADDED_FEATURES =
       List.of(
           Set.of(Feature.MEMBERS, Feature.ERASE),
           Set.of(Feature.DEVICE_REMOVALS, Feature.PURGE),
-          Set.of(Feature.FOLDER, Feature.ERASE, Feature.PURGE),
+          PUBLIC_FEATURES,
           Set.of(Feature.FOLDER, Feature.MEMBERS));
 
-  /** The first feature excludes removals, and the others need options that no store records. */
-  private static final Set<Feature> OMITTED_FEATURES =
+  /** The features that exclude removals, or that need options which no store records. */
+  private static final Set<Feature> UNSUPPORTED_FEATURES =
       Set.of(Feature.SEQUENTIAL, Feature.WRITE_RULES, Feature.STORAGE_LIMITS);
+
+  /** The features that take much time, and that mainly test the network or the running program. */
+  private static final Set<Feature> SLOW_FEATURES =
+      Set.of(
+          Feature.BACKUPS,
+          Feature.BANDWIDTH,
+          Feature.FRAME_LOSS,
+          Feature.HOSTING,
+          Feature.HOST_LOSS,
+          Feature.HOST_SCANS,
+          Feature.LIVE_QUERIES,
+          Feature.WAITS);
+
+  private static final int STEPS = 30;
 
   private final Run run;
   private final Path folder;
@@ -89,25 +107,38 @@ final class ScenarioWriter {
   public static void main(String[] arguments) throws IOException {
     for (String argument : List.of(arguments).subList(1, arguments.length)) {
       long seed = Long.parseLong(argument);
-      Set<Feature> features = EnumSet.copyOf(Scenario.featuresOf(seed));
-      features.addAll(ADDED_FEATURES.get(Math.floorMod(seed, ADDED_FEATURES.size())));
-      features.removeAll(OMITTED_FEATURES);
-      Path folder = Files.createDirectories(Path.of(arguments[0], argument));
-      Outcome outcome =
-          Run.execute(
-              Scenario.draw(seed, features), run -> new ScenarioWriter(run, folder).write(seed));
+      Set<Feature> features = featuresOf(seed);
+      Scenario scenario = Scenario.draw(seed, features).withoutOperations(STEPS, Integer.MAX_VALUE);
+      Path output = Files.createDirectories(Path.of(arguments[0]));
+      Path folder = Files.createTempDirectory(output, "incomplete");
+      Outcome outcome = Run.execute(scenario, run -> new ScenarioWriter(run, folder).write(seed));
       if (!Files.exists(folder.resolve("from-peers.txt"))) {
         throw new IllegalStateException("the seed " + seed + " failed: " + outcome.violations());
       }
       Files.writeString(
           folder.resolve("steps.txt"), features + "\n" + String.join("\n", outcome.steps()));
+      Files.move(folder, output.resolve(argument));
     }
+  }
+
+  private static Set<Feature> featuresOf(long seed) {
+    Set<Feature> added = ADDED_FEATURES.get(Math.floorMod(seed, ADDED_FEATURES.size()));
+    Set<Feature> features = EnumSet.copyOf(Scenario.featuresOf(seed));
+    if (added == PUBLIC_FEATURES) {
+      features.retainAll(EnumSet.range(Feature.OPERATORS, Feature.MARKS));
+      features.remove(Feature.MEMBERS);
+    }
+    features.addAll(added);
+    features.removeAll(UNSUPPORTED_FEATURES);
+    features.removeAll(SLOW_FEATURES);
+    return features;
   }
 
   private void write(long seed) {
     run.network.recover();
     run.network.disconnectAll();
-    Optional<String> link = run.usesFolder() ? Optional.of(inviteThroughFolder()) : Optional.empty();
+    Optional<String> link =
+        run.usesFolder() ? Optional.of(inviteThroughFolder()) : Optional.empty();
     List<TestDevice> devices = run.network.devices();
     devices.forEach(seed % 3 == 0 ? TestDevice::crash : TestDevice::stop);
     devices.forEach(this::saveDevice);
@@ -193,7 +224,8 @@ final class ScenarioWriter {
     disk.indexes.forEach(
         (index, table) -> table.forEach((key, value) -> rows.add(IndexRow.put(index, key, value))));
     List<StateRecord> states = new ArrayList<>();
-    disk.states.forEach((name, value) -> states.add(StateRecord.put(new String(name, UTF_8), value)));
+    disk.states.forEach(
+        (name, value) -> states.add(StateRecord.put(new String(name, UTF_8), value)));
     try (Store store = SqliteStore.open(data.resolve("pleach.db"))) {
       store.commit(new Batch(List.copyOf(blocks.values()), heads, rows, states));
     }

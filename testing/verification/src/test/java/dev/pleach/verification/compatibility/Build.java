@@ -15,8 +15,7 @@ enum Build {
   /** The last release, whose jars {@code .ci/earlier-build} compiles. */
   EARLIER;
 
-  private static final Path EARLIER_JARS =
-      Repository.root().resolve("target/earlier-build/a2c60a867");
+  static final Path EARLIER_JARS = Repository.root().resolve("target/earlier-build/a2c60a867");
 
   /** Returns the class path of this build. Skips the calling test if the build is missing. */
   String classPath() {

@@ -47,13 +47,18 @@ final class GoldenData {
   }
 
   static void unpack(String archive, Path folder) throws IOException {
-    boolean isPosix = folder.getFileSystem().supportedFileAttributeViews().contains("posix");
-    try (FileSystem zip = FileSystems.newFileSystem(ARCHIVES.resolve(archive + ".zip"));
-        Stream<Path> entries = Files.walk(zip.getPath("/"))) {
+    try (FileSystem zip = FileSystems.newFileSystem(ARCHIVES.resolve(archive + ".zip"))) {
+      copy(zip.getPath("/"), folder);
+    }
+  }
+
+  /** Copies the contents of a folder. Only the owner can read the copy, as keys require. */
+  static void copy(Path source, Path target) throws IOException {
+    boolean isPosix = target.getFileSystem().supportedFileAttributeViews().contains("posix");
+    try (Stream<Path> entries = Files.walk(source)) {
       for (Path entry : entries.skip(1).toList()) {
-        Path copy = Files.copy(entry, folder.resolve(entry.toString().substring(1)));
+        Path copy = Files.copy(entry, target.resolve(source.relativize(entry).toString()));
         if (isPosix) {
-          // Pleach warns about keys that other users can read.
           String permissions = Files.isDirectory(copy) ? "rwx------" : "rw-------";
           Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString(permissions));
         }

@@ -3,6 +3,7 @@ package dev.pleach.verification.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.InviteTerms;
@@ -51,7 +52,8 @@ class ScenarioStoresTest {
   private static final Path RESOURCES =
       Repository.root().resolve("testing/verification/src/test/resources/scenarios");
 
-  @TempDir private static Path output;
+  /** The files of the earlier build, which depend only on that build and on the writer. */
+  private static Path output;
 
   static List<Long> seeds() {
     Long seed = Long.getLong(SEED_PROPERTY);
@@ -61,24 +63,32 @@ class ScenarioStoresTest {
   }
 
   @BeforeAll
-  static void writeScenariosWithTheEarlierBuild(@TempDir Path classes) throws Exception {
+  static void writeMissingScenarios(@TempDir Path classes) throws Exception {
     String jars = Build.EARLIER.classPath();
-    String source = RESOURCES.resolve("ScenarioWriter.java").toString();
-    run(List.of(tool("javac"), "-proc:none", "-cp", jars, "-d", classes.toString(), source));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                tool("java"),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dpleach.signatures.remembered=20000",
-                "-cp",
-                classes + File.pathSeparator + jars,
-                "dev.pleach.test.model.ScenarioWriter",
-                output.toString()));
-    seeds().forEach(seed -> command.add(seed.toString()));
-    run(command);
+    Path source = RESOURCES.resolve("ScenarioWriter.java");
+    String version = Digest.sha256(Files.readAllBytes(source)).hex().substring(0, 8);
+    output = Build.EARLIER_JARS.resolveSibling("scenarios-" + version);
+    List<String> missing =
+        seeds().stream()
+            .map(String::valueOf)
+            .filter(seed -> !Files.exists(output.resolve(seed)))
+            .toList();
+    if (!missing.isEmpty()) {
+      run("javac", List.of("-proc:none", "-cp", jars, "-d", classes.toString(), source.toString()));
+      List<String> arguments =
+          new ArrayList<>(
+              List.of(
+                  "-XX:TieredStopAtLevel=1",
+                  "-XX:+UseSerialGC",
+                  "--enable-native-access=ALL-UNNAMED",
+                  "-Dpleach.signatures.remembered=20000",
+                  "-cp",
+                  classes + File.pathSeparator + jars,
+                  "dev.pleach.test.model.ScenarioWriter",
+                  output.toString()));
+      arguments.addAll(missing);
+      run("java", arguments);
+    }
     if (seeds().size() == SCENARIOS) {
       assertCoverage();
     }
@@ -98,8 +108,9 @@ class ScenarioStoresTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void upgrade_storesOfAScenario_showWhatTheEarlierBuildShowed(long seed) throws IOException {
-    Path folder = output.resolve(Long.toString(seed));
+  void upgrade_storesOfAScenario_showWhatTheEarlierBuildShowed(long seed, @TempDir Path folder)
+      throws IOException {
+    GoldenData.copy(output.resolve(Long.toString(seed)), folder);
     Instant time = Instant.parse(Files.readString(folder.resolve("time.txt")).strip());
     try (StoredDevices devices = new StoredDevices(folder, time)) {
       devices.isolateNewDevices();
@@ -194,11 +205,10 @@ class ScenarioStoresTest {
     return rest.stream();
   }
 
-  private static String tool(String name) {
-    return Path.of(System.getProperty("java.home"), "bin", name).toString();
-  }
-
-  private static void run(List<String> command) throws IOException, InterruptedException {
+  private static void run(String tool, List<String> arguments)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(arguments);
+    command.addFirst(Path.of(System.getProperty("java.home"), "bin", tool).toString());
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
       String messages = new String(process.getInputStream().readAllBytes(), UTF_8);
