@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens each golden data folder as an application does, with the default adapters. */
 @Tag("integration")
+@Tag("long")
 class GoldenFoldersTest {
   static List<String> archives() throws IOException {
     try (Stream<Path> files = Files.list(GoldenData.ARCHIVES)) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades the stores of builds that wrote no receipts for joins. */
 @Tag("integration")
+@Tag("long")
 class GoldenJoinsTest {
   private static final Document FIRST = Document.of("_id", "first");
   private static final Document SECOND = Document.of("_id", "second");

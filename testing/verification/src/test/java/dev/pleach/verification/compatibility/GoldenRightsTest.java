@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades stores with removals, and with writes that their builds should have hidden. */
 @Tag("integration")
+@Tag("long")
 class GoldenRightsTest {
   private static final Document UNSENT = Document.of("_id", "unsent");
   private static final Document LATER = Document.of("_id", "later");

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades devices that have synced with peers, hosts and folders, and lets them sync again. */
 @Tag("integration")
+@Tag("long")
 class GoldenSyncTest {
   @TempDir private Path folder;
 

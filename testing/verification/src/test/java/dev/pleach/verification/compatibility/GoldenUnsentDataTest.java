@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades stores with the only copy of a document or of an attachment. */
 @Tag("integration")
+@Tag("long")
 class GoldenUnsentDataTest {
   private static final String ALBUM = "album";
   private static final String ARCHIVE = "archive";
