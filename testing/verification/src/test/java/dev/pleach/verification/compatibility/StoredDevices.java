@@ -14,7 +14,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
-import dev.pleach.port.support.Stages;
+import dev.pleach.port.support.internal.Stages;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedClock;
