@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.feature.remote;
 
-import com.google.common.collect.Maps;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Position;
@@ -80,7 +79,9 @@ final class StorageStatusTracker {
 
   /** Returns one log of a higher level for each scope in which the last sync has found one. */
   Map<ScopeId, StorageFinding> newerLogs() {
-    return Maps.filterValues(unreadLogs, StorageFinding.NewerLevel.class::isInstance);
+    Map<ScopeId, StorageFinding> logs = new HashMap<>(unreadLogs);
+    logs.values().removeIf(log -> !(log instanceof StorageFinding.NewerLevel));
+    return logs;
   }
 
   boolean hasFailure() {

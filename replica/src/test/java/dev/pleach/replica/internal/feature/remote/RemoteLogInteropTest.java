@@ -126,6 +126,8 @@ class RemoteLogInteropTest {
     String folder = Histories.SECRET.storageFolder();
     String name = storage.names().list(folder).firstKey();
     byte[] record = storage.names().read(name).orElseThrow().bytes();
+    assertThat(name).endsWith("-needs-a-newer-pleach");
+    assertThat(fields(record)).as("a signature that level 1 would accept").doesNotContainKey(7005);
     int blocks = 0;
     for (byte[] message : messages(record)) {
       ByteBuffer body = ByteBuffer.wrap(fields(message).get(6003).get(0));
