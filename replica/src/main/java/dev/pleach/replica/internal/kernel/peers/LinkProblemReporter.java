@@ -76,19 +76,30 @@ final class LinkProblemReporter {
   }
 
   void onOutput(SessionOutput output) {
-    if (output instanceof SessionOutput.PeerFault fault) {
-      reportFault(fault);
-    } else if (output instanceof SessionOutput.ExchangeFailed failed) {
-      if (!isFailureReported && !refusedHere.contains(failed.document())) {
-        reportFailedExchange(failed);
+    switch (output) {
+      case SessionOutput.PeerFault fault -> reportFault(fault);
+      case SessionOutput.ExchangeFailed failed -> {
+        if (!isFailureReported && !refusedHere.contains(failed.document())) {
+          reportFailedExchange(failed);
+        }
       }
-    } else if (output instanceof SessionOutput.Unsupported error) {
-      reportUnsupported(error.text());
-    } else if (output instanceof SessionOutput.DocumentInSync same) {
-      endProblems(problem -> problem.document().equals(Optional.of(same.document())));
-    } else if (output instanceof SessionOutput.ScopeInSync same) {
-      fullAtPeer.remove(same.scope());
-      endProblems(problem -> problem.scope().map(same.scope()::equals).orElse(!hasBrokenRule));
+      case SessionOutput.Unsupported error -> reportUnsupported(error.text());
+      case SessionOutput.DocumentInSync same ->
+          endProblems(problem -> problem.document().equals(Optional.of(same.document())));
+      case SessionOutput.ScopeInSync same -> {
+        fullAtPeer.remove(same.scope());
+        endProblems(problem -> problem.scope().map(same.scope()::equals).orElse(!hasBrokenRule));
+      }
+      case SessionOutput.Send _,
+          SessionOutput.Deliver _,
+          SessionOutput.WakeAt _,
+          SessionOutput.PeerScopes _,
+          SessionOutput.Progress _,
+          SessionOutput.ScopesNamed _,
+          SessionOutput.AllScopesWanted _,
+          SessionOutput.Subscribed _,
+          SessionOutput.OtherLevel _,
+          SessionOutput.Close _ -> {}
     }
     isFailureReported =
         output instanceof SessionOutput.PeerFault fault
