@@ -32,9 +32,8 @@ public abstract class RequestFields {
   }
 
   /** Returns a field, or empty if the field is missing or null. */
-  @SuppressWarnings("ReferenceEquality") // NULL is a singleton.
   public final Optional<Value> get(String name) {
-    return Optional.of(read(name)).filter(value -> value != Value.NULL);
+    return Optional.of(read(name)).filter(value -> !value.equals(Value.NULL));
   }
 
   /** Returns true if a field is neither missing nor null. */

@@ -55,6 +55,7 @@ public final class FrameCodec {
    *     connection
    * @param frameBytesMax the maximum frame length, including the length prefix of the transport
    */
+  @SuppressWarnings("MixedMutabilityReturnType")
   public static List<byte[]> cut(byte[] message, long number, int frameBytesMax) {
     int capacity = frameBytesMax - PREFIX_BYTES;
     if (message.length + 1 <= capacity) {

@@ -9,11 +9,8 @@ import dev.pleach.dag.DocumentId;
 public final class UnreadableDocumentException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final transient DocumentId document;
-
   /** Creates an exception for the given document and cause. */
   public UnreadableDocumentException(DocumentId document, Throwable cause) {
     super("document " + document + " cannot be read: " + cause.getMessage(), cause);
-    this.document = document;
   }
 }

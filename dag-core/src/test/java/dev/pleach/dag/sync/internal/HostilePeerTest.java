@@ -3,7 +3,6 @@ package dev.pleach.dag.sync.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -180,10 +179,6 @@ class HostilePeerTest {
     List<Value> changed = new ArrayList<>(fields.values());
     changed.set(7, Value.of(9));
     return DagCbor.encode(Value.of(changed));
-  }
-
-  private static AuthorId authorOf(TestReplica replica) {
-    return AuthorId.of(replica.peerKey());
   }
 
   @Test
@@ -430,10 +425,6 @@ class HostilePeerTest {
   }
 
   private OpenBody body(Random any, PackedItems tips) {
-    long state8 =
-        any.nextBoolean()
-            ? any.nextLong()
-            : Heads.of(scope.document(doc).heads()).state().prefix64();
     byte[] symbols =
         any.nextBoolean() ? new byte[any.nextInt(200)] : MessageSamples.symbols(any.nextInt(5), 40);
     return switch (any.nextInt(3)) {

@@ -62,7 +62,6 @@ final class FilterOracle {
     return matchesOperator("$eq", path, operand, document);
   }
 
-  @SuppressWarnings("ReferenceEquality") // NULL is a singleton.
   private static boolean matchesOperator(
       String name, String[] path, Value operand, Value document) {
     List<Value> reached = new ArrayList<>();
@@ -111,7 +110,7 @@ final class FilterOracle {
                             .find());
       case "$type":
         return candidates.stream()
-            .anyMatch(c -> c != Value.NULL && TYPE_CODES.get(c.kind()).equals(operand));
+            .anyMatch(c -> !c.equals(Value.NULL) && TYPE_CODES.get(c.kind()).equals(operand));
       case "$not":
         return !matchesField(path, operand, document);
       default:

@@ -55,6 +55,7 @@ final class SignatureTypesCondition extends ArchCondition<JavaClass> {
     return isVisible && !member.getModifiers().contains(JavaModifier.SYNTHETIC);
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<JavaType> signature(JavaMember member) {
     if (member instanceof JavaField field) {
       return List.of(field.getType());
