@@ -258,14 +258,15 @@ final class ArchitectureRules {
   }
 
   /**
-   * Rule 5, part 3: an application can name every type in the signatures of the API. The compiler
-   * checks this only for modules with a descriptor, and ignores {@code InternalApi}.
+   * Rule 5, part 3: the signatures of the API name no internal type. The compiler checks this only
+   * for modules with a descriptor, and ignores {@code InternalApi}.
    */
   ArchRule apiNamesNoInternalType() {
     DescribedPredicate<JavaClass> isApi =
         describe("are API", type -> !type.getPackageName().startsWith(root + ".") || isApi(type));
     return classes()
-        .that(isApi)
+        .that(isVisible())
+        .and(isApi)
         .and()
         .resideOutsideOfPackage(in("transport.noise"))
         .should(
@@ -275,8 +276,7 @@ final class ArchitectureRules {
   }
 
   private boolean isApi(JavaClass type) {
-    return visible(type)
-        && !(type.getPackageName().substring(root.length()) + ".").contains(".internal.")
+    return !(type.getPackageName().substring(root.length()) + ".").contains(".internal.")
         && !type.isAnnotatedWith(InternalApi.class)
         && type.getEnclosingClass().map(this::isApi).orElse(true);
   }
