@@ -128,7 +128,7 @@ public record DocumentCase(
                   secondBranch.appendBlocks(diff - firstBlockCount, writers(1)));
             },
             1,
-            Set.of(WireMeter.SCOPE_DIFF, WireMeter.DOC_OPEN, WireMeter.PACK));
+            Set.of(WireMeter.DOC_OPEN, WireMeter.PACK));
     CostBudget budget =
         behind == Behind.ONE
             ? CostBudget.oneBehind()

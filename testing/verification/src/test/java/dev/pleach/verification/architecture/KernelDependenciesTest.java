@@ -40,8 +40,8 @@ class KernelDependenciesTest {
           "PeerLink -> PartialSyncService",
           "PeerLinks -> ChunkExchange",
           "PeerLinks -> LinkSubscriptions",
-          "PeerNetwork -> ChunkExchange",
           "PeerNotices -> ChunkExchange",
+          "RequestExchange -> ChunkExchange",
           "SubsetAwareMemory -> LinkSubscriptions",
           "UnfilteredLinks -> LinkSubscriptions",
           "UnfilteredLinks -> PartialSyncService");
