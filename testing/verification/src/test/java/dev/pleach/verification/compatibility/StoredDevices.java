@@ -54,7 +54,7 @@ final class StoredDevices implements AutoCloseable {
 
   private final Path folder;
   private final Timeline timeline = new Timeline();
-  private final SeededRandom random = SeededRandom.of(Long.getLong("pleach.test.seed", 1));
+  private final SeededRandom random = SeededRandom.of(1);
   private final SimulatedNetwork network =
       new SimulatedNetwork(
           timeline, random.split("network"), NetworkConditions.ideal(Duration.ofMillis(5)));
