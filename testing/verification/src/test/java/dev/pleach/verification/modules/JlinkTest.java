@@ -65,7 +65,7 @@ class JlinkTest {
         Files.readAllLines(Repository.root().resolve("docs/how-to/deploy.md")).stream()
             .filter(line -> line.startsWith("options=") || line.startsWith("image/bin/java "))
             .collect(Collectors.joining("\n"));
-    String options = LISTEN_ON_LOOPBACK + " -Xlog:class+load:file=log::filecount=0";
+    String options = LISTEN_ON_LOOPBACK + " -Xlog:class+load:file=log";
     run("sh", "-ec", "export JDK_JAVA_OPTIONS='" + options + "'\n" + script);
     assertThat(Files.readString(folder.resolve("log")))
         .contains("dev.pleach.docdb.Pleach source: shared objects file");
