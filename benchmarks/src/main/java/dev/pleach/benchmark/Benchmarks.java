@@ -62,7 +62,7 @@ public final class Benchmarks {
     try {
       runJmh(new CommandLineOptions(arguments.toArray(String[]::new)));
       return 0;
-    } catch (NoBenchmarksException e) {
+    } catch (NoBenchmarksException _) {
       System.err.println(
           "no program or JMH benchmark matches \""
               + String.join(" ", arguments)

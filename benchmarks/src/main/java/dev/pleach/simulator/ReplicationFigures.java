@@ -123,9 +123,7 @@ public final class ReplicationFigures {
       max = Math.max(max, Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
       long pauseMillis =
           Math.max(SAMPLE_MILLIS_MIN, 4 * (System.nanoTime() - startNanos) / 1_000_000);
-      work.thenApply(result -> true)
-          .completeOnTimeout(false, pauseMillis, TimeUnit.MILLISECONDS)
-          .join();
+      work.thenApply(_ -> true).completeOnTimeout(false, pauseMillis, TimeUnit.MILLISECONDS).join();
     } while (!work.isDone());
     return max;
   }

@@ -197,7 +197,7 @@ public final class Alignment {
 
   private static <T> int[] toItemIds(List<T> items, Map<T, Integer> numbers) {
     return items.stream()
-        .mapToInt(item -> numbers.computeIfAbsent(item, any -> numbers.size()))
+        .mapToInt(item -> numbers.computeIfAbsent(item, _ -> numbers.size()))
         .toArray();
   }
 

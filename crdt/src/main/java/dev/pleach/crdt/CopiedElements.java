@@ -39,7 +39,7 @@ final class CopiedElements {
       List<Run> part = runs.subList(from, Math.min(runs.size(), from + RUNS_PER_NOTE));
       out.root()
           .emit(
-              root -> {
+              _ -> {
                 ByteBuffer bytes = ByteBuffer.allocate(RUN_BYTES * part.size());
                 for (Run run : part) {
                   bytes

@@ -58,7 +58,7 @@ record CreatedId(Value id, DocumentName name) {
 
   /** Returns the content of a document that has only this id. */
   DocumentSnapshot preview() {
-    LocalWriter writer = new LocalWriter(new BlockGraph(name), bytes -> {});
+    LocalWriter writer = new LocalWriter(new BlockGraph(name), _ -> {});
     writeTo(writer);
     return writer.state().snapshot();
   }

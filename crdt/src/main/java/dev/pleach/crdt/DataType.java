@@ -100,7 +100,7 @@ public final class DataType<S, V, O> {
     }
     try {
       return Optional.of(read.apply(block.payload()));
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError _) {
       return Optional.empty(); // untrusted bytes must not make the document unreadable
     }
   }

@@ -124,7 +124,7 @@ public final class DeadContent {
     for (int i = 0; i < run.opCount(); i++) {
       long op = first + i;
       Optional<Value> value = live.containsOp(op) ? Optional.empty() : contentOf(run, i);
-      Optional<BitSet> remaining = value.flatMap(any -> live.charactersOf(op));
+      Optional<BitSet> remaining = value.flatMap(_ -> live.charactersOf(op));
       if (remaining.isPresent() && value.orElseThrow() instanceof Value.Text string) {
         addDeletedCharacters(dead, Causality.number(op), string.value(), remaining.get());
       } else if (value.isPresent() && remaining.isEmpty()) {
@@ -152,7 +152,7 @@ public final class DeadContent {
   private Optional<Value> contentOf(Op run, int index) {
     ContainerRef container = run.container();
     if (run.kind() == OpKind.INSERT_TEXT) {
-      return Optional.of(Value.NULL).filter(any -> hasType(container, ContainerType.TEXT));
+      return Optional.of(Value.NULL).filter(_ -> hasType(container, ContainerType.TEXT));
     }
     if (run.values().isEmpty()) {
       return Optional.empty();
@@ -172,7 +172,7 @@ public final class DeadContent {
               onlyIf(hasType(container, ContainerType.LIST), value);
           case OpKind.SET_TIMED ->
               secondOf(value, Value.Kind.INT)
-                  .filter(any -> hasType(container, ContainerType.REGISTER));
+                  .filter(_ -> hasType(container, ContainerType.REGISTER));
           // A mark such as "bold" reveals nothing, and still applies to concurrently typed text.
           case OpKind.MARK ->
               secondOf(value, Value.Kind.TEXT)

@@ -52,7 +52,7 @@ record DocumentInverse(
         ops.replacedAt,
         nodesOf(before),
         nodesOf(result),
-        new Location(type -> root, nodesOf(current()), false),
+        new Location(_ -> root, nodesOf(current()), false),
         Slot.of(inverse.editor.state().visibleContainer(Path.ROOT).orElseThrow()),
         Replacements.ofRoot(inverse.others),
         () -> root.emitPlain(OpKind.CLEAR));

@@ -96,7 +96,7 @@ final class EditIndex {
           revert.events,
           originalsByCopy,
           (original, copy) ->
-              copiesByOriginal.computeIfAbsent(original, any -> new ArrayList<>(1)).add(copy));
+              copiesByOriginal.computeIfAbsent(original, _ -> new ArrayList<>(1)).add(copy));
     }
   }
 
@@ -117,10 +117,10 @@ final class EditIndex {
 
   private void add(Address address, StepOps ops) {
     if (ops.replacedAt >= 0) {
-      replacements.computeIfAbsent(address, any -> new TreeSet<>()).add(ops.replacedAt);
+      replacements.computeIfAbsent(address, _ -> new TreeSet<>()).add(ops.replacedAt);
     }
     if (ops.has(ContainerType.LIST, OpKind.SET_AT)) {
-      elementSets.computeIfAbsent(address, any -> new TreeSet<>()).add(ops.last);
+      elementSets.computeIfAbsent(address, _ -> new TreeSet<>()).add(ops.last);
     }
     ops.keys.forEach((key, child) -> add(address.child(key), child));
     ops.treeNodes.forEach((id, child) -> add(address.child(id), child));

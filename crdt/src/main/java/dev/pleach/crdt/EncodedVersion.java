@@ -42,7 +42,7 @@ record EncodedVersion(List<Tip> tips, boolean isWaiting) {
   }
 
   static EncodedVersion parse(byte[] version) {
-    return parse(version, index -> true);
+    return parse(version, _ -> true);
   }
 
   /** Parses only the tips whose indexes match. */

@@ -121,7 +121,7 @@ public final class EventGraph<O> implements Events<O> {
   /** Creates an empty graph whose loader needs no CIDs. */
   static <O> EventGraph<O> withEventLoader(IntFunction<O> loader) {
     EventGraph<O> created = new EventGraph<>();
-    created.loader = (graph, event) -> loader.apply(event);
+    created.loader = (_, event) -> loader.apply(event);
     return created;
   }
 

@@ -232,7 +232,7 @@ final class ListInverse {
   private <K> Map<K, Long> visibleOpsBy(Function<ListEntry, K> key) {
     return now.stream()
         .filter(entry -> entry.hidden() == null)
-        .collect(Collectors.toMap(key, ListEntry::op, (one, other) -> one));
+        .collect(Collectors.toMap(key, ListEntry::op, (one, _) -> one));
   }
 
   /** Deletes an inserted element, unless others have changed its content. */
@@ -247,7 +247,7 @@ final class ListInverse {
       insertions.exclude(insertion); // A user has deleted the copy of this redo.
     }
     Stream.concat(
-            opsOf(inserted, copy -> true),
+            opsOf(inserted, _ -> true),
             insertions.isOriginal(insertion) ? copies.stream() : Stream.empty())
         .distinct()
         .filter(op -> positionOfOp(op) >= 0 && !isChanged(inserted, op))
@@ -309,7 +309,7 @@ final class ListInverse {
 
   /** Also finds a copy that another user has restored. */
   private int anyPositionOf(ListEntry entry) {
-    return firstPosition(opsOf(entry, copy -> true));
+    return firstPosition(opsOf(entry, _ -> true));
   }
 
   /** Prefers a visible element. */

@@ -212,7 +212,7 @@ final class ListMerge {
   private static <T> void matchEqual(List<T> from, List<T> to, int[] matches) {
     Map<T, Deque<Integer>> free = new HashMap<>();
     for (int j : unmatchedIndexes(Alignment.inverse(matches, to.size()))) {
-      free.computeIfAbsent(to.get(j), any -> new ArrayDeque<>(1)).add(j);
+      free.computeIfAbsent(to.get(j), _ -> new ArrayDeque<>(1)).add(j);
     }
     for (int i : unmatchedIndexes(matches)) {
       Deque<Integer> equal = free.get(from.get(i));

@@ -104,7 +104,7 @@ final class ListWriter {
         filled.add(placement.gap);
       } else if (placement.source < 0) {
         copier.insertCopies(list, shift(placement.gap), placement.copies, placement.isUnique);
-        placement.copies.forEach(copy -> filled.add(placement.gap));
+        placement.copies.forEach(_ -> filled.add(placement.gap));
       } else {
         int from = vacate(placement.source);
         int to = shift(placement.gap);

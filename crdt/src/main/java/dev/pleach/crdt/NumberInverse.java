@@ -44,7 +44,7 @@ record NumberInverse(Inverse inverse, EditedValue value) {
           && !slot.cancelsAny(add.first(), op -> inverse.others.isInStep(Causality.event(op)))) {
         slot.find(add.type())
             .filter(number -> number.greatestMake() >= 0)
-            .ifPresent(number -> made.add(add.type()));
+            .ifPresent(_ -> made.add(add.type()));
         inverse.out.emitCancel(
             target(add.type()), add.first(), Optional.of(opposite(add.op().values().get(0))));
       }

@@ -136,7 +136,7 @@ public final class Payload {
   static Optional<Payload> withNoteIfSpace(List<Op> ops, byte[] note) {
     try {
       return Optional.of(of(withNote(ops, note)));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -148,7 +148,7 @@ public final class Payload {
       PurgeMask mask = PurgeMask.read(in);
       byte[] bytes = Arrays.copyOfRange(all, in.position(), all.length);
       return purged(read(bytes, stub.opCount()), bytes, stub.document(), mask);
-    } catch (MalformedException | IllegalArgumentException e) {
+    } catch (MalformedException | IllegalArgumentException _) {
       return new Payload(INVALID, stub.opCount(), stub.payload());
     }
   }
@@ -265,7 +265,7 @@ public final class Payload {
   private List<Op> readOrInvalid() {
     try {
       return read(bytes, opCount);
-    } catch (MalformedException | IllegalArgumentException e) {
+    } catch (MalformedException | IllegalArgumentException _) {
       return INVALID;
     }
   }
@@ -282,7 +282,7 @@ public final class Payload {
     try {
       run.read(bytes, opCount);
       return true;
-    } catch (MalformedException e) {
+    } catch (MalformedException _) {
       return false;
     }
   }

@@ -59,7 +59,7 @@ public final class Reversible {
   public static final class Start {
     private DocumentSnapshot before;
     private int eventCount;
-    private Consumer<AuthorId> onWritten = any -> {};
+    private Consumer<AuthorId> onWritten = _ -> {};
 
     private Start(DocumentEditor editor) {
       editor.sealEarlierEdits();
@@ -159,7 +159,7 @@ public final class Reversible {
     List<Integer> step = EditIndex.eventsOf(editor.events(), first, last);
     if (!step.isEmpty()) {
       writeInverse(
-          editor, new OtherEdits(editor.state(), new EditIndex(), step, 0, author -> true), false);
+          editor, new OtherEdits(editor.state(), new EditIndex(), step, 0, _ -> true), false);
     }
     return start;
   }

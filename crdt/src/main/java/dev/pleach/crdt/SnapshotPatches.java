@@ -38,7 +38,7 @@ final class SnapshotPatches {
     int start = patches.size();
     try {
       compareContent(path, before, after);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // Peers can write content that no path can address, because the content is too deep or a key
       // is too long.
       patches.subList(start, patches.size()).clear();

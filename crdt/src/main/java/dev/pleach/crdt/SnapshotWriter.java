@@ -271,7 +271,7 @@ final class SnapshotWriter {
    */
   private IntPredicate selectInsertOnce(Node.OfList list) {
     if (!mayOriginalsReappear) {
-      return index -> false;
+      return _ -> false;
     }
     Set<Value> seen = new HashSet<>();
     boolean[] insertOnce = new boolean[list.slots().size()];
@@ -328,7 +328,7 @@ final class SnapshotWriter {
     List<OpId> elements = new ArrayList<>();
     for (int done = 0; done < nodes.size(); done += ELEMENTS_MAX) {
       List<Node> run = nodes.subList(done, Math.min(nodes.size(), done + ELEMENTS_MAX));
-      elements.addAll(insert(list, place + done, run, insertValues(run), index -> isInsertOnce));
+      elements.addAll(insert(list, place + done, run, insertValues(run), _ -> isInsertOnce));
     }
     return elements;
   }

@@ -130,7 +130,7 @@ final class StepOps {
   }
 
   private static <K> StepOps child(Map<K, StepOps> children, K key, long op) {
-    StepOps child = children.computeIfAbsent(key, any -> new StepOps());
+    StepOps child = children.computeIfAbsent(key, _ -> new StepOps());
     child.last = op;
     return child;
   }

@@ -96,7 +96,7 @@ final class TreeInverse {
             ops.replacedAt,
             List.of(old.fields),
             List.of(result.fields),
-            new Location(type -> fields, List.of(current.fields), false),
+            new Location(_ -> fields, List.of(current.fields), false),
             fieldsOf(old.id),
             value.replacements().child(old.id),
             () -> fields.emitPlain(OpKind.CLEAR)));

@@ -64,7 +64,7 @@ final class UpdateJoiner {
     Set<AuthorId> authors = new HashSet<>();
     for (DocumentUpdates part : parts) {
       UpdateValidator.verify(part);
-      authors.addAll(UpdateValidator.checkAuthors(part, graph, author -> true));
+      authors.addAll(UpdateValidator.checkAuthors(part, graph, _ -> true));
     }
     return new Batch(joined, joiner.waiting, authors);
   }
@@ -76,7 +76,7 @@ final class UpdateJoiner {
       UpdateValidator.Result result = UpdateValidator.checkLinks(next.blocks(), this::find);
       result.throwIfRejected();
       if (result.missing().isPresent()) {
-        waiting.computeIfAbsent(result.missing().get(), any -> new LinkedHashSet<>()).add(next);
+        waiting.computeIfAbsent(result.missing().get(), _ -> new LinkedHashSet<>()).add(next);
       } else {
         addBlocks(next, queue);
       }

@@ -82,7 +82,7 @@ final class UpdateReceiver {
   private void defer(DocumentUpdates updates, Cid missing) {
     long bytes = bytesOf(updates);
     requireSpace(bytes);
-    if (pending.computeIfAbsent(missing, any -> new LinkedHashSet<>()).add(updates)) {
+    if (pending.computeIfAbsent(missing, _ -> new LinkedHashSet<>()).add(updates)) {
       pendingBytes += bytes;
     }
   }

@@ -165,7 +165,7 @@ final class ValueEdit {
       removeKey(path, key);
       return;
     }
-    clearContainers(path, location, type -> true);
+    clearContainers(path, location, _ -> true);
   }
 
   /** Clears the containers of a list element that have the given types, except the register. */

@@ -59,7 +59,7 @@ class CompactValueTest {
         case 2 -> all.set(own, document.fork());
         default -> document.edit(editor -> editValue(editor, random));
       }
-      Value unused = document.read().toValue();
+      Value _ = document.read().toValue();
     }
     return all;
   }

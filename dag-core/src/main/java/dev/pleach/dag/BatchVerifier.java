@@ -83,7 +83,7 @@ final class BatchVerifier {
     int[][] digits = new int[factors.length][];
     Arrays.setAll(digits, i -> Scalars.signedDigits(factors[i], bits, positions));
     PointSum[] buckets = new PointSum[1 << (bits - 1)];
-    Arrays.setAll(buckets, any -> new PointSum());
+    Arrays.setAll(buckets, _ -> new PointSum());
     PointSum total = new PointSum();
     for (int position = positions - 1; position >= 0; position--) {
       for (int bit = 0; bit < bits; bit++) {

@@ -47,7 +47,7 @@ final class Hashing {
   private static MessageDigest copy(MessageDigest prototype) {
     try {
       return (MessageDigest) prototype.clone();
-    } catch (CloneNotSupportedException e) {
+    } catch (CloneNotSupportedException _) {
       return create(prototype.getAlgorithm());
     }
   }

@@ -143,7 +143,7 @@ public final class Multibase {
     byte[] bytes;
     try {
       bytes = base.decode(text);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw invalidEncoding(name, text);
     }
     if (!base.encode(bytes).equals(text)) {

@@ -48,7 +48,7 @@ final class StrictEd25519 {
           && (FrequentKeyVerifier.tryVerify(key, message, signature)
               || pointIsValid(signature)
                   && Ed25519.verify(signature, 0, point.get(), message, 0, message.length));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return false;
     }
   }

@@ -111,7 +111,7 @@ public final class Hosting {
 
   /** Calls {@link #move(String, String, String, Consumer)} without a listener. */
   public MoveResult move(String user, String node, String token) {
-    return move(user, node, token, progress -> {});
+    return move(user, node, token, _ -> {});
   }
 
   /**

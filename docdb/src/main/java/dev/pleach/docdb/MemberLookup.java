@@ -52,14 +52,14 @@ final class MemberLookup {
    * @throws IllegalArgumentException if no member or several members match
    */
   Cid findMember(String text) {
-    return find(text, (invite, member) -> true, removed -> false);
+    return find(text, (_, _) -> true, _ -> false);
   }
 
   /** Works like {@link #findMember}, but a removed member counts while it has revoked writes. */
   Cid findMemberWithWrites(String text) {
     return find(
         text,
-        (invite, member) -> true,
+        (_, _) -> true,
         removed -> !executor.await(() -> members.revokedWrites(removed.id())).isEmpty());
   }
 
@@ -73,7 +73,7 @@ final class MemberLookup {
         (invite, member) ->
             invite.role().isEmpty()
                 || (invite.role().equals(member.role()) && invite.only().equals(member.only())),
-        removed -> false);
+        _ -> false);
   }
 
   /**

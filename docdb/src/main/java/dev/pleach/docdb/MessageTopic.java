@@ -96,7 +96,7 @@ public final class MessageTopic {
                   scheduledTasks.decrementAndGet();
                   queue
                       .poll()
-                      .filter(any -> !isUnsubscribed.get())
+                      .filter(_ -> !isUnsubscribed.get())
                       .ifPresent(message -> listener.message(message.from(), message.bytes()));
                 });
           }

@@ -26,7 +26,7 @@ record OpenTextWatch(
               observer.newEdit(version, (editor, text) -> delta.apply(editor, path, text));
           return writer
               .editState(observer.id(), edit::apply, edit::afterApply)
-              .thenApply(done -> edit.result());
+              .thenApply(_ -> edit.result());
         });
   }
 

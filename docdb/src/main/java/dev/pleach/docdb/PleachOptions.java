@@ -130,7 +130,7 @@ public record PleachOptions(
     private boolean keepsAttachments;
     private BooleanSupplier roomForAttachments = () -> true;
     private OptionalLong roomBytesMax = OptionalLong.empty();
-    private Predicate<String> keeps = name -> true;
+    private Predicate<String> keeps = _ -> true;
     private Function<String, RemoteStorage> storages = RemoteStorageProvider::openAny;
 
     /**
@@ -204,7 +204,7 @@ public record PleachOptions(
 
     /** Adds a transport that connects to peers. The transport must use this device's peer key. */
     public Builder transport(Transport transport) {
-      return transport(key -> transport);
+      return transport(_ -> transport);
     }
 
     /**

@@ -431,7 +431,7 @@ public final class UndoManager implements AutoCloseable {
 
   private Function<DocumentEditor, Reversible.Start> inverseOf(UndoStep.Part part) {
     Reversible.Copies documentCopies =
-        copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
+        copies.computeIfAbsent(part.name(), _ -> new Reversible.Copies());
     return editor -> part.change().undo(editor, documentCopies);
   }
 }

@@ -22,7 +22,7 @@ public final class FastForwardScheduler implements Scheduler, AutoCloseable {
 
   @Override
   public void run(Runnable task) {
-    var unused = runAfter(Duration.ZERO, task);
+    var _ = runAfter(Duration.ZERO, task);
   }
 
   @Override

@@ -94,7 +94,7 @@ class QueriesBesideWritesTest {
 
     for (Query query : QUERIES) {
       List<Document> expected = expected(query).toList();
-      boolean unused =
+      boolean _ =
           items
               .access()
               .readLatest(

@@ -123,7 +123,7 @@ class TypedOperandsTest {
   @Test
   void transactionAndWatch_useTheMapping() {
     List<TypedChangeEvent<Bill>> events = new CopyOnWriteArrayList<>();
-    try (Watch unused = bills.watch(IS_OPEN, WatchStart.NOW, events::add)) {
+    try (Watch _ = bills.watch(IS_OPEN, WatchStart.NOW, events::add)) {
       database.runInTransaction(
           tx ->
               tx.collection("bills")

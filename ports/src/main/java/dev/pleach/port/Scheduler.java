@@ -62,7 +62,7 @@ public interface Scheduler {
     try {
       future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
       return true;
-    } catch (ExecutionException | CancellationException | TimeoutException e) {
+    } catch (ExecutionException | CancellationException | TimeoutException _) {
       return future.isDone();
     }
   }

@@ -66,12 +66,12 @@ public final class ReplicationPool implements AutoCloseable {
    * connections only from the peers of its replicators.
    */
   public CompletionStage<Void> pause() {
-    return executor.call(() -> pool.pause(true)).thenAccept(done -> {});
+    return executor.call(() -> pool.pause(true)).thenAccept(_ -> {});
   }
 
   /** Rejoins the topic. Has no effect if the pool is not paused. */
   public CompletionStage<Void> resume() {
-    return executor.call(() -> pool.pause(false)).thenAccept(done -> {});
+    return executor.call(() -> pool.pause(false)).thenAccept(_ -> {});
   }
 
   /**
@@ -79,7 +79,7 @@ public final class ReplicationPool implements AutoCloseable {
    * stops dialling. No listener is called after the result completes. Further calls have no effect.
    */
   public CompletionStage<Void> cancel() {
-    return executor.call(pool::cancel).thenAccept(done -> {});
+    return executor.call(pool::cancel).thenAccept(_ -> {});
   }
 
   /** Cancels the pool without waiting for the cancellation to complete. */

@@ -109,7 +109,7 @@ class AwaitPeersTest {
     Random random = new Random(1);
     List<CompletableFuture<Boolean>> acknowledgements = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      var unused =
+      var _ =
           bob.replica.edit(
               InstrumentedDevice.SCOPE.document("d" + random.nextInt(3)),
               (editor, now) -> editor.set(Path.of("m"), Value.of(random.nextInt())));

@@ -77,7 +77,7 @@ class PeerBanTest {
 
   private void dial() {
     listener.frames.clear();
-    var unused = mallory.dial(replica.listenAddresses().get(0));
+    var _ = mallory.dial(replica.listenAddresses().get(0));
     scheduler.runUntilIdle();
   }
 

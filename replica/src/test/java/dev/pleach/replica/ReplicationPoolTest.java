@@ -420,7 +420,7 @@ class ReplicationPoolTest {
       network.cut(two.get(0).id(), two.get(1).id());
       network.mend(two.get(0).id(), two.get(1).id());
       if (round % 2 == 0) {
-        var unused = two.get(round / 2 % 2).replica.connect(two.get(1 - round / 2 % 2).address());
+        var _ = two.get(round / 2 % 2).replica.connect(two.get(1 - round / 2 % 2).address());
       }
       two.get(round % 2).set("round", round);
       scheduler.advance(Duration.ofMillis(37L * round % 900));

@@ -53,7 +53,7 @@ class SilentMemberTest implements PeerDiscovery.Listener {
 
   @Override
   public void found(PeerId peer, PeerAddress address) {
-    var unused = silent.dial(address);
+    var _ = silent.dial(address);
   }
 
   @Override

@@ -202,7 +202,7 @@ public final class SubscribedReplica {
       }
       shouldFail = any -> false;
       if (isFailedWriteStored) {
-        CommitResult unused = store.commit(batch);
+        CommitResult _ = store.commit(batch);
       }
       throw new StoreException("the test has failed this write");
     }

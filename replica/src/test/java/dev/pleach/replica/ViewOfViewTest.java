@@ -123,7 +123,7 @@ class ViewOfViewTest {
     for (int step = 0; step < 6; step++) {
       device.scheduler().runTasks(1 + random.nextInt(3));
       int document = random.nextInt(DOCUMENTS + 20);
-      CompletionStage<?> unused =
+      CompletionStage<?> _ =
           switch (random.nextInt(10)) {
             case 0 -> device.replica().dropView(StandaloneReplica.ID, "titles");
             case 1, 2 ->

@@ -19,7 +19,7 @@ record InMemAddress(long number, PeerId peer) {
     try {
       return Optional.of(
           new InMemAddress(Long.parseLong(matcher.group(1)), PeerId.parse(matcher.group(2))));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -164,7 +164,7 @@ public final class InMemNetwork {
     if (partitions.contains(pair)) {
       throw new TransportException("a network partition blocks the connection to " + address);
     }
-    return links.computeIfAbsent(pair, p -> Link.open(this, from, target));
+    return links.computeIfAbsent(pair, _ -> Link.open(this, from, target));
   }
 
   synchronized void removeLink(Link link) {

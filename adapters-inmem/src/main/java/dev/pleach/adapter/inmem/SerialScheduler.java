@@ -100,7 +100,7 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
         isDone.set(true);
         timer.cancel(false);
       };
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       return () -> {}; // The executor is shut down, so the task is dropped, as the port specifies.
     }
   }

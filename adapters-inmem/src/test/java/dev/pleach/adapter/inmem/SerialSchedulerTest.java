@@ -99,7 +99,7 @@ class SerialSchedulerTest {
     scheduler.run(() -> await(release));
     Scheduler.Cancellation cancelled = scheduler.runAfter(Duration.ZERO, () -> ran.complete(true));
     CountDownLatch queued = new CountDownLatch(1);
-    var unused = threads.schedule(queued::countDown, 1, TimeUnit.MILLISECONDS);
+    var _ = threads.schedule(queued::countDown, 1, TimeUnit.MILLISECONDS);
     await(queued);
     cancelled.cancel();
     cancelled.cancel();

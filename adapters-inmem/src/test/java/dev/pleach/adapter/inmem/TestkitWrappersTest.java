@@ -155,7 +155,7 @@ class TestkitWrappersTest {
             return new NoOpListener();
           });
     }
-    var unused = alice.dial(bob.listenAddresses().get(0));
+    var _ = alice.dial(bob.listenAddresses().get(0));
     drain(tasks);
     Connection connection = connections.get(1); // The dialler is notified second.
     assertThat(connection.isDialler()).isTrue();

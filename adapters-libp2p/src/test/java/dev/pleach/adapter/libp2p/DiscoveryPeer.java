@@ -31,7 +31,7 @@ final class DiscoveryPeer {
     try (Transport transport = Libp2pTransports.create(SigningKey.ofSeed(seed), options)) {
       transport.start(connection -> new NoOpListener());
       printLine(transport.self().toString());
-      var unused =
+      var _ =
           transport.discovery().orElseThrow().join(new Topic(arguments[1]), new PrintingListener());
       while (System.in.read() >= 0) {
         // Wait until the input ends.

@@ -23,7 +23,7 @@ final class TestProxy implements AutoCloseable {
 
   TestProxy(boolean needsPassword) throws IOException {
     this.needsPassword = needsPassword;
-    var unused = threads.submit(this::serve);
+    var _ = threads.submit(this::serve);
   }
 
   int port() {
@@ -32,13 +32,13 @@ final class TestProxy implements AutoCloseable {
 
   private long serve() throws IOException {
     try (Socket client = server.accept()) {
-      var unusedNext = threads.submit(this::serve);
+      var _ = threads.submit(this::serve);
       DataInputStream in = new DataInputStream(client.getInputStream());
       OutputStream out = client.getOutputStream();
       int port = in.read() == 5 ? acceptSocks(in, out) : acceptHttp(in, out);
       try (Socket target = new Socket(Proxy.NO_PROXY)) {
         target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        var unusedCopy = threads.submit(() -> target.getInputStream().transferTo(out));
+        var _ = threads.submit(() -> target.getInputStream().transferTo(out));
         return in.transferTo(target.getOutputStream());
       }
     }

@@ -257,7 +257,7 @@ public record WebRtcOptions(
         List.of(),
         false,
         Optional.empty(),
-        peer -> true,
+        _ -> true,
         Map.of());
   }
 

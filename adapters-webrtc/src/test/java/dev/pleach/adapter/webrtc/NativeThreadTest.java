@@ -118,7 +118,7 @@ class NativeThreadTest {
                 public void frame(byte[] frame) {
                   began.release();
                   try {
-                    boolean unused =
+                    boolean _ =
                         frame.length == 1
                             ? slow.tryAcquire(100, TimeUnit.MILLISECONDS)
                             : never.tryAcquire(60, TimeUnit.SECONDS);

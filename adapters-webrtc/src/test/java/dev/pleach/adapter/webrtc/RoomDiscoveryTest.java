@@ -48,7 +48,7 @@ class RoomDiscoveryTest implements PeerDiscovery.Listener {
             WebRtcOptions.defaults()
                 .withLimit(WebRtcOptions.Limit.SIGNAL_SET_UP_MILLIS_MAX, timeoutMillis));
     transport = party.transport();
-    var unused = transport.discovery().orElseThrow().join(TOPIC, this);
+    var _ = transport.discovery().orElseThrow().join(TOPIC, this);
   }
 
   private String next() throws InterruptedException {

@@ -179,8 +179,8 @@ class SignallingOutageTest {
       RecordingPeer alice, RecordingPeer bob, FakeSignallingServer other) {
     Topic topic = new Topic("seen by " + other);
     List<String> events = new ArrayList<>();
-    var unused = bob.transport().discovery().orElseThrow().join(topic, listener(bob, List.of()));
-    var ignored = alice.transport().discovery().orElseThrow().join(topic, listener(alice, events));
+    var _ = bob.transport().discovery().orElseThrow().join(topic, listener(bob, List.of()));
+    var _ = alice.transport().discovery().orElseThrow().join(topic, listener(alice, events));
     alice.await("found", () -> events.contains("found " + bob.id()));
   }
 
@@ -310,7 +310,7 @@ class SignallingOutageTest {
       PeerDiscovery discovery = alice.transport().discovery().orElseThrow();
       PeerDiscovery.Gathering registration = discovery.join(topic, listener(alice, events));
       RecordingPeer bob = new RecordingPeer(2, hub);
-      var unused = bob.transport().discovery().orElseThrow().join(topic, listener(bob, List.of()));
+      var _ = bob.transport().discovery().orElseThrow().join(topic, listener(bob, List.of()));
       alice.await("found", () -> events.contains("found " + bob.id()));
       bob.close();
       alice.await("lost", () -> events.contains("lost " + bob.id()));

@@ -60,7 +60,7 @@ class SingleThreadedTransportTckTest extends TransportTck {
 
     @Override
     public void after(int millis, Runnable task) {
-      var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+      var _ = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
   }
 }

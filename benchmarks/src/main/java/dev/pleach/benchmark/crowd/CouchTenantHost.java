@@ -91,7 +91,7 @@ final class CouchTenantHost implements TenantHost {
   private boolean isReady() {
     try (HttpConnection admin = new HttpConnection(port, ADMIN)) {
       return admin.call("GET", "/_users", "").contains("db_name");
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       return false;
     }
   }

@@ -82,7 +82,7 @@ final class Crowd implements AutoCloseable {
         slot -> {
           boolean isReturning = ThreadLocalRandom.current().nextBoolean();
           SimulatedPhone.Disk next =
-              slot.previousDisk.filter(disk -> isReturning).orElseGet(SimulatedPhone.Disk::empty);
+              slot.previousDisk.filter(_ -> isReturning).orElseGet(SimulatedPhone.Disk::empty);
           slot.previousDisk = slot.phone.map(SimulatedPhone::disk);
           slot.phone.ifPresent(SimulatedPhone::close);
           long startNanos = System.nanoTime();

@@ -87,7 +87,7 @@ public final class CrowdFigures {
   private boolean run() throws IOException, InterruptedException {
     try (SharedSockets sockets = new SharedSockets(node.port());
         Crowd crowd =
-            new Crowd(options, node.address(), sockets, fault -> deviceFaults.incrementAndGet())) {
+            new Crowd(options, node.address(), sockets, _ -> deviceFaults.incrementAndGet())) {
       print(
           "node: started in %.1f s; %.0f MB resident, %.0f MB live heap",
           node.startSeconds(), node.resident(false), node.liveHeap());

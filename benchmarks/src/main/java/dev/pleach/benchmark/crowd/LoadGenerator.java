@@ -75,8 +75,7 @@ final class LoadGenerator {
       Semaphore permits = new Semaphore(IN_FLIGHT_MAX, true);
       permitsByKind.add(permits);
       long nanos = (long) (1e9 / perSecond);
-      var unused =
-          timer.scheduleAtFixedRate(() -> offer(permits, task), 0, nanos, TimeUnit.NANOSECONDS);
+      var _ = timer.scheduleAtFixedRate(() -> offer(permits, task), 0, nanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -132,7 +131,7 @@ final class LoadGenerator {
   }
 
   private void recordAcknowledged(int database, String id) {
-    acknowledged.computeIfAbsent(database, number -> new ConcurrentLinkedQueue<>()).add(id);
+    acknowledged.computeIfAbsent(database, _ -> new ConcurrentLinkedQueue<>()).add(id);
   }
 
   /** Stops starting tasks, and waits for the tasks in flight. */

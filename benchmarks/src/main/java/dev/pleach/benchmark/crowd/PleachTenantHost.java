@@ -68,7 +68,7 @@ final class PleachTenantHost implements TenantHost {
   private static Database createDatabase(Pleach pleach, String user) {
     Database database =
         pleach.privateDatabase(
-            "app", DatabaseOptions.defaults().withMemberName(user).withRecoveryLink(link -> {}));
+            "app", DatabaseOptions.defaults().withMemberName(user).withRecoveryLink(_ -> {}));
     database
         .createCollection(CrowdData.COLLECTION)
         .insertMany(IntStream.range(0, INITIAL_DOCUMENTS).mapToObj(TenantHost::note).toList());
@@ -76,7 +76,7 @@ final class PleachTenantHost implements TenantHost {
   }
 
   private SimulatedPhone open(SimulatedPhone.Disk disk, Function<Pleach, Database> database) {
-    return new SimulatedPhone(disk, database, sockets.forDevice(), engines, fault -> {});
+    return new SimulatedPhone(disk, database, sockets.forDevice(), engines, _ -> {});
   }
 
   @Override

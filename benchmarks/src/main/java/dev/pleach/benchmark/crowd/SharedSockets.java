@@ -40,7 +40,7 @@ final class SharedSockets implements AutoCloseable {
       try {
         router.accept().close();
         dialCount.incrementAndGet();
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The server socket was closed, or the dialler has disconnected.
       }
     }

@@ -70,7 +70,7 @@ final class SimulatedPhone implements AutoCloseable {
             Ticker.system(),
             faults,
             sockets,
-            ip -> false);
+            _ -> false);
     Transport transport =
         new Libp2pTransport(host, LIBP2P, Optional.empty(), Optional.of(Runnable::run));
     this.pleach =
@@ -132,7 +132,7 @@ final class SimulatedPhone implements AutoCloseable {
                         arrival.complete(System.nanoTime());
                       }
                     }));
-    Stages.onEnd(arrival, (nanos, failure) -> watch.close());
+    Stages.onEnd(arrival, (_, _) -> watch.close());
     return arrival;
   }
 

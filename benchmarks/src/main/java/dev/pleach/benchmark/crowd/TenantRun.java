@@ -74,7 +74,7 @@ final class TenantRun {
 
   private List<TenantHost.Device> signUp(int count) throws IOException {
     List<TenantHost.Device> devices = Collections.synchronizedList(new ArrayList<>());
-    Workers.forEach(THREADS, 0, count, i -> devices.add(host.signUp("user" + UUID.randomUUID())));
+    Workers.forEach(THREADS, 0, count, _ -> devices.add(host.signUp("user" + UUID.randomUUID())));
     users += count;
     Files.writeString(countFile, users + "\n");
     return devices;
@@ -115,7 +115,7 @@ final class TenantRun {
         "idle minute after the writes, s",
         cpuOf(() -> Uninterruptibles.sleepUninterruptibly(idlePeriod))
             * (60_000.0 / idlePeriod.toMillis()));
-    IntConsumer scrape = i -> host.scrape();
+    IntConsumer scrape = _ -> host.scrape();
     recordMedian(
         "scrape of the metrics, ms",
         () -> 1e3 * cpuOf(() -> Workers.forEach(1, 0, SCRAPES, scrape)) / SCRAPES);

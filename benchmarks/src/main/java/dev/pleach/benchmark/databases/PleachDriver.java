@@ -125,7 +125,7 @@ final class PleachDriver implements Driver {
     @Override
     public void watch() {
       // Closing the device closes the watch.
-      var unused = received().watch(event -> events.release());
+      var _ = received().watch(_ -> events.release());
     }
 
     @Override

@@ -29,7 +29,7 @@ final class Results {
       return;
     }
     samples
-        .computeIfAbsent(new Key(row, database, round), any -> new ArrayList<>())
+        .computeIfAbsent(new Key(row, database, round), _ -> new ArrayList<>())
         .add(row.toUnit(amount));
   }
 

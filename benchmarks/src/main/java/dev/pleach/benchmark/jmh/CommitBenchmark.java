@@ -69,7 +69,7 @@ public class CommitBenchmark extends SteadyBenchmark {
       benchmarkReplica = new BenchmarkReplica(openStore, InMemKeyStore.create());
       for (int i = 0; i < DOCUMENTS; i++) {
         BenchmarkReplica.await(
-            benchmarkReplica.replica().edit(name(i), (editor, now) -> editor.set(Path.ROOT, TASK)));
+            benchmarkReplica.replica().edit(name(i), (editor, _) -> editor.set(Path.ROOT, TASK)));
       }
     }
 
@@ -82,7 +82,7 @@ public class CommitBenchmark extends SteadyBenchmark {
       Replica replica = benchmarkReplica.replica();
       return replica.edit(
           name(next),
-          (editor, now) -> editor.set(Path.of("note"), Value.of("call back, try " + next)));
+          (editor, _) -> editor.set(Path.of("note"), Value.of("call back, try " + next)));
     }
 
     /** Closes the replica and deletes the store. */
@@ -115,6 +115,6 @@ public class CommitBenchmark extends SteadyBenchmark {
   @Benchmark
   @OperationsPerInvocation(CALLERS)
   public void inFlight64(Tasks tasks) {
-    AsyncBatchRunner.run(CALLERS, CALLERS, i -> tasks.edit());
+    AsyncBatchRunner.run(CALLERS, CALLERS, _ -> tasks.edit());
   }
 }

@@ -264,7 +264,7 @@ final class DocumentWork implements Work {
     String merged = sender.text() + sender.parents();
     return () -> {
       MeasuredDocument receiver = fork(writers.get(0).document());
-      Value unused = receiver.read();
+      Value _ = receiver.read();
       receiver.observe();
       return () -> {
         moves.forEach(receiver::apply);
@@ -286,7 +286,7 @@ final class DocumentWork implements Work {
           for (int i = 0; i < Task.MEMORY_COPIES; i++) {
             // The bytes are copied, so that the memory counts if a document retains its file.
             MeasuredDocument document = closeLater(empty.loadOwn(saved.clone()));
-            Value unused = document.read();
+            Value _ = document.read();
             document.edit(INSERT_CHARACTER);
           }
           MeasuredDocument last = openDocuments.get(openDocuments.size() - 1);

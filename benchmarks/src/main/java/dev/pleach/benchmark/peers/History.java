@@ -111,7 +111,7 @@ record History(List<Transaction> transactions, String text) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
         JsonParser json = new JsonFactory().createParser(unzipped(in))) {
       return TransactionSplitter.split(new Reader(json).read());
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return HistoryShape.named(file.toString())
           .orElseThrow(
               () ->

@@ -31,8 +31,7 @@ record HistoryUpdates(List<byte[]> single, byte[] combined) {
     List<List<byte[]>> updates = new ArrayList<>();
     Supplier<byte[]> combined = empty.trackUpdates();
     for (Transaction transaction : transactions) {
-      Writer writer =
-          writers.computeIfAbsent(transaction.writer(), any -> new Writer(empty.fork()));
+      Writer writer = writers.computeIfAbsent(transaction.writer(), _ -> new Writer(empty.fork()));
       for (int ancestor : missingAncestors(transaction, transactions, writer.applied())) {
         updates.get(ancestor).forEach(writer.document()::apply);
         writer.applied().set(ancestor);

@@ -104,7 +104,7 @@ public final class PeerInstaller {
             .start();
     try {
       return process.waitFor() == 0;
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       process.destroy();
       Thread.currentThread().interrupt();
       return false;
@@ -119,7 +119,7 @@ public final class PeerInstaller {
     try {
       return Optional.ofNullable(
           new ProcessBuilder("node", "--version").start().inputReader().readLine());
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

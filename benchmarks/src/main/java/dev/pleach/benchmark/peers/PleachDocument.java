@@ -88,7 +88,7 @@ final class PleachDocument implements MeasuredDocument {
 
   @Override
   public void endBlock() {
-    byte[] unused = document.heads();
+    byte[] _ = document.heads();
   }
 
   @Override
@@ -115,7 +115,7 @@ final class PleachDocument implements MeasuredDocument {
 
   @Override
   public void observe() {
-    Runnable unused = document.observe(patches -> {});
+    Runnable _ = document.observe(_ -> {});
   }
 
   @Override

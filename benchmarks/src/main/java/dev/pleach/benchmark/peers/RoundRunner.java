@@ -64,7 +64,7 @@ final class RoundRunner {
       throws IOException {
     History history = workload.history(traces, scale);
     Path file =
-        historyFiles.computeIfAbsent(history, any -> scratch.resolve(workload.id() + ".json"));
+        historyFiles.computeIfAbsent(history, _ -> scratch.resolve(workload.id() + ".json"));
     Predicate<String> isCorrect = verifier(history.text(), workload.allowsAnyOrder(traces));
     history.write(file);
     List<Candidate> candidates = new ArrayList<>();
@@ -197,7 +197,7 @@ final class RoundRunner {
     private double run() {
       try {
         process.orElseThrow().send("run");
-      } catch (IOException e) {
+      } catch (IOException _) {
         fail(EXITED_FAULT);
         return 0;
       }
@@ -220,9 +220,9 @@ final class RoundRunner {
         Document response = process.orElseThrow().awaitResponse(allowed);
         bytes = response.int64("bytes").orElse(bytes);
         return response;
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         fail(PeerResult.OVER_LIMIT_PREFIX + allowed.toSeconds() + " s");
-      } catch (IOException e) {
+      } catch (IOException _) {
         fail(EXITED_FAULT);
       }
       return Document.EMPTY;
@@ -243,7 +243,7 @@ final class RoundRunner {
       try {
         String output = Files.readString(log).strip();
         return output.isEmpty() ? "" : ": " + output.substring(0, Math.min(500, output.length()));
-      } catch (IOException e) {
+      } catch (IOException _) {
         return "";
       }
     }

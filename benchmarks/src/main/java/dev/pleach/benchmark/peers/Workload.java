@@ -79,7 +79,7 @@ enum Workload {
   }
 
   Workload(Task task, String title, Supplier<History> generator) {
-    this(task, title, 0, anySize -> generator.get());
+    this(task, title, 0, _ -> generator.get());
   }
 
   Workload(Task task, String title, int size, IntFunction<History> generator) {

@@ -34,9 +34,9 @@ final class ResultFile {
   static List<Measurement> read(Path file) throws IOException {
     try {
       return parse(Files.readString(file));
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       throw new BadInputException("There is no file " + file + REMEDY);
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw new BadInputException(file + " is not UTF-8 text" + REMEDY);
     } catch (InvalidJsonException e) {
       throw new BadInputException(file + " contains no JMH results: " + e.getMessage() + REMEDY);

@@ -68,7 +68,7 @@ public final class BulkDocuments {
     Random random = new Random(1);
     return IntStream.range(0, 5_000)
         .mapToObj(
-            any ->
+            _ ->
                 random
                     .ints(2 + random.nextInt(8), 'a', 'z' + 1)
                     .mapToObj(Character::toString)

@@ -66,7 +66,7 @@ final class DataGrowthScenarios {
       meter.measureOnce("insert all", Growth.WITH_SIZE, () -> insert(notes, 0, size));
       Replica replica = device.pleach().replica();
       meter.measure("insert one", Growth.NONE, () -> insert(notes, size + meter.next(), 1));
-      meter.measure("update one", Growth.NONE, () -> edit(notes, 1, i -> meter.next() % size));
+      meter.measure("update one", Growth.NONE, () -> edit(notes, 1, _ -> meter.next() % size));
       meter.measure(
           "find by _id", Growth.NONE, () -> requirePresent(notes.findById(meter.next() % size)));
       meter.measure("status", Growth.NONE, () -> replica.status().toCompletableFuture().join());
@@ -77,7 +77,7 @@ final class DataGrowthScenarios {
       meter.measureReads(
           "roots after an update",
           Growth.WITH_SIZE,
-          () -> edit(notes, 1, i -> meter.next() % size),
+          () -> edit(notes, 1, _ -> meter.next() % size),
           () -> replica.roots().toCompletableFuture().join());
       measureSync(database.invite(), notes, Growth.NONE, meter);
       meter.measure(
@@ -156,8 +156,8 @@ final class DataGrowthScenarios {
       Database database = ApiBridge.createDatabase(device.pleach());
       Collection notes = database.createCollection(NOTES);
       insert(notes, 0, 1);
-      meter.measureOnce("make all", Growth.WITH_SIZE, () -> edit(notes, size, i -> 0));
-      meter.measure("one more", Growth.NONE, () -> edit(notes, 1, i -> 0));
+      meter.measureOnce("make all", Growth.WITH_SIZE, () -> edit(notes, size, _ -> 0));
+      meter.measure("one more", Growth.NONE, () -> edit(notes, 1, _ -> 0));
       // The first merge after a start reads the history of the document.
       measureSync(database.invite(), notes, Growth.WITH_SIZE, meter);
       measureRestart(device, database, meter);

@@ -156,7 +156,7 @@ final class GrowthMeter {
           reads.accept(stores.reads() - before);
         });
     figures.computeIfPresent(
-        name, (any, timed) -> new Figure(growth, timed.nanos(), OptionalLong.of(reads.getMin())));
+        name, (_, timed) -> new Figure(growth, timed.nanos(), OptionalLong.of(reads.getMin())));
   }
 
   /** Runs an operation once, even if it is not selected, and records its time if it is selected. */

@@ -89,7 +89,7 @@ final class IdleMeter {
         List<String> status;
         try {
           status = Files.readAllLines(thread.resolve("status"));
-        } catch (IOException e) {
+        } catch (IOException _) {
           continue; // The thread has just exited.
         }
         String name = columns(status, "Name:")[0];

@@ -223,7 +223,7 @@ public final class OfflineFigures {
       await(
           replica.edit(
               SCOPE.document("week"),
-              (editor, now) -> editor.set(Path.of(field), Value.of("an edit of some words"))));
+              (editor, _) -> editor.set(Path.of(field), Value.of("an edit of some words"))));
       written.put(field, minute);
     }
 

@@ -44,7 +44,7 @@ final class StorageGrowthScenarios {
           "a device comes back after ten changes",
           Growth.NONE,
           () -> {
-            meter.untimed(() -> DataGrowthScenarios.edit(notes, CHANGES, i -> documents - 1));
+            meter.untimed(() -> DataGrowthScenarios.edit(notes, CHANGES, _ -> documents - 1));
             meter.untimed(() -> sync.sync().toCompletableFuture().join());
             other.start();
             read(storage, invite, other, notes);

@@ -174,7 +174,7 @@ final class SimulatedDevice implements AutoCloseable {
 
     @Override
     public void run(Runnable task) {
-      var unused = runAfter(Duration.ZERO, task);
+      var _ = runAfter(Duration.ZERO, task);
     }
 
     @Override

@@ -84,7 +84,7 @@ final class SubscriptionRun implements AutoCloseable {
     office = newDevice("office", false);
     host = newDevice("server", false);
     database = ApiBridge.createPrivateDatabase(office.pleach(), "office");
-    network.tap((nanos, from, to, frame) -> sampleHeapIfDue());
+    network.tap((_, _, _, _) -> sampleHeapIfDue());
   }
 
   /** Returns a table with one column for each kind, or throws if a phone has a wrong document. */
@@ -92,9 +92,7 @@ final class SubscriptionRun implements AutoCloseable {
     host.pleach()
         .hostFor(
             new HostTerms(
-                (peer, token) -> CompletableFuture.completedFuture(Optional.of("user")),
-                1L << 40,
-                1));
+                (_, _) -> CompletableFuture.completedFuture(Optional.of("user")), 1L << 40, 1));
     connect(office, host);
     database.createCollection(COLLECTION).createIndex(Index.ascending("who"));
     database.hostAt(SimulatedNetwork.addressOf(host.peer()).text(), "token");

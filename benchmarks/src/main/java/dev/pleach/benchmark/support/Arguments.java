@@ -61,7 +61,7 @@ public final class Arguments {
   }
 
   private void add(Parameter parameter, String value) {
-    given.computeIfAbsent(parameter.name(), any -> new ArrayList<>()).add(value);
+    given.computeIfAbsent(parameter.name(), _ -> new ArrayList<>()).add(value);
   }
 
   /** Returns all given values, or else the defaults, or else an empty list. */
@@ -82,7 +82,7 @@ public final class Arguments {
 
   /** Returns the last value, if the parameter has a value. */
   public Optional<String> optional(String name) {
-    return texts(name).stream().reduce((earlier, later) -> later);
+    return texts(name).stream().reduce((_, later) -> later);
   }
 
   /** Returns the last value. */

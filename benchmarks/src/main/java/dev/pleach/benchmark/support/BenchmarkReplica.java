@@ -110,11 +110,11 @@ public final class BenchmarkReplica implements AutoCloseable {
     replica.close();
     transports.forEach(Transport::close);
     scheduler.close();
-    var unused = executor.shutdownNow(); // Pending timers would delay the shutdown.
+    var _ = executor.shutdownNow(); // Pending timers would delay the shutdown.
     try {
       // Otherwise the thread could end during the next measurement, and its time would be lost.
       executor.awaitTermination(1, TimeUnit.MINUTES);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

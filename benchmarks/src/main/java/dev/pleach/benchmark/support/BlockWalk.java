@@ -48,7 +48,7 @@ public final class BlockWalk implements Comparison {
     Map<Cid, Integer> fetchedIn = new HashMap<>();
     int deepest = 0;
     for (Block block : missing.stream().sorted(Block.TOPOLOGICAL.reversed()).toList()) {
-      int roundTrip = fetchedIn.computeIfAbsent(block.cid(), head -> 1);
+      int roundTrip = fetchedIn.computeIfAbsent(block.cid(), _ -> 1);
       block.links().forEach(link -> fetchedIn.merge(link, roundTrip + 1, Math::min));
       deepest = Math.max(deepest, roundTrip);
     }

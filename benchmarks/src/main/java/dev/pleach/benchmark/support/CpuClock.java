@@ -38,7 +38,7 @@ public final class CpuClock {
   static {
     // A pooled thread ends after some idle seconds, so a sample in each second sees all of its
     // time.
-    var unused =
+    var _ =
         Executors.newSingleThreadScheduledExecutor(
                 task -> {
                   Thread thread = new Thread(task, "cpu-clock");

@@ -33,7 +33,7 @@ public final class Device implements AutoCloseable {
   private Pleach pleach;
 
   private Device(Path folder, Function<SigningKey, Optional<Transport>> transports) {
-    this(folder, transports, Device::rocksDb, options -> {});
+    this(folder, transports, Device::rocksDb, _ -> {});
   }
 
   private Device(
@@ -51,14 +51,14 @@ public final class Device implements AutoCloseable {
 
   /** Starts a device without a transport. The folder does not have to exist. */
   public static Device offline(Path folder) {
-    return new Device(folder, key -> Optional.empty());
+    return new Device(folder, _ -> Optional.empty());
   }
 
   /**
    * Opens a device on an in-memory network, with the store that {@code stores} opens in the folder.
    */
   public static Device onNetwork(InMemNetwork network, Path folder, Function<Path, Store> stores) {
-    return onNetwork(network, folder, stores, options -> {});
+    return onNetwork(network, folder, stores, _ -> {});
   }
 
   /** Opens a device like {@link #onNetwork(InMemNetwork, Path, Function)}, with further options. */

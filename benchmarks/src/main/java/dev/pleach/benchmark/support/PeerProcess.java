@@ -74,7 +74,7 @@ public final class PeerProcess implements AutoCloseable {
             throw new IOException("the process has exited");
           }
           return Document.parse(response);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
           // Keep waiting until the process has used up its processor time.
         }
       }
@@ -109,9 +109,9 @@ public final class PeerProcess implements AutoCloseable {
       if (!process.waitFor(5, TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       process.destroyForcibly();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
     }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 /** The stores that benchmarks can use. The constant names are JMH parameter values. */
 public enum StoreKind {
   /** An in-memory store. */
-  memory(directory -> InMemStore.create()),
+  memory(_ -> InMemStore.create()),
   /** RocksDB, with every commit forced to disk. */
   rocksdb(directory -> RocksStores.open(RocksStoreOptions.of(directory))),
   /** Encrypted RocksDB, with every commit forced to disk. */

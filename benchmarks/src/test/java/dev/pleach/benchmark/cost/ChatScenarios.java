@@ -85,7 +85,7 @@ final class ChatScenarios {
   }
 
   static void warmUp() {
-    var unused = new ChatScenarios(new Costs()).measure(WARM_UP);
+    var _ = new ChatScenarios(new Costs()).measure(WARM_UP);
   }
 
   /** Prints the ratios, and throws if a ratio exceeds its goal. */

@@ -89,7 +89,7 @@ final class MeteredDevice {
 
   /** Joins a database of another device, and waits for the documents of its collection. */
   void join(Database database) {
-    var unused = join(database, InviteTerms.of(Role.WRITE));
+    var _ = join(database, InviteTerms.of(Role.WRITE));
   }
 
   Database join(Database database, InviteTerms terms) {

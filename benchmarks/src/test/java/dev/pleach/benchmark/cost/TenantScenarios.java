@@ -52,7 +52,7 @@ final class TenantScenarios {
 
   /** Prints the costs, and fails if a cost follows the number of tenants. */
   public static void main(String[] arguments) {
-    var unused = new TenantScenarios().measureAmong(FEW); // Class loading allocates too.
+    var _ = new TenantScenarios().measureAmong(FEW); // Class loading allocates too.
     TenantScenarios scenarios = new TenantScenarios();
     Map<String, Work> few = scenarios.measureAmong(FEW);
     Map<String, Work> many = scenarios.measureAmong(Integer.getInteger("tenants", MANY));

@@ -115,7 +115,7 @@ class EditCostTest {
   private static long bytesOfDistantChanges(int rows) {
     LocalDocument document = LocalDocument.create("measured", new Random(1)::nextBytes);
     document.edit(editor -> editor.push(AT, Collections.nCopies(rows, FIELDS)));
-    Runnable unused = document.observe(patches -> assertThat(patches).hasSize(2));
+    Runnable _ = document.observe(patches -> assertThat(patches).hasSize(2));
     return medianBytes(
         i ->
             document.edit(

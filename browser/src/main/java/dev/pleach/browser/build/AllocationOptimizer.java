@@ -109,7 +109,7 @@ final class AllocationOptimizer {
     if (site.isShorter()) {
       allocateWithFields(site);
     } else {
-      factoryCandidates.computeIfAbsent(site.table(), key -> new ArrayList<>()).add(site);
+      factoryCandidates.computeIfAbsent(site.table(), _ -> new ArrayList<>()).add(site);
     }
   }
 
@@ -215,8 +215,7 @@ final class AllocationOptimizer {
   private void useFactoryFunctions(WasmGlobal table, List<AllocationSite> all) {
     Map<Optional<WasmFunction>, List<AllocationSite>> byConstructor = new LinkedHashMap<>();
     all.forEach(
-        site ->
-            byConstructor.computeIfAbsent(constructor(site), key -> new ArrayList<>()).add(site));
+        site -> byConstructor.computeIfAbsent(constructor(site), _ -> new ArrayList<>()).add(site));
     List<AllocationSite> rest = new ArrayList<>();
     byConstructor.forEach(
         (constructor, group) -> {

@@ -36,7 +36,7 @@ final class JdkHidingClassLoader extends ClassLoader {
     try {
       Enumeration<URL> others = getResources(name);
       return others.hasMoreElements() ? others.nextElement() : null;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return null;
     }
   }

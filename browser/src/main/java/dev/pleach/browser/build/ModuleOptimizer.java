@@ -257,7 +257,7 @@ final class ModuleOptimizer {
     } else {
       return false;
     }
-    tables.computeIfAbsent(table, key -> new TreeMap<>()).put(field, copy);
+    tables.computeIfAbsent(table, _ -> new TreeMap<>()).put(field, copy);
     return true;
   }
 

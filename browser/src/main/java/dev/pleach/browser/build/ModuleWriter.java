@@ -48,8 +48,8 @@ final class ModuleWriter {
     WasmUsageCounter uses = new WasmUsageCounter();
     uses.applyToModule(module);
     sort(module.functions, uses::usages, function -> String.valueOf(function.getName()));
-    sort(module.globals, uses::usages, global -> "");
-    sort(module.types, uses::usages, type -> "");
+    sort(module.globals, uses::usages, _ -> "");
+    sort(module.types, uses::usages, _ -> "");
     module.prepareForRendering();
     WasmBinaryWriter writer = new WasmBinaryWriter();
     new WasmBinaryRenderer(

@@ -54,7 +54,7 @@ public final class RandomDocuments {
       }
       try {
         one.edit(this::edit);
-      } catch (EditException refused) {
+      } catch (EditException _) {
         nextInt(2); // advances the generator, so every runtime must reject the edit
       }
     }

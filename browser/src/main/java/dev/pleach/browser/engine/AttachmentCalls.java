@@ -91,13 +91,13 @@ final class AttachmentCalls {
     return attachments
         .fetchAsync(attachment)
         .thenCompose(
-            fetched -> {
+            _ -> {
               CompletableFuture<Value> completion = new CompletableFuture<>();
               observations.runLater(
                   () -> sendNextPart(name, attachments.open(attachment), completion));
               return completion;
             })
-        .whenComplete((done, failure) -> observations.end(name));
+        .whenComplete((_, _) -> observations.end(name));
   }
 
   private void sendNextPart(String name, InputStream bytes, CompletableFuture<Value> completion) {

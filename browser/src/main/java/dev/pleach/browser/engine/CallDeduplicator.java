@@ -29,7 +29,7 @@ final class CallDeduplicator {
   }
 
   Map<String, CallHandler> handlers() {
-    return Map.of("receiptClients", in -> clients(), "removeReceipts", this::removeReceipts);
+    return Map.of("receiptClients", _ -> clients(), "removeReceipts", this::removeReceipts);
   }
 
   /** Returns the clients that have receipts, or null if the store does not support receipts. */

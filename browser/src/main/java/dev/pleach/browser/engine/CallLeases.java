@@ -44,8 +44,7 @@ public final class CallLeases {
     for (ScopeId scope : names.stream().map(DocumentName::scope).distinct().toList()) {
       List<DocumentName> inScope = names.stream().filter(one -> one.scope().equals(scope)).toList();
       CompletionStage<Set<PeerId>> sources = sync.sources(scope);
-      all =
-          all.thenCompose(done -> sync.lease(scope, inScope, true, sources)).thenAccept(held::add);
+      all = all.thenCompose(_ -> sync.lease(scope, inScope, true, sources)).thenAccept(held::add);
     }
     return all;
   }

@@ -105,7 +105,7 @@ final class CallQueue {
   private void runAfterLeasing(Call call, List<DocumentName> names) {
     Stages.onEnd(
         leases.acquire(names),
-        (done, failure) -> executor.execute(() -> resume(call, Optional.ofNullable(failure))));
+        (_, failure) -> executor.execute(() -> resume(call, Optional.ofNullable(failure))));
   }
 
   private void resume(Call call, Optional<Throwable> failure) {

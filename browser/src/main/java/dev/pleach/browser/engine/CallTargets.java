@@ -68,7 +68,7 @@ final class CallTargets {
               addIds(new Arguments(in.document(field)), ids);
           default -> {}
         }
-      } catch (InvalidQueryException e) {
+      } catch (InvalidQueryException _) {
         // The write reports its invalid filter, and the other writes of a bulk call may still run.
       }
     }

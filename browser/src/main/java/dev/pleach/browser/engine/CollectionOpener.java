@@ -102,7 +102,7 @@ final class CollectionOpener {
     CompletionStage<Collection> opening;
     try {
       opening = opener.apply(in);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       open.remove(collectionKey);
       return false; // the call fails in the same way, and reports the failure
     }
@@ -110,7 +110,7 @@ final class CollectionOpener {
       return false;
     }
     waiting.put(collectionKey, new ArrayDeque<>(List.of(call)));
-    Stages.onEnd(opening, (done, failure) -> executor.accept(() -> runQueuedCalls(collectionKey)));
+    Stages.onEnd(opening, (_, _) -> executor.accept(() -> runQueuedCalls(collectionKey)));
     return true;
   }
 

@@ -76,7 +76,7 @@ final class DocumentCalls {
   private CompletionStage<Value> createIndex(Arguments in) {
     return collection(in)
         .createIndexAsync(request(in).index())
-        .thenApply(done -> CallHandler.noResult());
+        .thenApply(_ -> CallHandler.noResult());
   }
 
   private Value indexes(Arguments in) {

@@ -55,7 +55,7 @@ final class ErasingCalls implements AutoCloseable {
   }
 
   Map<String, CallHandler.Async> asyncHandlers() {
-    return Map.of("compact", in -> compact());
+    return Map.of("compact", _ -> compact());
   }
 
   private Value erase(Arguments in) {
@@ -102,7 +102,7 @@ final class ErasingCalls implements AutoCloseable {
     return compactor
         .map(Compactor::compact)
         .orElseGet(pleach.attachments()::collectAsync)
-        .thenApply(done -> CallHandler.noResult());
+        .thenApply(_ -> CallHandler.noResult());
   }
 
   @Override

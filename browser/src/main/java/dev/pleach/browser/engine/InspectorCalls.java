@@ -21,7 +21,7 @@ final class InspectorCalls {
   }
 
   Map<String, CallHandler> handlers() {
-    return Map.of("inspect", in -> inspect());
+    return Map.of("inspect", _ -> inspect());
   }
 
   private Value inspect() {
@@ -60,7 +60,7 @@ final class InspectorCalls {
       try {
         collections.add(
             Document.of("name", name, "state", CallResults.nameOf(database.collectionState(name))));
-      } catch (UnknownCollectionException e) {
+      } catch (UnknownCollectionException _) {
         // The collection was erased or evicted after the names were listed.
       }
     }

@@ -82,7 +82,7 @@ final class MemberCalls {
     String name = ObservationRegistry.name(in);
     Members members = members(in);
     Observation<List<Member>> observation =
-        new Observation<>(observations, name, members::list, (last, now) -> toResult(now));
+        new Observation<>(observations, name, members::list, (_, now) -> toResult(now));
     observations.begin(name, members.watch(observation::changed));
     observation.sendNow();
     return CallHandler.noResult();

@@ -39,7 +39,7 @@ final class RevocationCalls {
     return ApiBridge.startSignOut(database.members(), syncTimeout(in))
         .thenApply(
             write ->
-                unused -> {
+                _ -> {
                   RevocationResult result = write.get();
                   recoveries.end(database.id());
                   return toValue(result, in);
@@ -76,7 +76,7 @@ final class RevocationCalls {
   }
 
   private static CallHandler toHandler(Supplier<RevocationResult> write, Arguments in) {
-    return unused -> toValue(write.get(), in);
+    return _ -> toValue(write.get(), in);
   }
 
   /** A caller without a timeout expects no result, and so would miss the warnings. */

@@ -35,8 +35,8 @@ final class SchemaVersionCalls {
     Collection collection = databases.collection(in);
     ScopeId scope = databases.database(in).scope(collection.name()).scopeId();
     Observation<Value> observation =
-        new Observation<>(observations, name, () -> readVersions(collection), (last, now) -> now);
-    Subscription commits = databases.listen(scope, change -> observation.changed());
+        new Observation<>(observations, name, () -> readVersions(collection), (_, now) -> now);
+    Subscription commits = databases.listen(scope, _ -> observation.changed());
     observations.begin(name, commits::close);
     observation.sendNow();
     return CallHandler.noResult();

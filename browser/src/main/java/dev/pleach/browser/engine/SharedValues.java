@@ -23,7 +23,7 @@ final class SharedValues {
   SharedValues(EphemeralValues values, ObservationRegistry observations) {
     this.values = values;
     this.observations = observations;
-    var unused = values.watch(others -> notifyPages());
+    var _ = values.watch(_ -> notifyPages());
   }
 
   /**

@@ -43,7 +43,7 @@ final class SubscriptionCalls {
         "scanProgress",
         in -> subscriptions(in).scanProgress().map(SubscriptionCalls::toValue).orElse(Value.NULL),
         "scansHosts",
-        in -> Value.of(pleach.scansHosts()),
+        _ -> Value.of(pleach.scansHosts()),
         "setScansHosts",
         this::setScansHosts);
   }

@@ -185,7 +185,7 @@ final class TextCalls {
     ScopeId scope = databases.database(in).scope(collection.name()).scopeId();
     TextLease lease = new TextLease(sync, ApiBridge.originalName(collection, id));
     Observation<Value> observation =
-        new Observation<>(observations, name, () -> read(collection, in), (last, now) -> now);
+        new Observation<>(observations, name, () -> read(collection, in), (_, now) -> now);
     Subscription commits =
         databases.listen(
             scope,

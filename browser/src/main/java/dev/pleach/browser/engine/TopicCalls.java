@@ -86,7 +86,7 @@ final class TopicCalls {
     String text = new String(message, StandardCharsets.UTF_8);
     try {
       return Json.parse(text);
-    } catch (InvalidJsonException e) {
+    } catch (InvalidJsonException _) {
       return Value.of(text);
     }
   }
@@ -97,7 +97,7 @@ final class TopicCalls {
     String topicKey = topicKey(in);
     SharedValues values =
         shared.computeIfAbsent(
-            topicKey, none -> new SharedValues(topic(in).shareValues(TIME_TO_LIVE), observations));
+            topicKey, _ -> new SharedValues(topic(in).shareValues(TIME_TO_LIVE), observations));
     if (!observations.isOpen(name)) {
       observations.begin(
           name,

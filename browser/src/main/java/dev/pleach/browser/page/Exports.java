@@ -139,7 +139,7 @@ public final class Exports {
         () -> {
           PleachOptions.Builder options =
               PleachOptions.builder(InMemStore.create(), InMemKeyStore.create());
-          try (PageEngine inMemory = createEngine(options, (name, event) -> {})) {
+          try (PageEngine inMemory = createEngine(options, (_, _) -> {})) {
             return RandomCalls.generate(inMemory, seed, calls);
           }
         });

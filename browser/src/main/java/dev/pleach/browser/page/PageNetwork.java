@@ -66,6 +66,6 @@ public final class PageNetwork {
 
   /** Ends the retry delay of peers that did not respond. */
   static void dialSoon() {
-    var unused = EventLoop.schedule(REDIAL_DELAY_MILLIS, dial);
+    var _ = EventLoop.schedule(REDIAL_DELAY_MILLIS, dial);
   }
 }

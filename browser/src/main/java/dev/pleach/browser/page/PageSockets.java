@@ -70,7 +70,7 @@ public final class PageSockets implements Sockets {
 
   @Override
   public void schedule(long millis, Runnable task) {
-    var unused =
+    var _ =
         EventLoop.schedule(
             millis,
             () -> {

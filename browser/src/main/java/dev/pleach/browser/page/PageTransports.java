@@ -56,7 +56,7 @@ final class PageTransports {
   private static URI parseAddress(String text) {
     try {
       return new URI(text);
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException _) {
       // The query and the message of the cause may contain a token.
       throw new IllegalArgumentException(
           "not the address of a signalling server: " + text.split("\\?", -1)[0]);
@@ -90,7 +90,7 @@ final class PageTransports {
 
           @Override
           public void after(int millis, Runnable task) {
-            var unused = EventLoop.schedule(millis, task);
+            var _ = EventLoop.schedule(millis, task);
           }
         };
     return DataChannelTransport.create(

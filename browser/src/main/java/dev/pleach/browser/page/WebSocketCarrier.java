@@ -61,7 +61,7 @@ final class WebSocketCarrier implements Carrier {
         tryConnect(
             network, url, cause -> failed.accept("the browser refuses to connect: " + cause));
     if (socket != null) {
-      var unused = new WebSocketCarrier(socket, remote, connected, failed);
+      var _ = new WebSocketCarrier(socket, remote, connected, failed);
     }
   }
 
@@ -79,7 +79,7 @@ final class WebSocketCarrier implements Carrier {
   /** Accepts a socket from another peer in the same process. */
   static void accept(JSObject socket, Function<Carrier, Link> accepted) {
     InetSocketAddress remote = new InetSocketAddress("127.0.0.1", 0);
-    var unused = new WebSocketCarrier(socket, remote, accepted, reason -> {});
+    var _ = new WebSocketCarrier(socket, remote, accepted, _ -> {});
   }
 
   // ---- events from the browser
@@ -95,7 +95,7 @@ final class WebSocketCarrier implements Carrier {
   }
 
   private void tick(Link openLink) {
-    var unused =
+    var _ =
         EventLoop.schedule(
             TICK_MILLIS,
             () -> {

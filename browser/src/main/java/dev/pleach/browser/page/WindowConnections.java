@@ -135,7 +135,7 @@ final class WindowConnections implements PeerConnectionProvider {
 
     @Override
     public void accept(String answer, Runnable onAccepted) {
-      connection.accept(answer, whenDone(nothing -> onAccepted.run()));
+      connection.accept(answer, whenDone(_ -> onAccepted.run()));
     }
 
     @Override

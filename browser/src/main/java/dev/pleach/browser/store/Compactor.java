@@ -65,7 +65,7 @@ public final class Compactor implements AutoCloseable {
     }
     Stages.onEnd(
         compact(),
-        (done, failure) -> {
+        (_, failure) -> {
           scheduled = Optional.empty();
           if (!isClosed && failure != null) {
             LOG.warn("erased data is still in the files: {}", failure.getMessage());
@@ -81,7 +81,7 @@ public final class Compactor implements AutoCloseable {
     return beforeCompaction
         .get()
         .thenCompose(
-            deleted -> {
+            _ -> {
               CompletableFuture<Void> done = new CompletableFuture<>();
               submit(() -> step(store.beginCompaction(), removals, done), done);
               return done;

@@ -153,7 +153,7 @@ final class LsmTree implements StoreTables.Records<Table> {
   Entry tombstone(byte[] key) {
     try {
       return Entry.tombstone(key, findInSegments(key).map(Entry::bytes).orElse(0));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Entry.tombstone(key, 1); // assume that a value exists
     }
   }
@@ -279,7 +279,7 @@ final class LsmTree implements StoreTables.Records<Table> {
     try {
       manifests.discardFailedWrite();
       work.run();
-      maintenanceFailure = maintenanceFailure.filter(any -> unmergeableRuns > 0);
+      maintenanceFailure = maintenanceFailure.filter(_ -> unmergeableRuns > 0);
     } catch (StoreException e) { // The written entries are durable despite this failure.
       maintenanceFailure = Optional.of("maintenance of this page's data failed: " + e.getMessage());
       freeUnusedSlots();

@@ -99,7 +99,7 @@ final class ManifestFiles {
     }
     try {
       return Manifest.of(ByteBuffer.wrap(cipher.decrypt(LOCATION, stored)));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       throw new WrongPasswordException("the data is encrypted with another key");
     }
   }

@@ -63,7 +63,7 @@ record PageBlockStore(LsmTree tree) implements BlockStore {
   boolean isIntact(Cid cid) {
     try {
       return get(cid).isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return false;
     }
   }

@@ -125,9 +125,7 @@ public final class Receipts {
 
   /** Sets the result of a call. The result becomes durable with the next call that commits. */
   public void put(CallId call, String result) {
-    resultsByClient
-        .computeIfAbsent(call.client(), client -> new TreeMap<>())
-        .put(call.number(), result);
+    resultsByClient.computeIfAbsent(call.client(), _ -> new TreeMap<>()).put(call.number(), result);
     dirty.add(call);
   }
 
@@ -168,7 +166,7 @@ public final class Receipts {
   private void tryWriteDirty() {
     try {
       writeDirty();
-    } catch (StoreException e) {
+    } catch (StoreException _) {
       // The commits and the marker already have their space. The next call writes the receipts.
     }
   }

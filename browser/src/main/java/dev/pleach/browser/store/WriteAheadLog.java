@@ -182,7 +182,7 @@ final class WriteAheadLog {
     bytes.putInt(EntryBuffer.checksum(bytes.array(), 0, bytes.position()));
     try {
       file.write(bytes.array(), 0, MARKER_BYTES, markerOffset);
-    } catch (StoreException e) {
+    } catch (StoreException _) {
       // The record is durable despite this failure, and the next write will fail in the same way.
     }
   }

@@ -60,13 +60,13 @@ record ChannelFile(FileChannel channel) implements DiskFile {
   public void write(byte[] bytes, int from, int length, long position) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes, from, length);
     while (buffer.hasRemaining()) {
-      int unused = call(() -> channel.write(buffer, position + buffer.position() - from));
+      int _ = call(() -> channel.write(buffer, position + buffer.position() - from));
     }
   }
 
   @Override
   public void truncate(long size) {
-    FileChannel unused = call(() -> channel.truncate(size));
+    FileChannel _ = call(() -> channel.truncate(size));
   }
 
   @Override

@@ -123,7 +123,7 @@ public final class CborWriter {
    */
   public CborWriter text(String text) {
     // Reject unpaired surrogates, which the JDK would replace with a question mark.
-    int ignored = Utf8.encodedLength(text);
+    int _ = Utf8.encodedLength(text);
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     return call(() -> generator.writeUTF8String(utf8, 0, utf8.length));
   }

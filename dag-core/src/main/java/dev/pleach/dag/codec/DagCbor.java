@@ -142,8 +142,8 @@ public final class DagCbor {
     }
     try {
       byte[] bytes = Hex.parse(digits);
-      return decode(bytes, CHECKED_BYTES_MAX).map(value -> Cid.ofDagCbor(bytes));
-    } catch (IllegalArgumentException e) {
+      return decode(bytes, CHECKED_BYTES_MAX).map(_ -> Cid.ofDagCbor(bytes));
+    } catch (IllegalArgumentException _) {
       return new Decoded.Bad<>("not an even number of hexadecimal digits");
     }
   }
@@ -156,7 +156,7 @@ public final class DagCbor {
       byte[] bytes, T value, BiConsumer<CborWriter, ? super T> write) {
     try {
       return CborWriter.writes(bytes, writer -> write.accept(writer, value));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return false;
     }
   }

@@ -40,7 +40,7 @@ public final class ChaChaPoly {
   private static @Nullable Cipher platformCipher() {
     try {
       return Cipher.getInstance("ChaCha20-Poly1305");
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException _) {
       return null;
     }
   }
@@ -83,7 +83,7 @@ public final class ChaChaPoly {
       fallback.processAADBytes(associatedData, 0, associatedData.length);
       int written = fallback.processBytes(in, from, length, out, at);
       return written + fallback.doFinal(out, at + written);
-    } catch (AEADBadTagException | InvalidCipherTextException e) {
+    } catch (AEADBadTagException | InvalidCipherTextException _) {
       return -1;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(encrypts ? "encryption failed" : "decryption failed", e);

@@ -49,7 +49,7 @@ public final class Hmac {
   private static @Nullable Mac copy(Mac mac) {
     try {
       return (Mac) mac.clone();
-    } catch (CloneNotSupportedException e) {
+    } catch (CloneNotSupportedException _) {
       return null;
     }
   }

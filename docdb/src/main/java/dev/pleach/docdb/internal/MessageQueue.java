@@ -27,7 +27,7 @@ public final class MessageQueue implements EventQueue.Overflow {
     if (queue.size() >= MESSAGES_MAX) {
       return false;
     }
-    var unused = queue.add(new Message(from, bytes));
+    var _ = queue.add(new Message(from, bytes));
     QueueBudget.PROCESS.enforce();
     return true;
   }

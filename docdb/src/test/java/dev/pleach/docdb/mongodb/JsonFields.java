@@ -55,7 +55,7 @@ record JsonFields(Map<String, String> fields) {
   /** Returns the source text of each array element, or an empty list if the field is missing. */
   List<String> elements(String name) {
     List<String> elements = new ArrayList<>();
-    forEachChild(fields.getOrDefault(name, "[]"), (unused, element) -> elements.add(element));
+    forEachChild(fields.getOrDefault(name, "[]"), (_, element) -> elements.add(element));
     return elements;
   }
 

@@ -198,8 +198,7 @@ final class AmountColumnDetector {
 
   /** Returns the reason and the remedy if a conversion to numbers could lose information. */
   private Optional<String> findTextReason(CsvColumn column) {
-    Optional<String> other =
-        conflicts.first().or(() -> withoutUnit.first().filter(any -> units > 0));
+    Optional<String> other = conflicts.first().or(() -> withoutUnit.first().filter(_ -> units > 0));
     if (other.isPresent() || styles.isEmpty()) {
       return Optional.of(
           other.orElse("a cell")
@@ -209,9 +208,9 @@ final class AmountColumnDetector {
       return Optional.empty();
     }
     return doubtful
-        .or(() -> phoneNumber.filter(any -> !hasNegative))
+        .or(() -> phoneNumber.filter(_ -> !hasNegative))
         .map(cell -> cell + " may be a code or a quantity")
-        .or(() -> Optional.of("only one cell has the unit").filter(any -> units == 1 && cells > 1))
+        .or(() -> Optional.of("only one cell has the unit").filter(_ -> units == 1 && cells > 1))
         .map(cause -> cause + "; import numbers with " + OptionNames.asDecimal(column.name()));
   }
 }

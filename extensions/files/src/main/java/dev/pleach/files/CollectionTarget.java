@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 record CollectionTarget(Pleach pleach, Collection collection) implements ImportTarget {
   @Override
   public ImportResult take(List<Document> documents, Existing existing) {
-    return take(documents, existing, counts -> {});
+    return take(documents, existing, _ -> {});
   }
 
   @Override

@@ -71,7 +71,7 @@ final class ColumnTypeDetector {
     this.isDecimalSpecified = isDecimalSpecified;
     Map<List<String>, ColumnStats> byPath = new HashMap<>(); // Repeated columns have one type.
     columns.forEach(
-        column -> columnStats.add(byPath.computeIfAbsent(column.path(), any -> new ColumnStats())));
+        column -> columnStats.add(byPath.computeIfAbsent(column.path(), _ -> new ColumnStats())));
   }
 
   void inspect(CsvRowReader.Row row) {

@@ -116,7 +116,7 @@ final class CsvRowFilter {
   private static Map<String, List<Long>> groupByContent(Map<Long, String> rows) {
     Map<String, List<Long>> groups = new LinkedHashMap<>();
     rows.forEach(
-        (line, content) -> groups.computeIfAbsent(content, any -> new ArrayList<>()).add(line));
+        (line, content) -> groups.computeIfAbsent(content, _ -> new ArrayList<>()).add(line));
     return groups;
   }
 

@@ -39,7 +39,7 @@ final class CsvSeparatorDetector {
       return findSeparatorAfterTabs(sample).orElse('\t');
     }
     return longest
-        .or(() -> Optional.of(' ').filter(space -> SPACE_SEPARATED.matcher(sample).lookingAt()))
+        .or(() -> Optional.of(' ').filter(_ -> SPACE_SEPARATED.matcher(sample).lookingAt()))
         .or(
             () ->
                 findWidestHeader(sample, VISIBLE_SEPARATORS + '\t')) // Tabs may only end the cells.

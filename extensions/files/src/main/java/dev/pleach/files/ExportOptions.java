@@ -48,8 +48,7 @@ public record ExportOptions(
    * lines.
    */
   public static ExportOptions of(String fileName) {
-    Optional<Character> tab =
-        Optional.of('\t').filter(any -> fileName.matches("(?i).*\\.(tsv|tab)"));
+    Optional<Character> tab = Optional.of('\t').filter(_ -> fileName.matches("(?i).*\\.(tsv|tab)"));
     return new ExportOptions(
         DocumentForm.of(fileName).orElse(DocumentForm.JSONL), tab, '.', false, false);
   }

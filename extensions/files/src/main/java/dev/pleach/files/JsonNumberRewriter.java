@@ -38,7 +38,7 @@ record JsonNumberRewriter(NumberConverter numbers, Predicate<String> isDecimalFi
           copied = start + number.length();
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return json; // the caller parses the text, and reports the error
     }
     return copied == 0 ? json : result.append(text, copied, text.length()).toString();

@@ -237,7 +237,7 @@ final class LargeValueExtractor {
         Attachment.of(value).filter(candidate -> candidate.length() == bytes.length);
     try {
       return existing.isPresent() && Arrays.equals(target.read(existing.get()), bytes);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // no connected peer has the bytes, so the file's are used
     }
   }

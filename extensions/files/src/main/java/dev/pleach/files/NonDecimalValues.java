@@ -20,7 +20,7 @@ final class NonDecimalValues {
       list.values().forEach(element -> inspect(field, element, line));
     } else if (value instanceof Value.Text || value instanceof Value.Bool) {
       String written = value instanceof Value.Text text ? text.value() : Json.write(value);
-      kept.computeIfAbsent(field, any -> new CellList()).add(written, line);
+      kept.computeIfAbsent(field, _ -> new CellList()).add(written, line);
     }
   }
 
@@ -32,7 +32,7 @@ final class NonDecimalValues {
     if (value instanceof Value.Text
         && CellCodec.hasUnescapedDigits(cell)
         && !style.hasNumber(NumberStyle.normalize(cell))) {
-      unreadable.computeIfAbsent(column, any -> new CellList()).add(cell, line);
+      unreadable.computeIfAbsent(column, _ -> new CellList()).add(cell, line);
     } else {
       inspect(column, value, line);
     }

@@ -94,7 +94,7 @@ final class NumberConverter {
   private static Optional<Value> parseInteger(String number) {
     try {
       return Optional.of(Value.of(Long.parseLong(number)));
-    } catch (NumberFormatException e) { // an integer beyond 64 bits is usually an identifier
+    } catch (NumberFormatException _) { // an integer beyond 64 bits is usually an identifier
       return Optional.empty();
     }
   }
@@ -104,7 +104,7 @@ final class NumberConverter {
       return number.length() > NUMBER_CHARS_MAX
           ? Optional.empty()
           : Document.of("number", new BigDecimal(number)).get("number");
-    } catch (IllegalArgumentException e) { // too many digits, or an exponent out of range
+    } catch (IllegalArgumentException _) { // too many digits, or an exponent out of range
       return Optional.empty();
     }
   }

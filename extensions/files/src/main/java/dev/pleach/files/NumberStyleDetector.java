@@ -41,7 +41,7 @@ final class NumberStyleDetector {
               : isAmbiguous ? Optional.empty() : NumberStyle.impliedBy(cell);
       String column = columns.get(i).name();
       if (style.isPresent()) {
-        examples.computeIfAbsent(style.get(), any -> location(cell, row, column));
+        examples.computeIfAbsent(style.get(), _ -> location(cell, row, column));
         if (isAmbiguous && assumedFraction.isEmpty() && style.get().hasNumber(cell)) {
           assumedFraction = Optional.of(location(cell, row, column));
         }

@@ -52,7 +52,7 @@ public final class Group {
 
   /** Sends a message like {@link #send(byte[])}, in the given mode. */
   public Digest send(byte[] body, Mode mode) {
-    return engine.send(id, List.of(validatedCopy(body)), any -> mode).get(0);
+    return engine.send(id, List.of(validatedCopy(body)), _ -> mode).get(0);
   }
 
   /**

@@ -165,7 +165,7 @@ final class MessengerEngine {
   }
 
   void leave(Digest group) {
-    applyEvent(now -> sync.leave(group));
+    applyEvent(_ -> sync.leave(group));
     subscribers.stream()
         .filter(subscriber -> subscriber.group().equals(group))
         .forEach(Subscriber::close);
@@ -367,7 +367,7 @@ final class MessengerEngine {
           () -> {
             isBlocked = false;
             nextPayloadMillis = Long.MIN_VALUE;
-            applyEvent(now -> {});
+            applyEvent(_ -> {});
           });
     }
 

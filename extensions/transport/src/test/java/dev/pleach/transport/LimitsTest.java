@@ -107,7 +107,7 @@ class LimitsTest {
   @Test
   void connections_aboveTheLimit_areNotAccepted() {
     for (int i = 0; i <= Endpoint.CONNECTIONS_MAX; i++) {
-      var unused = broker.start(2 + i).dial(server);
+      var _ = broker.start(2 + i).dial(server);
       broker.advance(Duration.ofMillis(5));
     }
     broker.runSeconds(2);

@@ -102,7 +102,7 @@ public final class TokenKey {
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(token);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
     int end = bytes.length - MAC_BYTES - 1;

@@ -45,7 +45,7 @@ final class Client implements AutoCloseable {
     this.generator = generator;
     this.onViolation = onViolation;
     this.followers = Snapshot.COLLECTIONS.stream().map(name -> new Follower(node, name)).toList();
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             () -> attempt(this::step), 0, WRITE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -221,7 +221,7 @@ class MoveRecipeTest {
     Notes notes =
         new Notes(database, invite, photo, new AtomicInteger(), ConcurrentHashMap.newKeySet());
     databases.add(notes);
-    var unused = writer.scheduleWithFixedDelay(() -> write(notes), 0, 200, TimeUnit.MILLISECONDS);
+    var _ = writer.scheduleWithFixedDelay(() -> write(notes), 0, 200, TimeUnit.MILLISECONDS);
   }
 
   private static void write(Notes notes) {

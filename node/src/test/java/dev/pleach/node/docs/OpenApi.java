@@ -54,7 +54,7 @@ public final class OpenApi {
         root.withObject("/paths").set("/v2/" + entry.name(), node("post", operation(entry)));
       }
     }
-    var unused = namedType(description.type("ErrorResponse")); // The template refers to this type.
+    var _ = namedType(description.type("ErrorResponse")); // The template refers to this type.
     root.withObject("/components/schemas").setAll(schemas);
     return format(root, 0) + "\n";
   }

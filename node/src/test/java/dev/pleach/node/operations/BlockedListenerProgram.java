@@ -239,7 +239,7 @@ final class BlockedListenerProgram {
       } else {
         texts.updateOne(Filter.all(), Update.editText("text", edit));
       }
-      var unused = texts.findById(id).orElseThrow(); // Reading a version caches its string.
+      var _ = texts.findById(id).orElseThrow(); // Reading a version caches its string.
     }
     return () -> await().forever().until(() -> shown.toString().contentEquals(typed));
   }

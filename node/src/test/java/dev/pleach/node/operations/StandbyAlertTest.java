@@ -155,7 +155,7 @@ class StandbyAlertTest {
       NodeAdapters.AdapterSpec store =
           NodeAdapters.AdapterSpec.parse("--store", "postgres,standby=true")
               .with("url", "jdbc:postgresql://127.0.0.1:" + unconnected.getLocalPort() + "/pleach");
-      var unused = executor.submit(() -> open(store, counters));
+      var _ = executor.submit(() -> open(store, counters));
 
       await().until(() -> monitor.metrics().contains("{reason=\"store_away\"} 1"));
     } finally {

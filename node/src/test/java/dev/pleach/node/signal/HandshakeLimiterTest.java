@@ -60,7 +60,7 @@ class HandshakeLimiterTest {
 
     first.pipeline().remove("guard");
     assertThat(connect(limiter, "c").isOpen()).isTrue();
-    var unused = second.close();
+    var _ = second.close();
     assertThat(connect(limiter, "a").isOpen()).isTrue();
     assertThat(connect(limiter, "a").isOpen()).isFalse();
   }

@@ -473,8 +473,7 @@ class SignalServerTest {
       try (Transport alice = peer(1, options)) {
         CountDownLatch reached = new CountDownLatch(60);
         for (int i = 0; i < 60; i++) {
-          var unused =
-              alice.discovery().orElseThrow().join(new Topic("topic " + i), counting(reached));
+          var _ = alice.discovery().orElseThrow().join(new Topic("topic " + i), counting(reached));
         }
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(metrics(server))

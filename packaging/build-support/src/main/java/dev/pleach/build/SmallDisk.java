@@ -43,7 +43,7 @@ public final class SmallDisk {
               .start()
               .waitFor()
           == 0;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

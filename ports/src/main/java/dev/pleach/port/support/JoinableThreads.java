@@ -48,7 +48,7 @@ public final class JoinableThreads implements ThreadFactory {
           thread.join(TimeUnit.SECONDS.toMillis(secondsMax));
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -52,7 +52,7 @@ public final class Lane {
     try {
       executor.execute(this::runTimeSlice);
       return true;
-    } catch (RejectedExecutionException rejected) {
+    } catch (RejectedExecutionException _) {
       return false;
     }
   }

@@ -43,7 +43,7 @@ public final class ArchiveSeries implements AutoCloseable {
       ToIntFunction<ScopeId> archiveOf,
       Predicate<ScopeId> isSearched) {
     /** The plan of one archive. */
-    public static final Plan SINGLE = new Plan(1, 0, 0, scope -> 0, scope -> true);
+    public static final Plan SINGLE = new Plan(1, 0, 0, _ -> 0, _ -> true);
   }
 
   /**

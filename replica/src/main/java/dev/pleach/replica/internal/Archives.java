@@ -161,8 +161,8 @@ public final class Archives {
       snapshot.copyScopes(
           content.scopes(),
           hasFinder && !content.includesAllChunks() ? content.databases() : List.of(),
-          hasFinder ? plan.isSearched() : scope -> false,
-          content.chunks().orElse(bytes -> List.of()),
+          hasFinder ? plan.isSearched() : _ -> false,
+          content.chunks().orElse(_ -> List.of()),
           evictor,
           progress);
       RetainedChunks retained = newRetainedChunks.get();
@@ -203,9 +203,9 @@ public final class Archives {
     try (ArchiveSnapshot snapshot = newSnapshot.apply(ArchiveSnapshot.Layout.SINGLE)) {
       snapshot.copyDocuments(List.copyOf(documents));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      var unused =
-          new ArchiveWriter(snapshot.part(0), (at, of) -> {})
-              .write(List.of(), Map.of(), none -> {}, 0, 0, out);
+      var _ =
+          new ArchiveWriter(snapshot.part(0), (_, _) -> {})
+              .write(List.of(), Map.of(), _ -> {}, 0, 0, out);
       return out.toByteArray();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -226,7 +226,7 @@ public final class Archives {
       while (reader.hasList()) {
         reader.nextList().forEach(run -> names.add(run.name()));
       }
-      reader.readRest(new ArchiveReader.Receiver() {}, (done, total) -> {});
+      reader.readRest(new ArchiveReader.Receiver() {}, (_, _) -> {});
       return new Decoded.Ok<>(names);
     } catch (MalformedException | IOException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
@@ -253,7 +253,7 @@ public final class Archives {
    * @throws IOException if the stream or the temporary file fails
    */
   public Decoded<ImportReport> take(InputStream in, TransferProgress progress) throws IOException {
-    return take(in, progress, record -> {});
+    return take(in, progress, _ -> {});
   }
 
   /** Imports an archive, and passes its untrusted records of the application to a consumer. */

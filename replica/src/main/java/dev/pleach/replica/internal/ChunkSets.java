@@ -160,7 +160,7 @@ public final class ChunkSets {
         .call(() -> collector.erase(set))
         .thenCompose(done -> done)
         .thenCompose(
-            done ->
+            _ ->
                 CompletableFuture.allOf(
                     storages.stream()
                         .map(storage -> storage.drop(set, innerChunks))

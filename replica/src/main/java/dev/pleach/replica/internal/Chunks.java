@@ -123,7 +123,7 @@ public final class Chunks {
     return storages
         .get(storage)
         .fetch(name)
-        .exceptionally(failure -> Optional.empty()) // The storage's status has the error.
+        .exceptionally(_ -> Optional.empty()) // The storage's status has the error.
         .thenCompose(
             found ->
                 found

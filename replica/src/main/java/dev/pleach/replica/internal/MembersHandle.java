@@ -175,7 +175,7 @@ public final class MembersHandle {
                     database,
                     Extension.Type.AMENDMENT,
                     log -> revocations.accept(log, member, found)))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   private <T> CompletionStage<Map<ScopeId, List<T>>> scan(
@@ -200,7 +200,7 @@ public final class MembersHandle {
       Extension.Type type, BiFunction<MemberEntries, MemberState, List<byte[]>> payloads) {
     return memberWriter
         .writeExtensions(database, type, log -> payloads.apply(log.entries(), log.state()))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -237,10 +237,9 @@ public final class MembersHandle {
               return true;
             })
         // The result follows the join entry, which the handler of the log submits in the next task.
-        .thenCompose(done -> executor.call(() -> true))
-        .thenCompose(
-            done -> commits.submit(List.<LocalEdit<Boolean>>of()).handle((none, failure) -> true))
-        .thenAccept(done -> {});
+        .thenCompose(_ -> executor.call(() -> true))
+        .thenCompose(_ -> commits.submit(List.<LocalEdit<Boolean>>of()).handle((_, _) -> true))
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -255,7 +254,7 @@ public final class MembersHandle {
               memberWriter.recover(database, secret, name);
               return true;
             })
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -292,7 +291,7 @@ public final class MembersHandle {
   public CompletionStage<Void> write(BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
     return memberWriter
         .writeMembers(database, log -> entries.apply(log.entries(), log.state()))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -318,7 +317,7 @@ public final class MembersHandle {
         .writeChange(
             database,
             log -> revocations.assignAccount(log, member, role, allowedScopes, incompleteScopes))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /** Returns the heads of the member log, which record what the caller of a decision has known. */
@@ -378,7 +377,7 @@ public final class MembersHandle {
   public CompletionStage<Void> removeDevice(PublicKey device, Set<ScopeId> incompleteScopes) {
     return memberWriter
         .writeChange(database, log -> revocations.removeDevice(log, device, incompleteScopes))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /** Creates the genesis entry of a new private database that this device owns. */
@@ -396,7 +395,6 @@ public final class MembersHandle {
   static CompletionStage<MembersHandle> writeGenesisEntry(
       Function<DatabaseId, CompletionStage<MembersHandle>> logs, Founding genesis) {
     return logs.apply(DatabaseId.closed(genesis.database().bytes()))
-        .thenCompose(
-            log -> log.write((entries, none) -> List.of(genesis.entry())).thenApply(done -> log));
+        .thenCompose(log -> log.write((_, _) -> List.of(genesis.entry())).thenApply(_ -> log));
   }
 }

@@ -65,7 +65,7 @@ public final class Purges {
   public CompletionStage<Void> setRetention(ScopeId scope, Optional<Retention> retention) {
     return executor
         .call(() -> service.setRetention(scope, retention, Optional.empty()))
-        .thenAccept(isChanged -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -75,7 +75,7 @@ public final class Purges {
       ScopeId scope, Optional<Retention> retention, String owner) {
     return executor
         .call(() -> service.setRetention(scope, retention, Optional.of(owner)))
-        .thenAccept(isChanged -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -88,7 +88,7 @@ public final class Purges {
 
   /** Durably removes the retentions of all owners whose names have a prefix. */
   public CompletionStage<Void> removeRetentions(String ownerPrefix) {
-    return executor.call(() -> service.removeRetentions(ownerPrefix)).thenAccept(isChanged -> {});
+    return executor.call(() -> service.removeRetentions(ownerPrefix)).thenAccept(_ -> {});
   }
 
   /**

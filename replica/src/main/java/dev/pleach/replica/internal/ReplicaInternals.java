@@ -222,7 +222,7 @@ public final class ReplicaInternals {
   public CompletionStage<MembersHandle> members(DatabaseId database) {
     return executor
         .call(() -> engine.lifecycle().join(ScopeMembership.memberLog(database)))
-        .thenApply(scope -> newMembersHandle(database));
+        .thenApply(_ -> newMembersHandle(database));
   }
 
   private MembersHandle newMembersHandle(DatabaseId database) {

@@ -78,11 +78,11 @@ public final class RollbackStore implements ForwardingStore {
   private void rollBack() {
     try {
       if (!toRestore.isEmpty()) {
-        var unused = commitWithRollback(Batch.ofStates(List.of()));
+        var _ = commitWithRollback(Batch.ofStates(List.of()));
       }
       isRollbackScheduled = false;
-    } catch (StoreException e) {
-      var unused = scheduler.runAfter(RETRY_DELAY, this::rollBack);
+    } catch (StoreException _) {
+      var _ = scheduler.runAfter(RETRY_DELAY, this::rollBack);
     }
   }
 }

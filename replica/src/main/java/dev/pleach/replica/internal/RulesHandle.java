@@ -82,13 +82,13 @@ public final class RulesHandle {
               return RuleRecords.of(log.state()).encodeChanges(log, targets, rules);
             })
         .thenCompose(
-            done ->
+            _ ->
                 executor.call(
                     () -> {
                       changeHandler.memberLogChanged(database);
                       return true;
                     }))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   private static void requireAdmin(LocalMemberLog log) {
@@ -130,7 +130,7 @@ public final class RulesHandle {
                   ? List.of()
                   : List.of(RuleRecords.encodeWriteRule(version));
             })
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /** Returns true if a version is the recorded version of the write rule. */
@@ -155,7 +155,7 @@ public final class RulesHandle {
         && isAdmin(log)
         && (recorded.isEmpty() || recorded.getAsLong() < version)) {
       return log.isJoined()
-          ? recordWriteRule(version).thenApply(done -> true)
+          ? recordWriteRule(version).thenApply(_ -> true)
           : CompletableFuture.completedFuture(true);
     }
     return CompletableFuture.completedFuture(recorded.orElse(NO_WRITE_RULE) == version);
@@ -169,7 +169,7 @@ public final class RulesHandle {
               changeHandler.reportOtherWriteRule(scope);
               return true;
             })
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /** Returns true if a purge was refused because this device lacks the recorded write rule. */

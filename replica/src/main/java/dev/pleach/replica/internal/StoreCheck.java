@@ -170,8 +170,8 @@ public final class StoreCheck {
     HostedChunks hosted = new HostedChunks(store);
     hosted.forEachUpload(
         hosted.databases(),
-        (upload, count) -> {
-          if (hosted.forEachGroup(upload, group -> {}) > 0) {
+        (upload, _) -> {
+          if (hosted.forEachGroup(upload, _ -> {}) > 0) {
             addFinding("the hosted attachment " + upload.id() + " is corrupt; import a backup");
           }
         });
@@ -274,8 +274,7 @@ public final class StoreCheck {
         .filter(
             scope -> !tips.stream().allMatch(tip -> store.authors().isListed(scope, tip.block())))
         .ifPresent(
-            scope ->
-                addFinding("an author of document " + document + " is not listed in its scope"));
+            _ -> addFinding("an author of document " + document + " is not listed in its scope"));
   }
 
   private void read(DocumentId document, Cid cid, Map<Cid, SignedBlock> blocksByCid) {

@@ -99,8 +99,7 @@ public final class StoredMarks {
                 part ->
                     packs
                         .computeIfAbsent(
-                            Arrays.copyOf(row.key(), prefixBytes),
-                            key -> new ByteArrayOutputStream())
+                            Arrays.copyOf(row.key(), prefixBytes), _ -> new ByteArrayOutputStream())
                         .write(part, 0, part.length));
       }
     }

@@ -148,7 +148,7 @@ public final class SyncStates {
    * stores the state. Must be called on the engine thread.
    */
   public void expectData(ScopeId scope, boolean isTentative) {
-    StateRecord unused =
+    StateRecord _ =
         completeness().initialize(scope, isTentative ? State.TENTATIVE : State.INCOMPLETE);
   }
 
@@ -206,7 +206,7 @@ public final class SyncStates {
     syncState.work().addDownload(scopes, work);
     Stages.onEnd(
         work,
-        (done, failure) ->
+        (_, _) ->
             Stages.ignore(
                 run(() -> events.notifySyncStateListeners(SyncStateListener::syncStateChanged))));
   }
@@ -313,7 +313,7 @@ public final class SyncStates {
 
       @Override
       public void syncRequested() {
-        listener.accept(any -> true);
+        listener.accept(_ -> true);
       }
     }
     return listen(new SourceObserver());
@@ -453,7 +453,7 @@ public final class SyncStates {
               action.run();
               return true;
             })
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   boolean hasWorkingStorage() {

@@ -28,7 +28,7 @@ final class Broadcasts {
       @Override
       public Subscription subscribe(Topic topic, Listener listener) {
         Subscriber subscriber = new Subscriber(process, listener);
-        subscribers.computeIfAbsent(topic, any -> new ArrayList<>()).add(subscriber);
+        subscribers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(subscriber);
         return subscriber;
       }
 

@@ -44,7 +44,7 @@ final class Convergence {
     for (TestDevice device : devices) {
       for (Database database : device.pleach().databases()) {
         copies
-            .computeIfAbsent(database.id(), id -> new ArrayList<>())
+            .computeIfAbsent(database.id(), _ -> new ArrayList<>())
             .add(new Copy(device, database));
       }
     }

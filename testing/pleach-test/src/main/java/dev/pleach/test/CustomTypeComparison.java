@@ -19,7 +19,7 @@ final class CustomTypeComparison {
 
   void add(TestDevice device, CustomDocuments contents) {
     scopes
-        .computeIfAbsent(contents.scope().scopeId(), id -> new ArrayList<>())
+        .computeIfAbsent(contents.scope().scopeId(), _ -> new ArrayList<>())
         .add(new Copy(device, contents.documents()));
   }
 

@@ -63,7 +63,7 @@ final class Environment {
   private final Map<String, CloudFolder> cloudFolders = new LinkedHashMap<>();
   private final StepLog steps = new StepLog();
   private final List<ScenarioFailure> uncaught = new ArrayList<>();
-  private BiConsumer<SimulatedDisk, Batch> commitListener = (disk, batch) -> {};
+  private BiConsumer<SimulatedDisk, Batch> commitListener = (_, _) -> {};
 
   private Duration lastWriteTime = Duration.ZERO;
   private String lastWriter = "";

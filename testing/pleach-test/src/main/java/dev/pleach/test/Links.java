@@ -102,7 +102,7 @@ final class Links {
     connectDuring(
         one,
         other,
-        never -> {
+        _ -> {
           Set<PeerId> pair = Set.of(one.peerId(), other.peerId());
           long[] sent = {0};
           long[] bytes = {0};
@@ -121,7 +121,7 @@ final class Links {
             Duration sending = Duration.ofSeconds(bytes[0]).dividedBy(conditions.bytesPerSecond());
             timeline.runFor(sending.plus(conditions.latency()).plus(conditions.jitter()));
           } finally {
-            network.loseIf((from, to, frame) -> false);
+            network.loseIf((_, _, _) -> false);
           }
           network.cut(one.peerId(), other.peerId());
           timeline.after(REDIAL_DELAY, () -> connect(one, other));
@@ -143,7 +143,7 @@ final class Links {
       Duration start = timeline.elapsed();
       Stages.onEnd(
           one.dial(other),
-          (peer, failure) -> {
+          (_, failure) -> {
             // A dial that takes no time has found an existing connection, which the other
             // device may have closed already in a restart.
             if (failure != null || timeline.elapsed().equals(start)) {

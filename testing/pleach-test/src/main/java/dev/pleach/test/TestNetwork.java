@@ -68,7 +68,7 @@ public final class TestNetwork implements AutoCloseable {
   /** Returns the device with a name. The first call for a name creates and starts the device. */
   public TestDevice device(String name) {
     TestDevice known = devices.get(name);
-    return known != null ? known : device(name, options -> {});
+    return known != null ? known : device(name, _ -> {});
   }
 
   /**

@@ -197,8 +197,7 @@ class DatabaseSyncTest {
     Database chat = hosted("chat");
     network.disconnectAll();
     write(chat);
-    var unused =
-        host.pleach().replica().scheduler().runAfter(Duration.ofSeconds(10), network::heal);
+    var _ = host.pleach().replica().scheduler().runAfter(Duration.ofSeconds(10), network::heal);
 
     assertSynced(chat.sync(TIMEOUT));
   }

@@ -97,7 +97,7 @@ class DeletedCopyTest extends HostFixture {
     TestDevice bob = add("bob", Role.WRITE);
     TestDevice peer = isByOwner ? owner : bob;
     TestDevice writer = isByOwner ? bob : owner;
-    var unused = bob.pleach().replica().addReplicator(database(owner).invite().peers().get(0));
+    var _ = bob.pleach().replica().addReplicator(database(owner).invite().peers().get(0));
     insert(writer, "note");
     network.settle();
     assertThat(database(writer).syncState().isSaved()).isTrue();

@@ -177,7 +177,7 @@ class FailureReportTest {
           stock(ann)
               .watch(
                   event -> {
-                    var unused = stock(ann).awaitPeers("spade", 1, Duration.ofMinutes(10));
+                    var _ = stock(ann).awaitPeers("spade", 1, Duration.ofMinutes(10));
                     add(ann, 1);
                   });
           add(ann, 1);

@@ -415,7 +415,7 @@ class HostedUsersTest {
               ? ApiBridge.createPrivateDatabase(bob.pleach(), "bob")
               : ApiBridge.createDatabase(bob.pleach());
       Queue<Runnable> deviceSteps = new ArrayDeque<>();
-      var unused = ApiBridge.hostAt(database, slow.address().text(), "bob", deviceSteps::add);
+      var _ = ApiBridge.hostAt(database, slow.address().text(), "bob", deviceSteps::add);
       while (logins.isEmpty()) {
         network.pass(Duration.ofSeconds(1));
         Optional.ofNullable(deviceSteps.poll()).ifPresent(Runnable::run);

@@ -103,7 +103,7 @@ class LargeCallTest {
     try (Team team = new Team(false)) {
       Collection items = fill(team);
       List<ChangeEvent> events = new ArrayList<>();
-      var unused = items.watch(events::add);
+      var _ = items.watch(events::add);
       team.network.settle();
 
       team.network.await(call.start(items));

@@ -230,8 +230,7 @@ final class MoveScenario implements AutoCloseable {
         // Thousands of writes during the timeout of a move would only make the test slow.
         if (north.isRunning() && south.isRunning() || written < 100) {
           int number = written;
-          var unused =
-              collection.insertOneAsync(nextNote()).thenAccept(write -> track(number, write));
+          var _ = collection.insertOneAsync(nextNote()).thenAccept(write -> track(number, write));
         }
         phone.pleach().replica().scheduler().runAfter(interval, () -> keepWriting(interval));
       }

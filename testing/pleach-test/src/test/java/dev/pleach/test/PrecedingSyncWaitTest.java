@@ -228,7 +228,7 @@ class PrecedingSyncWaitTest extends PrecedingSyncFixture {
   }
 
   private void runAfter(Duration delay, Runnable task) {
-    var unused = owner.pleach().replica().scheduler().runAfter(delay, task);
+    var _ = owner.pleach().replica().scheduler().runAfter(delay, task);
   }
 
   private TestDevice hostedMember(String name) {

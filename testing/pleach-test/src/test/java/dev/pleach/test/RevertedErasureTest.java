@@ -118,7 +118,7 @@ class RevertedErasureTest {
 
   private List<Problem> watchProblems(TestDevice device) {
     List<Problem> problems = new ArrayList<>();
-    var unused =
+    var _ =
         device
             .pleach()
             .replica()

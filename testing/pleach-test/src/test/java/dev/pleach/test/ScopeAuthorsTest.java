@@ -68,7 +68,7 @@ class ScopeAuthorsTest {
 
   private List<String> reportedToAnn() {
     List<String> messages = new ArrayList<>();
-    try (var unused =
+    try (var _ =
         ann.pleach()
             .watchProblems(
                 problem -> {
@@ -102,7 +102,7 @@ class ScopeAuthorsTest {
   }
 
   private static void commit(Store store, List<IndexRow> rows) {
-    var unused = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+    var _ = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
   }
 
   private static void deleteAuthors(Store store) {

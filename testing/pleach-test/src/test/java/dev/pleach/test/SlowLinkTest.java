@@ -64,8 +64,8 @@ class SlowLinkTest {
       invite = database.invite();
       here = phone.join(invite).awaitCollection("notes", Duration.ofMinutes(1));
       network.settle();
-      var unusedOffice = office.watchProblems(this::record);
-      var unusedPhone = phone.watchProblems(this::record);
+      var _ = office.watchProblems(this::record);
+      var _ = phone.watchProblems(this::record);
       network.limitBandwidth(kbit * 125L);
       Duration delay = Duration.ofMillis(roundTripMillis / 2);
       network.setFrameDelay(delay, delay);

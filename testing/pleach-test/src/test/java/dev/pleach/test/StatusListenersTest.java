@@ -41,7 +41,7 @@ class StatusListenersTest {
 
   private Database watch(Database database) {
     databases.add(database);
-    var unused = database.watchSyncState(state -> shown.put(database.id(), state));
+    var _ = database.watchSyncState(state -> shown.put(database.id(), state));
     return database;
   }
 

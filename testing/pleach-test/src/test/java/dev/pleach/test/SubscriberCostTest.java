@@ -123,7 +123,7 @@ class SubscriberCostTest {
       phone.start();
       passSeconds(5);
       phone.crashAtWrite(write, CrashPoint.AFTER_COMMIT);
-      var unused =
+      var _ =
           catchThrowable(
               () ->
                   team(phone).subscriptions("jobs").subscribe("past", Filter.eq("archived", true)));

@@ -85,7 +85,7 @@ class UnansweredRequestsTest {
           (load == Load.DOWNLOAD ? server : phone)
               .attachments()
               .put(new ByteArrayInputStream(bytes(3_000_000)), "video/mp4");
-      var unused = (load == Load.DOWNLOAD ? phone : server).attachments().fetchAsync(file);
+      var _ = (load == Load.DOWNLOAD ? phone : server).attachments().fetchAsync(file);
     } else {
       network.disconnectAll();
       (load == Load.FIRST_SYNC ? there : here)
@@ -324,7 +324,7 @@ class UnansweredRequestsTest {
         .scheduler()
         .run(
             () -> {
-              var unused = server.replica().internal().syncStates().trackJoin(join);
+              var _ = server.replica().internal().syncStates().trackJoin(join);
             });
     List<CompletableFuture<Void>> waits =
         IntStream.range(0, 100)

@@ -184,7 +184,7 @@ class WriteOrderTest {
       implements ForwardingScheduler {
     @Override
     public void run(Runnable task) {
-      var unused = runAfter(Duration.ZERO, task);
+      var _ = runAfter(Duration.ZERO, task);
     }
 
     @Override
@@ -226,7 +226,7 @@ class WriteOrderTest {
   @Test
   void writesOfCallbacksAndListeners_keepTheirOrder() {
     Collection log = database.createCollection("log");
-    var unused =
+    var _ =
         jobs.watch(
             FIRST,
             WatchStart.NOW,

@@ -107,7 +107,7 @@ public final class EnginePeer implements SimulatedPeer {
     for (int i = random.between(1, EDITS_MAX); i > 0; i--) {
       SeededRandom editRandom = random.split(random.nextLong());
       DocumentName name = setting.document(random.nextInt(setting.documents()));
-      edits.add(new DocumentEdit(name, (editor, current) -> change(editor, editRandom)));
+      edits.add(new DocumentEdit(name, (editor, _) -> change(editor, editRandom)));
     }
     return replica
         .edit(edits)
@@ -149,7 +149,7 @@ public final class EnginePeer implements SimulatedPeer {
   @Override
   public CompletionStage<PeerRoots> roots() {
     return joined
-        .thenCompose(ready -> replica.roots())
+        .thenCompose(_ -> replica.roots())
         .thenApply(
             roots ->
                 new PeerRoots(

@@ -91,7 +91,7 @@ public final class HostilePeer {
   static List<HostileScript> randomScripts(long seed, int count) {
     SeededRandom scriptRandom = SeededRandom.of(seed).split("scripts");
     return IntStream.range(0, count)
-        .mapToObj(i -> scriptRandom.pick(List.of(HostileScript.values())))
+        .mapToObj(_ -> scriptRandom.pick(List.of(HostileScript.values())))
         .toList();
   }
 }

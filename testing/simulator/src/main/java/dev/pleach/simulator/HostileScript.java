@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 public enum HostileScript {
   /** Sends the handshake and then consumes no frames, so that every sender is blocked. */
-  DEAF(link -> {}),
+  DEAF(_ -> {}),
 
   /** Sends random bytes. */
   GARBAGE(link -> link.frame(link.randomBytes(link.random().between(1, 2_000)))),

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedDisk {
   private final DiskContents contents;
-  private Consumer<? super Batch> commitListener = batch -> {};
+  private Consumer<? super Batch> commitListener = _ -> {};
   private @Nullable Runnable onPowerCut;
   private CrashPoint crashPoint = CrashPoint.BEFORE_COMMIT;
   private long commitsUntilCrash;

@@ -136,7 +136,7 @@ public final class SimulatedHost {
       SimulatedPeer peer = engine.open(ports);
       currentRun = new Run(incarnation, transport, peer);
       followedAddresses.forEach(peer::follow);
-    } catch (PowerCutException e) {
+    } catch (PowerCutException _) {
       transport.crash(); // a commit during startup crashed, so there is no run to end
     }
   }
@@ -213,7 +213,7 @@ public final class SimulatedHost {
     Run writingRun = requireRunning();
     return callEngine(() -> writingRun.peer.write(writeRandom))
         .whenComplete(
-            (names, failure) -> {
+            (names, _) -> {
               if (names != null && writingRun.incarnation.isAlive()) {
                 acknowledged.addAll(names);
               }

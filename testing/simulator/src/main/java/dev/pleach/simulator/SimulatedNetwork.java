@@ -51,7 +51,7 @@ public final class SimulatedNetwork {
   private final Map<Route, Traffic> traffic = new LinkedHashMap<>();
   private final Set<Route> separated = new HashSet<>();
   private final List<FrameTap> taps = new ArrayList<>();
-  private FrameFilter filter = (from, to, frame) -> false;
+  private FrameFilter filter = (_, _, _) -> false;
   private NetworkConditions conditions;
   private Faults faults = Faults.NONE;
 
@@ -82,7 +82,7 @@ public final class SimulatedNetwork {
     }
     try {
       return Optional.of(PeerId.parse(address.text().substring(ADDRESS_PREFIX.length())));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

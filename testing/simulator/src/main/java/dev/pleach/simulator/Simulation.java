@@ -140,7 +140,7 @@ public final class Simulation {
 
   private void partition(SeededRandom random) {
     Set<SimulatedHost> group = new HashSet<>();
-    hosts.stream().filter(host -> random.chance(0.5)).forEach(group::add);
+    hosts.stream().filter(_ -> random.chance(0.5)).forEach(group::add);
     world
         .network()
         .separate(

@@ -85,11 +85,11 @@ final class PrivateDatabasePeer implements SimulatedPeer {
 
   private void watchMembers(CompletionStage<MembersHandle> handle) {
     members = handle;
-    var unused = handle.thenCompose(ready -> ready.watch(state -> joinCollections(ready)));
+    var _ = handle.thenCompose(ready -> ready.watch(state -> joinCollections(ready)));
   }
 
   private void joinCollections(MembersHandle handle) {
-    var unused = handle.readAccess().thenAccept(access -> join(handle.database(), access));
+    var _ = handle.readAccess().thenAccept(access -> join(handle.database(), access));
   }
 
   private void join(DatabaseId database, ReadAccess access) {

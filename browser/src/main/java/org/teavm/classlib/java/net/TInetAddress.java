@@ -37,7 +37,7 @@ public class TInetAddress {
         if (v < 0 || v > 255) return null;
         b[i] = (byte) v;
       }
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       return null;
     }
     return b;
@@ -61,7 +61,7 @@ public class TInetAddress {
           b[at] = (byte) (v >> 8);
           b[at + 1] = (byte) v;
         }
-    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+    } catch (NumberFormatException | IndexOutOfBoundsException _) {
       return null;
     }
     return b;

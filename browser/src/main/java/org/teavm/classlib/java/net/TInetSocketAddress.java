@@ -17,7 +17,7 @@ public class TInetSocketAddress extends TSocketAddress {
     TInetAddress found;
     try {
       found = TInetAddress.getByName(host);
-    } catch (TUnknownHostException e) {
+    } catch (TUnknownHostException _) {
       found = TInetAddress.any();
     }
     this.ip = found;

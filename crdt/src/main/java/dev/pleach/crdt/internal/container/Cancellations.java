@@ -102,7 +102,7 @@ final class Cancellations {
 
   Cancellations transfer(StateCodec codec) {
     Map<Long, Long> all = new LinkedHashMap<>(targets);
-    codec.entries(all, 0L, codec::transfer, op -> 0L, codec::transfer);
+    codec.entries(all, 0L, codec::transfer, _ -> 0L, codec::transfer);
     if (codec.isReading()) {
       all.forEach(this::add);
     }

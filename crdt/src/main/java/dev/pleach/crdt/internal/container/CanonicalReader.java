@@ -47,7 +47,7 @@ public final class CanonicalReader {
       List<Value> parts = list(state.get());
       boolean exists = parts.get(0).equals(Value.of(true));
       return Optional.of(make.apply(node(parts.get(1)), exists));
-    } catch (UnknownContentException | ArithmeticException | IndexOutOfBoundsException e) {
+    } catch (UnknownContentException | ArithmeticException | IndexOutOfBoundsException _) {
       return Optional.empty();
     }
   }

@@ -106,6 +106,6 @@ final class CounterContainer extends Container {
   @Override
   void transferOwn(StateCodec codec) {
     adds.transfer(codec);
-    codec.entries(restored, 0L, codec::transfer, op -> BigDecimal.ZERO, codec::transfer);
+    codec.entries(restored, 0L, codec::transfer, _ -> BigDecimal.ZERO, codec::transfer);
   }
 }

@@ -72,7 +72,7 @@ public final class DecimalIncrements extends Container {
   }
 
   private IncrementLog logOf(int scale) {
-    return byScale.computeIfAbsent(scale, any -> new IncrementLog(causality));
+    return byScale.computeIfAbsent(scale, _ -> new IncrementLog(causality));
   }
 
   @Override
@@ -227,10 +227,6 @@ public final class DecimalIncrements extends Container {
   void transferOwn(StateCodec codec) {
     ineffectiveClears.transfer(codec);
     codec.entries(
-        byScale,
-        0,
-        codec::transfer,
-        scale -> new IncrementLog(causality),
-        log -> log.transfer(codec));
+        byScale, 0, codec::transfer, _ -> new IncrementLog(causality), log -> log.transfer(codec));
   }
 }

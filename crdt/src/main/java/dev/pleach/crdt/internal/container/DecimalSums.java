@@ -150,7 +150,7 @@ final class DecimalSums {
   private Optional<BigDecimal> incrementsOn(Container base, long write) {
     Optional<BigDecimal> plain =
         numbers
-            .filter(any -> base instanceof RegisterContainer)
+            .filter(_ -> base instanceof RegisterContainer)
             .flatMap(number -> number.incrementsNotDominatedBy(write))
             .map(DecimalSums::operand);
     return Stream.concat(decimals.flatMap(all -> all.sumOn(write)).stream(), plain.stream())

@@ -54,8 +54,8 @@ final class DuplicateFinder {
   void add(Value value, long op, boolean isInsertOnce) {
     long chain = causality.events().chain(Causality.event(op));
     elements
-        .computeIfAbsent(bytes(value), equal -> new HashMap<>())
-        .computeIfAbsent(2 * chain + (isInsertOnce ? 1 : 0), chainOps -> new ArrayList<>())
+        .computeIfAbsent(bytes(value), _ -> new HashMap<>())
+        .computeIfAbsent(2 * chain + (isInsertOnce ? 1 : 0), _ -> new ArrayList<>())
         .add(op);
   }
 

@@ -84,7 +84,7 @@ final class IncrementLog {
 
   void add(long op, BigDecimal delta) {
     int chain = causality.events().chain(Causality.event(op));
-    byChain.computeIfAbsent(chain, c -> new ChainIncrements()).add(op, delta);
+    byChain.computeIfAbsent(chain, _ -> new ChainIncrements()).add(op, delta);
   }
 
   /** Removes the increments that the op dominates. */
@@ -341,11 +341,7 @@ final class IncrementLog {
 
   IncrementLog transfer(StateCodec codec) {
     codec.entries(
-        byChain,
-        0,
-        codec::transfer,
-        chain -> new ChainIncrements(),
-        chain -> chain.transfer(codec));
+        byChain, 0, codec::transfer, _ -> new ChainIncrements(), chain -> chain.transfer(codec));
     cancellations =
         codec.optional(cancellations, Cancellations::new, known -> known.transfer(codec));
     return this;

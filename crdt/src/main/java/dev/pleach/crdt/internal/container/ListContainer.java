@@ -281,7 +281,7 @@ public final class ListContainer extends SequenceContainer {
       ListElement element = elementPlacedAt(ids.get(i));
       if (element != null && losingArrays.contains(element.atomicWrite)) {
         all.add(ListEntry.LOST);
-        lost.computeIfAbsent(element.atomicWrite, any -> new ArrayList<>()).add(element.node());
+        lost.computeIfAbsent(element.atomicWrite, _ -> new ArrayList<>()).add(element.node());
       } else {
         boolean isDuplicate =
             element != null
@@ -440,7 +440,7 @@ public final class ListContainer extends SequenceContainer {
     }
     return insertion
         .flatMap(this::element)
-        .filter(element -> Slot.supports(ref.type()))
+        .filter(_ -> Slot.supports(ref.type()))
         .map(
             element -> {
               entries.markChanged(element.placedAt);

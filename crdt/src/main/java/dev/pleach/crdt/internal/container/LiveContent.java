@@ -53,7 +53,7 @@ public final class LiveContent {
   }
 
   void addCharacter(long writtenBy, int index) {
-    characters.computeIfAbsent(writtenBy, any -> new BitSet()).set(index);
+    characters.computeIfAbsent(writtenBy, _ -> new BitSet()).set(index);
   }
 
   void addName(Value name) {

@@ -110,7 +110,7 @@ public final class RedoneInsertions {
       long original = originalOf(element - 1);
       links.put(element, new Link(OpKind.INSERT, original));
       if (causality.takesEffect(element)) {
-        candidates.computeIfAbsent(original, any -> new ArrayList<>(1)).add(element);
+        candidates.computeIfAbsent(original, _ -> new ArrayList<>(1)).add(element);
         update(original, onChange);
       }
     }
@@ -151,13 +151,13 @@ public final class RedoneInsertions {
         links,
         0L,
         codec::transfer,
-        op -> new Link(0, 0),
+        _ -> new Link(0, 0),
         link -> new Link(codec.transfer(link.kind), codec.transfer(link.original)));
     codec.entries(
         candidates,
         0L,
         codec::transfer,
-        op -> new ArrayList<>(1),
+        _ -> new ArrayList<>(1),
         copies -> {
           codec.each(copies, () -> 0L, codec::transfer);
           return copies;

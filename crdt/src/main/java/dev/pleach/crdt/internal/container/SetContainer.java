@@ -59,7 +59,7 @@ public final class SetContainer extends Container {
       Value value = run.values().get(0);
       byte[] key = keyOf(first, value);
       members
-          .computeIfAbsent(key, any -> new Antichain<>())
+          .computeIfAbsent(key, _ -> new Antichain<>())
           .add(first, causality.purges().isToken(first, value) ? PURGED : value, causality);
       updateSnapshot(key, value, true);
     } else if (run.kind() == OpKind.REMOVE) {
@@ -182,7 +182,7 @@ public final class SetContainer extends Container {
         members,
         new byte[0],
         codec::transfer,
-        key -> new Antichain<>(),
+        _ -> new Antichain<>(),
         adds ->
             adds.transfer(
                 codec,

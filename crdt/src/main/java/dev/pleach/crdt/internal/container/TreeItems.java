@@ -107,7 +107,7 @@ public final class TreeItems {
 
     Traversal() {
       byPosition.forEach(
-          item -> children.computeIfAbsent(item.parent, any -> new ArrayList<>()).add(item));
+          item -> children.computeIfAbsent(item.parent, _ -> new ArrayList<>()).add(item));
     }
 
     /** The traversal is iterative, because a tree may be too deep for the call stack. */

@@ -131,7 +131,7 @@ public final class DocumentDeletes {
       wasOverriddenInEffectiveEvent |= events.counts(event);
     }
     if (isDelete) {
-      deletesByChain.computeIfAbsent(events.chain(event), chain -> new IntList()).add(event);
+      deletesByChain.computeIfAbsent(events.chain(event), _ -> new IntList()).add(event);
     }
     boolean mergesOnlyEmpty = !seen.isEmpty() && seen.stream().allMatch(empty::get);
     if (isDelete || (events.opCount(event) == 0 && mergesOnlyEmpty)) {
@@ -375,17 +375,17 @@ public final class DocumentDeletes {
     codec.transfer(empty);
     wasOverriddenInEffectiveEvent = codec.transfer(wasOverriddenInEffectiveEvent);
     codec.entries(
-        deletesByChain, 0, codec::transfer, chain -> new IntList(), list -> list.transfer(codec));
+        deletesByChain, 0, codec::transfer, _ -> new IntList(), list -> list.transfer(codec));
     overridden = transferFirsts(codec, overridden);
     // Many events have the same overridden deletes.
     Map<Map<Integer, Integer>, BitSet> eventsByFirsts = new HashMap<>();
     overriddenAt.forEach(
-        (event, firsts) -> eventsByFirsts.computeIfAbsent(firsts, any -> new BitSet()).set(event));
+        (event, firsts) -> eventsByFirsts.computeIfAbsent(firsts, _ -> new BitSet()).set(event));
     codec.entries(
         eventsByFirsts,
         NONE,
         firsts -> transferFirsts(codec, firsts),
-        any -> new BitSet(),
+        _ -> new BitSet(),
         codec::transfer);
     eventsByFirsts.forEach(
         (firsts, all) -> all.stream().forEach(event -> overriddenAt.put(event, firsts)));
@@ -394,7 +394,7 @@ public final class DocumentDeletes {
   private static Map<Integer, Integer> transferFirsts(
       StateCodec codec, Map<Integer, Integer> firsts) {
     Map<Integer, Integer> copy = new HashMap<>(firsts);
-    codec.entries(copy, 0, codec::transfer, chain -> 0, codec::transfer);
+    codec.entries(copy, 0, codec::transfer, _ -> 0, codec::transfer);
     return copy;
   }
 }

@@ -167,8 +167,7 @@ final class Incarnations {
     }
     Map<Integer, List<Integer>> byIncarnation = new HashMap<>();
     deletes.forEach(
-        delete ->
-            byIncarnation.computeIfAbsent(find(delete), any -> new ArrayList<>()).add(delete));
+        delete -> byIncarnation.computeIfAbsent(find(delete), _ -> new ArrayList<>()).add(delete));
     return passives.anyMatch(
         passive ->
             isDead(passive)

@@ -79,7 +79,7 @@ public final class FieldRunReader {
     }
     try {
       return read(bytes[KIND_AT] & 0xff, cached, new Column(bytes, KIND_AT + 1, end), opCount);
-    } catch (MalformedException | IllegalArgumentException e) {
+    } catch (MalformedException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }

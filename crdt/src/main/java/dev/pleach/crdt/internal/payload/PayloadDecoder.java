@@ -198,7 +198,7 @@ public final class PayloadDecoder {
   private static int skipCodePoints(String text, int from, int length) {
     try {
       return text.offsetByCodePoints(from, length);
-    } catch (IndexOutOfBoundsException e) {
+    } catch (IndexOutOfBoundsException _) {
       throw new MalformedException("the text is shorter than the declared lengths");
     }
   }

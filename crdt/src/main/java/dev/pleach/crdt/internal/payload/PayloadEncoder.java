@@ -182,7 +182,7 @@ public final class PayloadEncoder {
     if (reference.block().isEmpty()) {
       return 0;
     }
-    return blocks.computeIfAbsent(reference.block().get(), digest -> blocks.size() + 1);
+    return blocks.computeIfAbsent(reference.block().get(), _ -> blocks.size() + 1);
   }
 
   /** Buffers the numbers of one run-length column. */

@@ -77,8 +77,8 @@ final class KeptMarks {
   private static SortedMap<Integer, List<Integer>> boundaries(List<Range> marks) {
     SortedMap<Integer, List<Integer>> boundaries = new TreeMap<>();
     for (int i = 0; i < marks.size(); i++) {
-      boundaries.computeIfAbsent(marks.get(i).from, any -> new ArrayList<>()).add(i);
-      boundaries.computeIfAbsent(marks.get(i).to, any -> new ArrayList<>()).add(i);
+      boundaries.computeIfAbsent(marks.get(i).from, _ -> new ArrayList<>()).add(i);
+      boundaries.computeIfAbsent(marks.get(i).to, _ -> new ArrayList<>()).add(i);
     }
     return boundaries;
   }
@@ -119,7 +119,7 @@ final class KeptMarks {
     for (Range removal : removals) {
       boolean[] kept =
           keptPositions.computeIfAbsent(
-              new Overlap(mark.mark.op(), removal.mark.op()), any -> keptBy(mark, removal));
+              new Overlap(mark.mark.op(), removal.mark.op()), _ -> keptBy(mark, removal));
       int offset = from - Math.max(mark.from, removal.from);
       for (int i = 0; i < isRemoved.length; i++) {
         isRemoved[i] |= !kept[offset + i];

@@ -102,7 +102,7 @@ public final class CarReader {
     }
     reader.endList();
     reader.key("version");
-    long unused = reader.int64("CAR version", VERSION, VERSION);
+    long _ = reader.int64("CAR version", VERSION, VERSION);
     reader.endMap();
     return List.copyOf(roots);
   }

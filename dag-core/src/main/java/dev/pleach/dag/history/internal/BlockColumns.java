@@ -182,7 +182,7 @@ public final class BlockColumns {
     byte[] deflated =
         RawDeflate.deflate(raw, isTiny ? Deflater.NO_COMPRESSION : level, columns.length);
     ByteBuffer out = ByteBuffer.allocate((deduplicated.isPresent() ? 8 : 4) + deflated.length);
-    deduplicated.ifPresent(any -> out.putInt(WITHOUT_REPEATS));
+    deduplicated.ifPresent(_ -> out.putInt(WITHOUT_REPEATS));
     return out.putInt(raw.length).put(deflated).array();
   }
 
@@ -207,7 +207,7 @@ public final class BlockColumns {
    */
   public static List<SignedBlock> read(DocumentId document, byte[] columns) {
     List<SignedBlock> blocks = new ArrayList<>();
-    read(document, columns, count -> Receiver.into(blocks));
+    read(document, columns, _ -> Receiver.into(blocks));
     return blocks;
   }
 
@@ -302,7 +302,7 @@ public final class BlockColumns {
       public void add(Block block) {
         Optional<Signature> signature = Optional.empty();
         if (signatures.hasRemaining() && signatures.getInt(signatures.position()) == count) {
-          int unused = signatures.getInt();
+          int _ = signatures.getInt();
           signature = Optional.of(Signature.of(readBytes(signatures, Signature.BYTES)));
         }
         count++;

@@ -110,7 +110,7 @@ public record DocumentUpdates(
   public static Decoded<DocumentUpdates> decode(byte[] bytes) {
     List<SignedBlock> all = new ArrayList<>();
     try {
-      Header header = read(bytes, any -> BlockColumns.Receiver.into(all));
+      Header header = read(bytes, _ -> BlockColumns.Receiver.into(all));
       all.forEach(signed -> requirePlain(signed.block()));
       return new Decoded.Ok<>(
           new DocumentUpdates(

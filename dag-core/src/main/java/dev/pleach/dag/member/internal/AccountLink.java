@@ -41,6 +41,6 @@ final class AccountLink {
             account ->
                 account.origin().account().isEmpty()
                     && account.role().equals(Optional.of(invite.role())))
-        .map(account -> id);
+        .map(_ -> id);
   }
 }

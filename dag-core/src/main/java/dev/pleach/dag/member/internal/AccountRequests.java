@@ -102,7 +102,7 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
   /** Returns the join of an active device. The record of another device has only its invite. */
   private static EntryNode admissionOf(DeviceRecord device) {
     DeviceRecord.Change change = device.effectiveChange();
-    return change.invite().filter(any -> !device.isActive()).orElse(change.node());
+    return change.invite().filter(_ -> !device.isActive()).orElse(change.node());
   }
 
   /** Ends the request about a subject if a later entry has decided about the subject. */

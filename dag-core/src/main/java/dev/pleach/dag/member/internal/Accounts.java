@@ -241,7 +241,7 @@ public final class Accounts {
         .role(self)
         .filter(own -> !own.mayInvite())
         .filter(own -> AccountRequests.mayRequest(state, memberOf(self), own, member))
-        .map(own -> AccountRequests.encode(subject, role));
+        .map(_ -> AccountRequests.encode(subject, role));
   }
 
   private Cid memberOf(PublicKey device) {

@@ -95,7 +95,7 @@ record Authorization(
     return state
         .role(device)
         .filter(role -> role.compareTo(required) >= 0)
-        .map(any -> Objects.requireNonNull(state.devices().get(device)))
+        .map(_ -> Objects.requireNonNull(state.devices().get(device)))
         .map(row -> of(state, row, Optional.of(required)));
   }
 

@@ -98,7 +98,7 @@ public final class AwaitedParts {
           .forEach(
               author ->
                   authors
-                      .computeIfAbsent(state.memberOf(author).orElseThrow(), any -> new HashSet<>())
+                      .computeIfAbsent(state.memberOf(author).orElseThrow(), _ -> new HashSet<>())
                       .add(author));
       authors.forEach((member, own) -> found.put(member, new AwaitedParts(state, own)));
       found.values().removeIf(parts -> !awaitsParts(parts.listings));

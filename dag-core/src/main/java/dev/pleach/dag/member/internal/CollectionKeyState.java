@@ -85,7 +85,7 @@ record CollectionKeyState(
         Holder holder = new Holder(AgreementKey.recipientId(reader.point()), scope);
         all.add(
             new MissingKeys(
-                reader, scope, missing.computeIfAbsent(holder, any -> new TreeSet<>(keys))));
+                reader, scope, missing.computeIfAbsent(holder, _ -> new TreeSet<>(keys))));
       }
     }
     for (ShareList next = shares; next != null; next = next.previous) {

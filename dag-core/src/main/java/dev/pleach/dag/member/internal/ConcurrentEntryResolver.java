@@ -97,14 +97,14 @@ final class ConcurrentEntryResolver implements CausalContext {
     Map<Object, List<EntryNode>> byActor = new HashMap<>();
     for (EntryNode node : authorizedNodes) {
       Authorization authorization = node.authorization().orElseThrow();
-      byActor.computeIfAbsent(authorization.device(), device -> new ArrayList<>()).add(node);
-      byActor.computeIfAbsent(authorization.member(), member -> new ArrayList<>()).add(node);
+      byActor.computeIfAbsent(authorization.device(), _ -> new ArrayList<>()).add(node);
+      byActor.computeIfAbsent(authorization.member(), _ -> new ArrayList<>()).add(node);
       Optional<Cid> invite =
           authorization
               .invite()
               .map(EntryNode::cid)
               .filter(by -> !by.equals(authorization.member()));
-      invite.ifPresent(by -> byActor.computeIfAbsent(by, some -> new ArrayList<>()).add(node));
+      invite.ifPresent(by -> byActor.computeIfAbsent(by, _ -> new ArrayList<>()).add(node));
     }
     Map<EntryNode, List<EntryNode>> revocations = new TreeMap<>(Authorization::compareBySeniority);
     for (EntryNode node : authorizedNodes) {

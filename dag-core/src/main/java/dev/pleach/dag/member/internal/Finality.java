@@ -104,7 +104,7 @@ public final class Finality {
         .flatMap(device -> findOpenAuthorizations(device.key(), lost).stream())
         .filter(one -> accounts.idOf(one.member()).equals(account))
         .findAny()
-        .map(any -> FinalityLimit.SENIOR_TARGET);
+        .map(_ -> FinalityLimit.SENIOR_TARGET);
   }
 
   /**
@@ -205,6 +205,6 @@ public final class Finality {
   }
 
   private Set<EntryNode> descendantsOf(EntryNode entry) {
-    return descendants.computeIfAbsent(entry, any -> log.withDescendants(Set.of(entry)));
+    return descendants.computeIfAbsent(entry, _ -> log.withDescendants(Set.of(entry)));
   }
 }

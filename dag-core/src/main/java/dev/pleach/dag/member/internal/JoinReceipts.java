@@ -165,7 +165,7 @@ public final class JoinReceipts {
       return false;
     }
     if (state.role(author).isEmpty() && !isOwnRemoval(descendant)) {
-      removedWitnesses.computeIfAbsent(join, any -> new HashSet<>()).add(author);
+      removedWitnesses.computeIfAbsent(join, _ -> new HashSet<>()).add(author);
       return false;
     }
     removedWitnesses.remove(join);

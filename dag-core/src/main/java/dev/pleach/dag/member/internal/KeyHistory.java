@@ -116,7 +116,7 @@ final class KeyHistory {
   /** Returns the ids of the keys that another history lacks. */
   Set<Integer> addedSince(KeyHistory other) {
     Set<Integer> ids = new HashSet<>();
-    keys.forEachChange(other.keys, (id, info) -> ids.add(id));
+    keys.forEachChange(other.keys, (id, _) -> ids.add(id));
     ids.removeIf(other::contains);
     return ids;
   }

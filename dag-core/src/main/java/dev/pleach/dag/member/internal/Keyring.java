@@ -131,7 +131,7 @@ public final class Keyring {
       }
       case Entry.Key key -> {
         int id = key.wrappedKey().id();
-        locked.computeIfAbsent(id, keyId -> new ArrayList<>()).addAll(key.formerKeys());
+        locked.computeIfAbsent(id, _ -> new ArrayList<>()).addAll(key.formerKeys());
         key(id).ifPresent(this::unlock);
       }
       case Entry.Label label -> shared.addEntry(label);

@@ -128,8 +128,8 @@ public final class LogBranches {
     return Authorization.find(state, self, Role.ADMIN)
         .filter(own -> JuniorRevocations.voidsUsers(log, own, invite))
         .filter(own -> !isRevoked(own, all, earlier))
-        .filter(own -> mayWrite(state, new Entry.RevokeInvite(id, RevocationCutoff.NONE)))
-        .map(own -> new Revocation(links, id));
+        .filter(_ -> mayWrite(state, new Entry.RevokeInvite(id, RevocationCutoff.NONE)))
+        .map(_ -> new Revocation(links, id));
   }
 
   /**

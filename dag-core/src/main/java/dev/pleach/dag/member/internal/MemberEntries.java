@@ -249,7 +249,7 @@ public final class MemberEntries {
                   () ->
                       Optional.ofNullable(state.invites().get(invite))
                           .filter(state::hasExpired)
-                          .map(expired -> "the invite has expired; ask for a new one"));
+                          .map(_ -> "the invite has expired; ask for a new one"));
       if (rejection.isEmpty()) {
         return EntryCodec.encode(join);
       }

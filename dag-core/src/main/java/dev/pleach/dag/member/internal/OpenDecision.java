@@ -180,7 +180,7 @@ public final class OpenDecision {
   }
 
   private static List<byte[]> accept(Digest subject, ReceivedBlocks listing) {
-    return CutoffEncoder.encode(listing, scope -> false).stream()
+    return CutoffEncoder.encode(listing, _ -> false).stream()
         .map(cutoff -> new Amendment(subject, Optional.empty(), cutoff).encode())
         .toList();
   }
@@ -196,8 +196,8 @@ public final class OpenDecision {
           for (Tip tip : ofScope) {
             PublicKey device = Objects.requireNonNull(state.authors().get(tip.author()));
             byDevice
-                .computeIfAbsent(Revocations.subjectOf(device), any -> new TreeMap<>())
-                .computeIfAbsent(scope, any -> new ArrayList<>())
+                .computeIfAbsent(Revocations.subjectOf(device), _ -> new TreeMap<>())
+                .computeIfAbsent(scope, _ -> new ArrayList<>())
                 .add(tip.cid());
           }
         });

@@ -65,7 +65,7 @@ final class PlaintextCompressor {
         out.write(part, 0, length);
       }
       return out.size() <= PLAINTEXT_BYTES_MAX ? Optional.of(out.toByteArray()) : Optional.empty();
-    } catch (DataFormatException e) {
+    } catch (DataFormatException _) {
       return Optional.empty();
     } finally {
       inflater.end();

@@ -43,12 +43,12 @@ public record ReceivedBlocks(
 
   /** Returns true if the cutoff of one removal can hold this listing. */
   public boolean fitsOneEntry() {
-    return CutoffEncoder.encode(this, scope -> false).size() == 1;
+    return CutoffEncoder.encode(this, _ -> false).size() == 1;
   }
 
   /** Returns a listing with the same blocks that leaves some collections undecided. */
   public ReceivedBlocks withProvisional(Set<ScopeId> scopes) {
     return new ReceivedBlocks(
-        tips, undecided.filter(any -> scopes.isEmpty()), awaited, searched, scopes);
+        tips, undecided.filter(_ -> scopes.isEmpty()), awaited, searched, scopes);
   }
 }

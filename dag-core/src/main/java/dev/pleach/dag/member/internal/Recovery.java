@@ -33,7 +33,7 @@ record Recovery(DeviceRecord key, long generation) {
   /** Returns the highest rank among the devices of a member. */
   static long rankOf(MemberState state, Cid member) {
     return state.recovery().filter(one -> one.generation() > 0).stream()
-        .flatMap(any -> state.ownerDevices().stream())
+        .flatMap(_ -> state.ownerDevices().stream())
         .map(device -> Objects.requireNonNull(state.devices().get(device)))
         .filter(row -> row.member().equals(member))
         .mapToLong(Recovery::generationOf)

@@ -163,7 +163,7 @@ record Rejoins(
     Map<PublicKey, List<AuthorId>> found = new HashMap<>();
     for (AuthorId author : state.index().retiredAuthorsOf(member)) {
       PublicKey device = Objects.requireNonNull(retiredAuthors.get(author)).device();
-      found.computeIfAbsent(device, any -> new ArrayList<>()).add(author);
+      found.computeIfAbsent(device, _ -> new ArrayList<>()).add(author);
     }
     List<Device> devices = new ArrayList<>();
     found.forEach(

@@ -114,9 +114,7 @@ public final class RevocationEntries {
    */
   private List<byte[]> cancelInvitesOf(Cid member, boolean isVoluntary) {
     RevocationCutoff undecided =
-        isVoluntary
-            ? VOLUNTARY
-            : CutoffEncoder.encode(ReceivedBlocks.UNDECIDED, scope -> false).get(0);
+        isVoluntary ? VOLUNTARY : CutoffEncoder.encode(ReceivedBlocks.UNDECIDED, _ -> false).get(0);
     Role own = state.role(author).orElseThrow();
     return state.members().stream()
         .filter(
@@ -134,7 +132,7 @@ public final class RevocationEntries {
     boolean refusesJoin = new Accounts(state).removalRequests().contains(device);
     return removeDevice(
         device,
-        CutoffEncoder.encode(received, scope -> false).stream()
+        CutoffEncoder.encode(received, _ -> false).stream()
             .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
             .toList());
   }
@@ -156,7 +154,7 @@ public final class RevocationEntries {
   /** Creates the entry that revokes an invite, and all writes of the devices that use it. */
   public byte[] revokeWithUsers(Cid invite) {
     RevocationCutoff noBlock =
-        CutoffEncoder.encode(new ReceivedBlocks(Map.of(), Optional.of(Set.of())), scope -> false)
+        CutoffEncoder.encode(new ReceivedBlocks(Map.of(), Optional.of(Set.of())), _ -> false)
             .get(0)
             .with(CutoffMarker.REVOKES_USERS);
     return entries.validateAndEncode(state, new Entry.RevokeInvite(invite, noBlock));

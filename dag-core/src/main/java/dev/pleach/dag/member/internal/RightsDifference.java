@@ -45,8 +45,8 @@ public final class RightsDifference {
             });
     PersistentHashMap<AuthorId, Boolean> earlier = before.rejoins().revokedAuthors();
     PersistentHashMap<AuthorId, Boolean> later = now.rejoins().revokedAuthors();
-    earlier.forEachChange(later, (author, any) -> difference.authors.add(author));
-    later.forEachChange(earlier, (author, any) -> difference.authors.add(author));
+    earlier.forEachChange(later, (author, _) -> difference.authors.add(author));
+    later.forEachChange(earlier, (author, _) -> difference.authors.add(author));
     return difference.authors;
   }
 
@@ -58,8 +58,8 @@ public final class RightsDifference {
             (id, old) -> affectsAll |= !old.equals(now.memberRecords().get(id)));
     PersistentHashMap<Digest, Revocations> earlier = before.adminRecords().revocations();
     PersistentHashMap<Digest, Revocations> later = now.adminRecords().revocations();
-    earlier.forEachChange(later, (subject, any) -> addSubject(subject));
-    later.forEachChange(earlier, (subject, any) -> addSubject(subject));
+    earlier.forEachChange(later, (subject, _) -> addSubject(subject));
+    later.forEachChange(earlier, (subject, _) -> addSubject(subject));
   }
 
   private void addSubject(Digest subject) {

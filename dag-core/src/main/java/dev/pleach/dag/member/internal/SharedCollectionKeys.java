@@ -42,8 +42,8 @@ final class SharedCollectionKeys {
 
   private void add(ScopeId scope, int id, byte[] secret) {
     List<ContentKey> known =
-        keys.computeIfAbsent(scope, any -> new HashMap<>())
-            .computeIfAbsent(id, any -> new ArrayList<>());
+        keys.computeIfAbsent(scope, _ -> new HashMap<>())
+            .computeIfAbsent(id, _ -> new ArrayList<>());
     if (known.stream().noneMatch(key -> Arrays.equals(key.secret(), secret))) {
       known.add(new ContentKey(secret, id));
     }
@@ -51,7 +51,7 @@ final class SharedCollectionKeys {
 
   void addEntry(Entry.Label label) {
     if (label.encrypted().length >= ContentKey.ID_BYTES) {
-      labels.computeIfAbsent(label.scope(), any -> new LinkedHashSet<>()).add(label);
+      labels.computeIfAbsent(label.scope(), _ -> new LinkedHashSet<>()).add(label);
     }
   }
 

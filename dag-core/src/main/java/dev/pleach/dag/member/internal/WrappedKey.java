@@ -171,7 +171,7 @@ final class WrappedKey {
       byte[] secret =
           hpke.setupBaseR(encapsulated, pair, info(database)).open(new byte[0], ciphertext);
       return Optional.of(new ContentKey(secret)).filter(key -> key.id() == id());
-    } catch (InvalidCipherTextException | RuntimeException e) {
+    } catch (InvalidCipherTextException | RuntimeException _) {
       // A member encrypted other data, or used an invalid point.
       return Optional.empty();
     }

@@ -172,7 +172,7 @@ public final class PeerSession {
         // The peer has sent nothing for a long time.
         new Timer(context.faults()::silenceDeadline, context.faults()::onSilence),
         // The peer has read nothing for a long time.
-        timeout(this::stallDeadline, expired -> suspend()),
+        timeout(this::stallDeadline, _ -> suspend()),
         // A document exchange has received no answer.
         timeout(documents::retryAt, expired -> documents.retry(expired, isBusy())),
         // A queued document is due for its exchange.
@@ -180,8 +180,7 @@ public final class PeerSession {
         // A scope comparison has received no answer.
         timeout(comparisons::retryAt, expired -> comparisons.retry(expired, isBusy())),
         // A scope comparison waits for the blocks in transit.
-        timeout(
-            scopeExchanges::awaitsTransferSince, expired -> scopeExchanges.compareAfterTransfer()),
+        timeout(scopeExchanges::awaitsTransferSince, _ -> scopeExchanges.compareAfterTransfer()),
         // The peer has not answered a probe.
         new Timer(context.link()::repeatAt, () -> context.link().repeatProbe(context.now())),
         // A deferred scope comparison is due.
@@ -384,7 +383,7 @@ public final class PeerSession {
    * scope that is equal, either immediately or after its differences have been synced.
    */
   public void compare(long nowNanos) {
-    compare(any -> true, nowNanos);
+    compare(_ -> true, nowNanos);
   }
 
   /** Works like {@link #compare(long)}, but only for the shared scopes that match. */

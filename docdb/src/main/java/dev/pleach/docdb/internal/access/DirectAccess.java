@@ -130,7 +130,7 @@ public final class DirectAccess implements CollectionAccess {
 
   @Override
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
-    return commit(edits, replica::edit, results -> true);
+    return commit(edits, replica::edit, _ -> true);
   }
 
   @Override
@@ -141,7 +141,7 @@ public final class DirectAccess implements CollectionAccess {
 
   private CompletionStage<List<List<Cid>>> commitInSteps(List<DocumentEdit> edits, int attempts) {
     if (attempts == 0) {
-      return commit(edits, replica.internal()::editMany, commits -> true);
+      return commit(edits, replica.internal()::editMany, _ -> true);
     }
     return commit(edits, replica.internal()::editInSteps, Optional::isPresent)
         .thenCompose(

@@ -39,7 +39,7 @@ final class FailedWrites {
     Write write = newWrite();
     return WriteFuture.of(
         stage.whenComplete(
-            (result, failure) -> {
+            (_, failure) -> {
               if (failure != null) {
                 onFailed(write, failure);
               }

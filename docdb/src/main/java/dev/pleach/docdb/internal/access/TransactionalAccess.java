@@ -169,7 +169,7 @@ final class TransactionalAccess implements CollectionAccess {
   private static boolean isMatch(Filter filter, Document document) {
     try {
       return filter.matches(document);
-    } catch (InvalidQueryException e) {
+    } catch (InvalidQueryException _) {
       return false; // Only a query of the function may report a failing expression.
     }
   }
@@ -220,7 +220,7 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits) {
-    return apply(edits, result -> {}).thenApply(done -> List.of());
+    return apply(edits, _ -> {}).thenApply(_ -> List.of());
   }
 
   @Override
@@ -236,7 +236,7 @@ final class TransactionalAccess implements CollectionAccess {
   @Override
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
     List<EditResult> results = new ArrayList<>();
-    return apply(edits, results::add).thenApply(done -> results);
+    return apply(edits, results::add).thenApply(_ -> results);
   }
 
   private CompletionStage<Void> apply(List<DocumentEdit> edits, Consumer<EditResult> onResult) {
@@ -247,7 +247,7 @@ final class TransactionalAccess implements CollectionAccess {
     for (Value id : edited) {
       if (!written.containsKey(id)) {
         Optional<Document> original = scope.get(id);
-        original.filter(any -> recordsUndo).ifPresent(transaction.memory()::addUndoStates);
+        original.filter(_ -> recordsUndo).ifPresent(transaction.memory()::addUndoStates);
         originals.put(id, hash(original));
       }
     }
@@ -315,7 +315,7 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public void afterEnd(Runnable action) {
-    transaction.afterEnd(isCommitted -> action.run());
+    transaction.afterEnd(_ -> action.run());
   }
 
   @Override

@@ -88,7 +88,7 @@ final class BucketStages {
             parser.parse(StageParser.requireComputed(source.get("groupBy"))),
             output(source),
             parser);
-    return (output, sources) -> {
+    return (_, sources) -> {
       List<BufferedRow> rows = new ArrayList<>();
       BufferMemory rowMemory = BufferMemory.growing(MEMORY_USE).encoding(rows, true);
       BufferMemory memory = BufferMemory.growing(MEMORY_USE);
@@ -106,7 +106,7 @@ final class BucketStages {
             TreeMap<Value, Value> ranges = ranges(keys, count, context.order());
             Iterator<Value> nextKey = keys.iterator();
             Evaluator range =
-                evaluation -> Objects.requireNonNull(ranges.floorEntry(nextKey.next())).getValue();
+                _ -> Objects.requireNonNull(ranges.floorEntry(nextKey.next())).getValue();
             return new PipelineRun(
                 List.of(new GroupStage(range, byValue.names(), byValue.fields(), context)),
                 rows.stream().map(BufferedRow::row).iterator(),

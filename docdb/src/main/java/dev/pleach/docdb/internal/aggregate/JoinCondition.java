@@ -81,7 +81,7 @@ record JoinCondition(FieldPath path, Value keys) {
               && list.values().stream().noneMatch(Value.ListValue.class::isInstance)
           ? Optional.of(list.values())
           : Optional.empty();
-    } catch (InvalidQueryException e) {
+    } catch (InvalidQueryException _) {
       return Optional.empty(); // An earlier condition of the pipeline may prevent the failure.
     }
   }

@@ -128,8 +128,7 @@ final class JoinedCollection {
                 rows.add(row);
                 rowMemory.retain(row);
                 for (Value key : keys) {
-                  List<BufferedRow> matches =
-                      byKey.computeIfAbsent(key, first -> new ArrayList<>(1));
+                  List<BufferedRow> matches = byKey.computeIfAbsent(key, _ -> new ArrayList<>(1));
                   tableMemory.add(matches.isEmpty() ? 2 * HeapSize.ENTRY : HeapSize.SLOT);
                   matches.add(row);
                 }

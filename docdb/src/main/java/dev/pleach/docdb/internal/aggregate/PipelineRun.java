@@ -116,7 +116,7 @@ final class PipelineRun implements Iterator<Row> {
   private void endInputOf(int stage) {
     pending = Collections.emptyIterator();
     for (; released < stage; released++) {
-      runs.set(released, StageExecutor.Run.streaming(row -> {}));
+      runs.set(released, StageExecutor.Run.streaming(_ -> {}));
       stageMemory.get(released).close();
     }
     position = stage + 1;

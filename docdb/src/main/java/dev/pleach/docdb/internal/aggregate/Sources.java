@@ -29,6 +29,6 @@ public record Sources(
   JoinedCollection join(String collection, FieldPath path, QueryOrder equality) {
     return joins.computeIfAbsent(
         List.of(collection, path.toString()),
-        key -> memory.run(() -> new JoinedCollection(byName.apply(collection), path, equality)));
+        _ -> memory.run(() -> new JoinedCollection(byName.apply(collection), path, equality)));
   }
 }

@@ -165,7 +165,7 @@ public final class StageParser {
 
   private static List<StageExecutor> count(String field, ExpressionParser parser) {
     return List.of(
-        GroupStage.of(evaluation -> Value.NULL, Fields.of(field, GroupStage.COUNT), parser),
+        GroupStage.of(_ -> Value.NULL, Fields.of(field, GroupStage.COUNT), parser),
         new StageExecutor.Transform(
             row -> Row.of(Fields.of(field, Fields.get(row.value(), field))), true));
   }

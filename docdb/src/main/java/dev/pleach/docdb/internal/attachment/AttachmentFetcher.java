@@ -52,7 +52,7 @@ public final class AttachmentFetcher {
   public CompletionStage<Void> run() {
     return fetchSubtrees(
             AttachmentLayout.rootLevel(reference.length()), 0, List.of(reference.chunk()))
-        .whenComplete((done, failure) -> lease.close());
+        .whenComplete((_, _) -> lease.close());
   }
 
   /** Fetches consecutive chunks of one level of the tree, and their descendants. */
@@ -73,9 +73,9 @@ public final class AttachmentFetcher {
           fetch(hash)
               .thenCompose(
                   chunk -> level == 0 ? writer.store(chunk) : storeSubtree(level, first, chunk));
-      all = all.thenCombine(stored, (earlier, done) -> done);
+      all = all.thenCombine(stored, (_, done) -> done);
     }
-    return all.thenCompose(done -> fetchSubtrees(level, first + count, rest));
+    return all.thenCompose(_ -> fetchSubtrees(level, first + count, rest));
   }
 
   private boolean isComplete(int level, Digest hash) {
@@ -89,7 +89,7 @@ public final class AttachmentFetcher {
             level - 1,
             number * AttachmentLayout.HASHES_PER_PIECE,
             childHashes(level, number, chunk))
-        .thenCompose(done -> writer.store(chunk));
+        .thenCompose(_ -> writer.store(chunk));
   }
 
   private CompletionStage<byte[]> fetch(Digest hash) {

@@ -63,7 +63,7 @@ public record AttachmentReference(Digest chunk, byte[] key, long length) {
           }
         }
         return Optional.of(children);
-      } catch (IOException e) {
+      } catch (IOException _) {
         return Optional.empty();
       }
     }

@@ -80,7 +80,7 @@ public final class BackupFolder {
   private static boolean tryLock(FileChannel file) throws IOException {
     try {
       return file.tryLock() != null;
-    } catch (OverlappingFileLockException e) {
+    } catch (OverlappingFileLockException _) {
       return false;
     }
   }
@@ -111,7 +111,7 @@ public final class BackupFolder {
   private Optional<Path> findPreviousArchive() {
     try {
       return listArchives().stream().findFirst();
-    } catch (IOException | InvalidArchiveException e) {
+    } catch (IOException | InvalidArchiveException _) {
       return Optional.empty();
     }
   }

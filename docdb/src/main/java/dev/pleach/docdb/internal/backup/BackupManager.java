@@ -137,7 +137,7 @@ public final class BackupManager {
         archives.snapshot(content, plan(groups, node.entropy()), options.progress())) {
       List<ArchiveSeries.Listing> listings = new ArrayList<>();
       List<byte[]> users = new ArrayList<>();
-      node.store().states().forEach(StoreSchema.HOSTED_USERS, (name, user) -> users.add(user));
+      node.store().states().forEach(StoreSchema.HOSTED_USERS, (_, user) -> users.add(user));
       for (List<Summary> group : groups) {
         Map<DatabaseId, byte[]> records = hostingRecords(group);
         // A database that has been deleted meanwhile may lack its documents and its record.

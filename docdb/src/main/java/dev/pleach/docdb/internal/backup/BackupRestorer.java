@@ -245,7 +245,7 @@ public final class BackupRestorer {
     }
     BackupWarnings.incompleteInArchive(incomplete).ifPresent(warnings::add);
     Optional.ofNullable(report.names().get(database.id()))
-        .filter(name -> database.name().isEmpty())
+        .filter(_ -> database.name().isEmpty())
         .flatMap(name -> restoreName(database, name))
         .ifPresent(warnings::add);
   }

@@ -24,7 +24,7 @@ public final class BlockedDatabases {
         .states()
         .forEach(
             StoreSchema.HOSTED_USERS,
-            (name, value) ->
+            (_, value) ->
                 UserRecord.decode(value)
                     .filter(record -> record.settings().isBlocked())
                     .ifPresent(record -> users.add(record.user())));
@@ -33,7 +33,7 @@ public final class BlockedDatabases {
           .states()
           .forEach(
               StoreSchema.HOSTED_DATABASES,
-              (name, value) ->
+              (_, value) ->
                   HostingRecord.decode(value)
                       .filter(
                           record -> users.contains(record.user()) && !record.belongsToOperator())

@@ -158,7 +158,7 @@ public final class Catalogue {
         .writer(listing().access())
         .insertIfAbsent(
             isListDelivered.getAsBoolean() ? entry : entry.with(TentativeCollections.FIELD, true))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   CompletionStage<?> remove(String name) {

@@ -66,7 +66,7 @@ final class CatalogueScopes {
                     ? CompletableFuture.completedFuture(from)
                     : executor
                         .compose(() -> visitor.apply(namesIn(page)))
-                        .thenCompose(visited -> visitSince(page.next(), visitor)));
+                        .thenCompose(_ -> visitSince(page.next(), visitor)));
   }
 
   private List<String> namesIn(Changes page) {

@@ -60,15 +60,13 @@ public final class CollectionOpener {
     states.requireListed(name);
     return states.isLocalCollection(name)
         ? joined.open(name)
-        : selector
-            .joinWithinLimit(name, Origin.REMOTE)
-            .thenCompose(local -> requestCollection(name));
+        : selector.joinWithinLimit(name, Origin.REMOTE).thenCompose(_ -> requestCollection(name));
   }
 
   public CompletionStage<LocalCollection> create(String name) {
     return executor
         .compose(() -> states.isLocalCollection(name) ? addToList(name) : createNew(name))
-        .thenCompose(listed -> open(name));
+        .thenCompose(_ -> open(name));
   }
 
   /**
@@ -83,10 +81,10 @@ public final class CollectionOpener {
         replica.internal().syncStates().isSyncing(secrets.membership(name).scopeId());
     return selector
         .joinWithinLimit(name, originOf(name))
-        .thenCompose(local -> addToList(name))
+        .thenCompose(_ -> addToList(name))
         .thenRun(() -> selector.decideIfTentative(name))
         .whenComplete(
-            (done, failure) -> {
+            (_, failure) -> {
               if (failure != null) {
                 replica.scheduler().run(() -> selector.undoJoinUnlessListed(name, wasJoined));
               }
@@ -151,9 +149,9 @@ public final class CollectionOpener {
     }
     return SequentialRunner.run(
             names.stream().filter(name -> !states.isLocalCollection(name)).toList(),
-            name -> open(name).thenAccept(open -> {}))
+            name -> open(name).thenAccept(_ -> {}))
         .thenCompose(
-            local ->
+            _ ->
                 direction.isPresent()
                     ? replica.addReplicator(peer, scopes, direction.get())
                     : replica.addReplicator(peer, scopes));

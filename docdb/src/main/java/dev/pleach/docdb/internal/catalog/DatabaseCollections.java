@@ -47,7 +47,6 @@ public record DatabaseCollections(
     return selector
         .start()
         .thenApply(
-            started ->
-                new DatabaseCollections(catalogue, states, waits, selector, opener, remover));
+            _ -> new DatabaseCollections(catalogue, states, waits, selector, opener, remover));
   }
 }

@@ -134,7 +134,7 @@ public final class DatabaseNames {
     lastKnownNames.remove(database);
     return SequentialRunner.run(
             namesOf(database), name -> replica.putState(MetadataRecords.databaseNameRemoval(name)))
-        .whenComplete((done, failure) -> writes.incrementAndGet());
+        .whenComplete((_, _) -> writes.incrementAndGet());
   }
 
   private void put(StateRecord record) {

@@ -67,7 +67,7 @@ public final class DatabaseRules {
   }
 
   private RulesHandle.Target target(String name, int erasures) {
-    DatabaseSecrets later = secrets.withErasureCounts(any -> erasures);
+    DatabaseSecrets later = secrets.withErasureCounts(_ -> erasures);
     return new RulesHandle.Target(
         later.membership(name).scopeId(),
         later.documentSecret(name),

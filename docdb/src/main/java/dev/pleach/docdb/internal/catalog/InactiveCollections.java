@@ -59,7 +59,7 @@ public final class InactiveCollections {
     return SequentialRunner.run(
             selection.inactiveNames().stream().filter(catalogue.secrets().known()::has).toList(),
             this::resume)
-        .thenCompose(resumed -> new PendingRemovals(replica).list())
+        .thenCompose(_ -> new PendingRemovals(replica).list())
         .thenAccept(pending -> pending.forEach(this::resumeEviction))
         .thenRun(() -> startSearch(selection.searchPosition()));
   }
@@ -68,7 +68,7 @@ public final class InactiveCollections {
   private void resumeEviction(PendingRemoval removal) {
     removal
         .collection()
-        .filter(name -> removal.database().equals(catalogue.database()))
+        .filter(_ -> removal.database().equals(catalogue.database()))
         .filter(name -> catalogue.secrets().known().has(name) && !joined.names().contains(name))
         .ifPresent(
             name -> replica.internal().syncStates().markInactive(scopeOf(name), catalogue.scope()));
@@ -91,13 +91,13 @@ public final class InactiveCollections {
    */
   public void startSearch(Position from) {
     CompletionStage<Void> work =
-        search.thenCompose(previous -> executor.compose(() -> joinStoredSince(from)));
+        search.thenCompose(_ -> executor.compose(() -> joinStoredSince(from)));
     search =
         replica
             .internal()
             .syncStates()
             .trackJoin(resources.keepLoadedDuring(work))
-            .exceptionally(failure -> null);
+            .exceptionally(_ -> null);
     JoinedCollections.logFailure("look for", work);
     resources.retryOnStoreFailure(catalogue.commonScope(), work, () -> startSearch(from));
   }
@@ -113,7 +113,7 @@ public final class InactiveCollections {
     return !catalogue.isOpen() || hasLeft.getAsBoolean()
         ? shared
         : shared
-            .thenCompose(done -> knownScopes.visitSince(from, this::joinStored))
+            .thenCompose(_ -> knownScopes.visitSince(from, this::joinStored))
             .thenCompose(
                 end -> hasLeft.getAsBoolean() ? done() : selection.recordSearchPosition(end));
   }
@@ -152,7 +152,7 @@ public final class InactiveCollections {
     // Only the attachments of an evicted collection are left, and they still need a receipt.
     return hasDocuments
         ? joined.joinInactive(name)
-        : joined.evict(name, UnsentChanges.KEEP).thenAccept(isDeleted -> {});
+        : joined.evict(name, UnsentChanges.KEEP).thenAccept(_ -> {});
   }
 
   /**
@@ -189,7 +189,7 @@ public final class InactiveCollections {
                             .filter(name -> isDropped(name) && !selection.isInactive(name))
                             .toList(),
                         this::join))
-            .thenAccept(end -> {});
+            .thenAccept(_ -> {});
   }
 
   private boolean isDropped(String name) {

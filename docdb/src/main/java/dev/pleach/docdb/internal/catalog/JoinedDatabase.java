@@ -90,11 +90,11 @@ public final class JoinedDatabase {
     MembersHandle members = joined.members.orElseThrow();
     return resources
         .addSubscription(
-            joined.commonScope(), members.watch(state -> joined.openLater(resources, opener)))
-        .thenCompose(subscribed -> members.readAccess())
+            joined.commonScope(), members.watch(_ -> joined.openLater(resources, opener)))
+        .thenCompose(_ -> members.readAccess())
         .thenCompose(access -> joined.openIfReadable(opener, access))
         .whenComplete(
-            (loaded, failure) -> {
+            (_, failure) -> {
               if (failure != null) {
                 joined.preventOpening();
               }
@@ -110,7 +110,7 @@ public final class JoinedDatabase {
             .readAccess()
             .thenCompose(access -> openIfReadable(opener, access))
             .thenAccept(
-                joined ->
+                _ ->
                     collectionsIfReadable()
                         .ifPresent(
                             loaded -> {
@@ -140,7 +140,7 @@ public final class JoinedDatabase {
       Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener, ReadAccess access) {
     Optional<CompletionStage<DatabaseCollections>> attempt = activeAttempt();
     if (attempt.isPresent()) {
-      return attempt.get().thenApply(loaded -> this);
+      return attempt.get().thenApply(_ -> this);
     }
     return access.isNone() || !mayOpen
         ? CompletableFuture.completedFuture(this)
@@ -159,7 +159,7 @@ public final class JoinedDatabase {
                 })
             .toCompletableFuture();
     opening = attempt;
-    return attempt.thenApply(loaded -> this);
+    return attempt.thenApply(_ -> this);
   }
 
   /** Returns the broadcasters that carry messages between the readers of a private database. */
@@ -171,7 +171,7 @@ public final class JoinedDatabase {
         MembersHandle loaded = members.orElseThrow();
         broadcasters.addAll(topics.broadcasters(loaded));
         List<MembersBroadcaster> all = List.copyOf(broadcasters);
-        executor.await(() -> loaded.watch(state -> all.forEach(MembersBroadcaster::update)));
+        executor.await(() -> loaded.watch(_ -> all.forEach(MembersBroadcaster::update)));
         all.forEach(broadcaster -> executor.await(broadcaster::update));
       }
       return List.copyOf(broadcasters);

@@ -205,9 +205,9 @@ public final class LocalCollection {
     CompletionStage<LocalCollection> opened =
         scope
             .open(observers)
-            .thenCompose(done -> indexes.open())
-            .thenCompose(done -> schema.open())
-            .thenApply(done -> this);
+            .thenCompose(_ -> indexes.open())
+            .thenCompose(_ -> schema.open())
+            .thenApply(_ -> this);
     logProgress(opened.toCompletableFuture());
     return opened;
   }
@@ -232,10 +232,7 @@ public final class LocalCollection {
   /** Closes the collection and deletes its views, indexes and schema, but not its documents. */
   CompletionStage<Void> deleteDerivedData() {
     close();
-    return indexes
-        .dropAll()
-        .thenCompose(done -> schema.delete())
-        .thenCompose(done -> scope.dropView());
+    return indexes.dropAll().thenCompose(_ -> schema.delete()).thenCompose(_ -> scope.dropView());
   }
 
   /** Closes the collection and its views, and notifies its observers of the removal. */

@@ -34,7 +34,7 @@ public final class PendingRemovals {
       DatabaseId database, String collection, ScopeId scope, UnsentChanges unsent) {
     return unsent == UnsentChanges.KEEP
         ? replica.internal().leaves().discardWhenSent(scope, database.address() + " " + collection)
-        : replica.discard(scope).thenApply(done -> true);
+        : replica.discard(scope).thenApply(_ -> true);
   }
 
   /** Leaves a scope of a database. Does not change an earlier request for the same scope. */
@@ -43,18 +43,14 @@ public final class PendingRemovals {
       return CompletableFuture.completedFuture(null);
     }
     return unsent == UnsentChanges.KEEP
-        ? replica
-            .internal()
-            .leaves()
-            .leaveWhenSent(scope, database.address())
-            .thenAccept(hasLeft -> {})
+        ? replica.internal().leaves().leaveWhenSent(scope, database.address()).thenAccept(_ -> {})
         : replica.leave(scope);
   }
 
   /** Leaves the catalogue of a database after the other leaving scopes, which need its erasures. */
   CompletionStage<Void> leaveCatalogue(DatabaseId database, ScopeId scope, UnsentChanges unsent) {
     return unsent == UnsentChanges.KEEP && replica.hasJoined(scope)
-        ? replica.internal().leaves().leaveLast(scope, database.address()).thenAccept(hasLeft -> {})
+        ? replica.internal().leaves().leaveLast(scope, database.address()).thenAccept(_ -> {})
         : leave(database, scope, unsent);
   }
 
@@ -81,7 +77,7 @@ public final class PendingRemovals {
     Map<String, Set<RemovalReason>> byLabel = new TreeMap<>();
     labels.forEach(
         (scope, label) -> {
-          Set<RemovalReason> own = byLabel.computeIfAbsent(label, any -> new TreeSet<>());
+          Set<RemovalReason> own = byLabel.computeIfAbsent(label, _ -> new TreeSet<>());
           Optional.ofNullable(reasons.get(scope)).ifPresent(own::add);
         });
     List<PendingRemoval> removals = new ArrayList<>();
@@ -142,8 +138,7 @@ public final class PendingRemovals {
             all ->
                 SequentialRunner.run(
                     all,
-                    scope ->
-                        replica.internal().leaves().awaitAnswers(scope).thenAccept(hasLeft -> {})));
+                    scope -> replica.internal().leaves().awaitAnswers(scope).thenAccept(_ -> {})));
   }
 
   /**

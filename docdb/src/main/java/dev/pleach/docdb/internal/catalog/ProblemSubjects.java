@@ -31,7 +31,7 @@ public final class ProblemSubjects {
         .joined()
         .thenCompose(JoinedDatabase::collections)
         .thenCompose(all -> executor.compose(() -> describe(all, problem)))
-        .whenComplete((subject, failure) -> lease.release().run());
+        .whenComplete((_, _) -> lease.release().run());
   }
 
   private CompletionStage<String> describe(DatabaseCollections all, Problem problem) {

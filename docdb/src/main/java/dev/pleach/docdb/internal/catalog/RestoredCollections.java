@@ -32,7 +32,7 @@ final class RestoredCollections {
     }
     String name = restored.name();
     int next = secrets.timesErased().applyAsInt(name) + 1;
-    DatabaseSecrets hidden = secrets.withErasureCounts(any -> next);
+    DatabaseSecrets hidden = secrets.withErasureCounts(_ -> next);
     ScopeMembership scope = hidden.membership(name);
     DocumentIdMapper ids =
         new DocumentIdMapper(hidden.documentSecret(name), scope.scopeId(), replica.erasures());

@@ -35,7 +35,7 @@ final class TentativeCollections {
             ? CompletableFuture.completedFuture(null)
             : replica.awaitInSync(catalogue);
     return known.thenCompose(
-        complete ->
+        _ ->
             states.trackJoin(
                 replica
                     .history(entry)

@@ -25,7 +25,7 @@ final class WriteSelection {
   /** Adds the writes of one collection, of which the most important ones can be described. */
   void add(Reason reason, long count, List<Supplier<Write>> writes) {
     counts.merge(reason, count, Long::sum);
-    groups.computeIfAbsent(reason, any -> new ArrayList<>()).add(writes);
+    groups.computeIfAbsent(reason, _ -> new ArrayList<>()).add(writes);
   }
 
   /** Returns the number of writes for each reason. */

@@ -169,7 +169,7 @@ public final class EngineInvoker {
     }
     try {
       waitUntilDone(result, () -> interrupt.hasOccurred);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       interrupt.hasOccurred = true;
     }
     return result.isDone() ? Optional.of(await(() -> result)) : Optional.empty();

@@ -60,7 +60,7 @@ public final class EngineShutdown {
   private boolean await(CompletableFuture<?> future, Duration timeout) {
     try {
       return future.isDone() || replica.scheduler().await(future, timeout);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       try {
         return await(future, timeout);
       } finally {

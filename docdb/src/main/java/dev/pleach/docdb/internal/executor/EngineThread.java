@@ -60,7 +60,7 @@ public final class EngineThread implements Scheduler, AutoCloseable {
               TimeUnit.NANOSECONDS.convert(delay),
               TimeUnit.NANOSECONDS);
       return () -> scheduled.cancel(false);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       LOG.debug("dropped a task, because the engine's thread has ended");
       return () -> {};
     }

@@ -53,7 +53,7 @@ public final class EvaluationBudget {
     meter.start();
     try {
       return Optional.of(QueryCancellation.run(check, evaluation));
-    } catch (BudgetExceededException e) {
+    } catch (BudgetExceededException _) {
       return Optional.empty();
     } finally {
       meter.update();

@@ -100,7 +100,7 @@ public final class EvaluationWorkers {
     meter.start();
     try {
       return Optional.of(QueryCancellation.run(check, evaluation));
-    } catch (BudgetExceededException e) {
+    } catch (BudgetExceededException _) {
       return Optional.empty();
     }
   }
@@ -118,8 +118,8 @@ public final class EvaluationWorkers {
     CompletableFuture<T> outcome = new CompletableFuture<>();
     CompletionStage<T> result =
         outcome
-            .handle((value, failure) -> worker.load().decrementAndGet())
-            .thenCompose(load -> engine.call(outcome::join));
+            .handle((_, _) -> worker.load().decrementAndGet())
+            .thenCompose(_ -> engine.call(outcome::join));
     worker
         .thread()
         .run(

@@ -24,8 +24,8 @@ public interface Waiter {
       @Override
       public <T> CompletionStage<T> waitFor(CompletionStage<T> stage) {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-        Stages.onEnd(stage, (result, failure) -> executor.execute(() -> resumed.complete(true)));
-        return resumed.thenCompose(done -> stage);
+        Stages.onEnd(stage, (_, _) -> executor.execute(() -> resumed.complete(true)));
+        return resumed.thenCompose(_ -> stage);
       }
     };
   }
@@ -41,7 +41,7 @@ public interface Waiter {
               public <T> CompletionStage<T> waitFor(CompletionStage<T> stage) {
                 CompletableFuture<Boolean> started = new CompletableFuture<>();
                 waits.add(() -> started.complete(true));
-                return started.thenApply(done -> invoker.await(() -> stage));
+                return started.thenApply(_ -> invoker.await(() -> stage));
               }
             });
     while (!waits.isEmpty()) {

@@ -99,7 +99,7 @@ final class ConversionOperators {
 
   private static UnaryOperator<Value> conversion(Arguments in) {
     if (in.get("to").isNull()) {
-      return input -> Value.NULL;
+      return _ -> Value.NULL;
     }
     Operand to = new Operand("'to' of $convert", in.get("to").value());
     Value type =
@@ -161,7 +161,7 @@ final class ConversionOperators {
           throw unconvertible();
         }
         return number;
-      } catch (NumberFormatException e) {
+      } catch (NumberFormatException _) {
         throw unconvertible();
       }
     }

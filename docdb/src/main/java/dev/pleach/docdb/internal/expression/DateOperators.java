@@ -158,7 +158,7 @@ final class DateOperators {
 
   private static UnaryOperator<Value> parse(Arguments in) {
     if (in.hasNull()) {
-      return input -> Value.NULL;
+      return _ -> Value.NULL;
     }
     Optional<String> format =
         in.has("format") ? Optional.of(in.get("format").text()) : Optional.empty();

@@ -143,7 +143,7 @@ final class DateScanner {
     String digits = takeDigits(4);
     if (!digits.isEmpty()) {
       int seconds = 60 * Integer.parseInt(sign + digits);
-      zone = Optional.of(millis -> seconds);
+      zone = Optional.of(_ -> seconds);
     }
     return zone.isPresent();
   }

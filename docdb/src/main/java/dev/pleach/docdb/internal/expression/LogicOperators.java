@@ -30,7 +30,7 @@ public final class LogicOperators {
     table.define("$cond", LogicOperators::condition);
     table.define("$ifNull", (parser, call) -> firstNonNull(parser.arguments(call, 2, ANY)));
     table.define("$switch", LogicOperators::firstBranch);
-    table.define("$literal", (parser, call) -> evaluation -> call.value());
+    table.define("$literal", (_, call) -> _ -> call.value());
     table.define("$meta", LogicOperators::metadata);
     table.define("$rand", LogicOperators::random);
   }
@@ -128,7 +128,7 @@ public final class LogicOperators {
     return parser
         .context()
         .random()
-        .<Evaluator>map(source -> evaluation -> Numbers.of(source.getAsDouble()))
+        .<Evaluator>map(source -> _ -> Numbers.of(source.getAsDouble()))
         .orElseGet(() -> parser.unavailable("$rand is available only in an aggregation"));
   }
 }

@@ -6,7 +6,7 @@ import java.time.ZoneOffset;
 
 /** A time zone. All instants are in milliseconds since 1970. Thread-safe. */
 public interface Zone {
-  Zone UTC = millis -> 0;
+  Zone UTC = _ -> 0;
 
   /** Returns the offset from UTC at an instant. */
   int offsetSeconds(long millis);
@@ -22,7 +22,7 @@ public interface Zone {
     }
     if (name.startsWith("+") || name.startsWith("-")) {
       int seconds = ZoneOffset.of(name).getTotalSeconds();
-      return millis -> seconds;
+      return _ -> seconds;
     }
     return ZoneDatabase.find(name)
         .orElseThrow(

@@ -14,7 +14,7 @@ final class ZoneDatabase {
     try {
       ZoneRules rules = ZoneIds.of(name).getRules();
       return Optional.of(millis -> rules.getOffset(Instant.ofEpochMilli(millis)).getTotalSeconds());
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return Optional.empty();
     }
   }

@@ -342,8 +342,7 @@ public interface Condition {
     return withConstraint(
         field,
         (path, isNegated) ->
-            Constraint.of(
-                new PathConstraint(path, (keys, shape) -> bounds.apply(keys)), isNegated));
+            Constraint.of(new PathConstraint(path, (keys, _) -> bounds.apply(keys)), isNegated));
   }
 
   static FieldCondition any(List<FieldCondition> fields) {
@@ -379,8 +378,7 @@ public interface Condition {
       @Override
       public Constraint constraint(FieldPath path, boolean isNegated) {
         return Constraint.of(
-            new PathConstraint(
-                path, (keys, shape) -> KeyBounds.of(comparison, operand, order, keys)),
+            new PathConstraint(path, (keys, _) -> KeyBounds.of(comparison, operand, order, keys)),
             isNegated);
       }
     };
@@ -449,8 +447,7 @@ public interface Condition {
   }
 
   static FieldCondition exists(boolean expected) {
-    FieldCondition exists =
-        withBounds(found -> !found.values().isEmpty(), keys -> KeyBounds.EXISTS);
+    FieldCondition exists = withBounds(found -> !found.values().isEmpty(), _ -> KeyBounds.EXISTS);
     return expected ? exists : not(exists);
   }
 

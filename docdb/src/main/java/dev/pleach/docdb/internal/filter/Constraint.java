@@ -35,7 +35,7 @@ public record Constraint(
     KeyBounds bounds = KeyBounds.within(KeyRanges.of(keys));
     return of(
         new PathConstraint(
-            path, (order, shape) -> order.strings().isEmpty() ? bounds : KeyBounds.UNKNOWN),
+            path, (order, _) -> order.strings().isEmpty() ? bounds : KeyBounds.UNKNOWN),
         false);
   }
 

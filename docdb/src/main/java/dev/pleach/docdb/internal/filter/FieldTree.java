@@ -83,7 +83,7 @@ public final class FieldTree {
   }
 
   void compute(FieldPath path, Evaluator expression) {
-    put(path, true, (current, evaluation) -> expression.evaluate(evaluation));
+    put(path, true, (_, evaluation) -> expression.evaluate(evaluation));
   }
 
   /** Adds a path. The action of a path takes precedence over the actions of longer paths. */
@@ -91,7 +91,7 @@ public final class FieldTree {
     FieldTree node = this;
     isComputed |= createsField;
     for (String part : path.parts()) {
-      node = node.children.computeIfAbsent(part, name -> new FieldTree(retainsOtherFields));
+      node = node.children.computeIfAbsent(part, _ -> new FieldTree(retainsOtherFields));
       node.isComputed |= createsField;
     }
     node.action = leafAction;

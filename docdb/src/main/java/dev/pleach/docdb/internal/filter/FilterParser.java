@@ -254,11 +254,11 @@ public final class FilterParser {
       case "$exists" -> Condition.exists(parseBoolean(key, operand));
       case "$type" ->
           Condition.anyOf(
-              TypeNames.parse(operand), keys -> KeyBounds.within(TypeNames.keysOf(operand)));
+              TypeNames.parse(operand), _ -> KeyBounds.within(TypeNames.keysOf(operand)));
       case "$mod" ->
           Condition.anyOf(
               ModOperator.parse(list(key, operand)),
-              keys -> KeyBounds.within(KeyBounds.bracketOf(Value.of(0L))));
+              _ -> KeyBounds.within(KeyBounds.bracketOf(Value.of(0L))));
       case "$regex" -> regex(path, operand, "");
       case "$size" -> size(operand);
       case "$all" -> allOf(path, list(key, operand));
@@ -303,7 +303,7 @@ public final class FilterParser {
     long expected = size.int64();
     return Condition.withBounds(
         Condition.list(values -> values.size() == expected),
-        keys -> expected == 0 ? KeyBounds.exactly(PathKeys.EMPTY_LIST) : KeyBounds.UNKNOWN);
+        _ -> expected == 0 ? KeyBounds.exactly(PathKeys.EMPTY_LIST) : KeyBounds.UNKNOWN);
   }
 
   /**
@@ -323,7 +323,7 @@ public final class FilterParser {
   private Condition.FieldCondition allOf(String path, List<Value> operands) {
     Condition.requireCount(operands);
     if (operands.isEmpty()) {
-      return found -> false;
+      return _ -> false;
     }
     List<Condition.FieldCondition> parts = new ArrayList<>();
     List<Value> values = new ArrayList<>();

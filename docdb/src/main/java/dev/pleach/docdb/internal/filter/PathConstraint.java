@@ -34,7 +34,7 @@ public final class PathConstraint {
   public KeyBounds bounds(QueryOrder order, PathKeys.Shape shape) {
     return shape == PathKeys.Shape.OMITTED
         ? KeyBounds.UNKNOWN
-        : cache.computeIfAbsent(new Key(order, shape), key -> bounds.apply(order, shape));
+        : cache.computeIfAbsent(new Key(order, shape), _ -> bounds.apply(order, shape));
   }
 
   PathConstraint negate() {

@@ -133,11 +133,11 @@ public record Projection(List<Operand> selected, List<FieldPath> excluded, boole
    */
   public UnaryOperator<Row> bind(QueryContext context, Condition filter) {
     FieldTree removals = new FieldTree(true);
-    excluded.forEach(path -> removals.put(path, false, (value, evaluation) -> Missing.VALUE));
+    excluded.forEach(path -> removals.put(path, false, (_, _) -> Missing.VALUE));
     FieldTree selection = new FieldTree(!isInclusion());
     if (isInclusion()
         && selected.stream().noneMatch(leaf -> leaf.subject().startsWith(Document.ID + "."))) {
-      selection.put(ID, false, (value, evaluation) -> value);
+      selection.put(ID, false, (value, _) -> value);
     }
     selected.forEach(leaf -> add(selection, leaf, context, filter));
     return row -> {
@@ -152,13 +152,13 @@ public record Projection(List<Operand> selected, List<FieldPath> excluded, boole
       FieldPath path = FieldPath.parse(name.substring(0, name.length() - POSITIONAL.length()));
       tree.put(path, false, (value, evaluation) -> matchedElement(value, path, filter, evaluation));
     } else if (isFlag(leaf)) {
-      tree.put(FieldPath.parse(name), false, (value, evaluation) -> value);
+      tree.put(FieldPath.parse(name), false, (value, _) -> value);
     } else if (isSlice(leaf)) {
       tree.put(FieldPath.parse(name), false, slice(leaf.onlyField("one operator")));
     } else if (isElemMatch(leaf)) {
       Predicate<Value> test =
           FilterParser.elementTest(leaf.onlyField("one operator").map(), context);
-      tree.put(FieldPath.parse(name), false, (value, evaluation) -> firstMatch(value, test));
+      tree.put(FieldPath.parse(name), false, (value, _) -> firstMatch(value, test));
     } else {
       tree.compute(FieldPath.parse(name), new ExpressionParser(context).parse(leaf));
     }
@@ -172,7 +172,7 @@ public record Projection(List<Operand> selected, List<FieldPath> excluded, boole
     long first = bounds.get(0).offset();
     long start = bounds.size() == 2 ? first : Math.min(first, 0);
     long count = bounds.size() == 2 ? bounds.get(1).atLeast(1) : Math.abs(first);
-    return (value, evaluation) ->
+    return (value, _) ->
         value instanceof Value.ListValue list
             ? Value.of(ArrayOperators.slice(list.values(), start, count))
             : value;

@@ -100,7 +100,7 @@ public final class DocumentArchiver {
     }
     try {
       ImportReport report =
-          requireValid(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
+          requireValid(new Archives(replica).take(new ByteArrayInputStream(bytes), (_, _) -> {}));
       executor.await(replica.erasures()::obeyed);
       return report.added() > 0;
     } catch (IOException e) {

@@ -74,7 +74,7 @@ public final class DocumentEraser {
    * device.
    */
   public long erase(List<Value> ids) {
-    return withDocuments(() -> ids, any -> eraseLocally(ids));
+    return withDocuments(() -> ids, _ -> eraseLocally(ids));
   }
 
   /**
@@ -84,7 +84,7 @@ public final class DocumentEraser {
   private long withDocuments(
       Supplier<List<Value>> ids, ToLongFunction<Consumer<List<Value>>> call) {
     if (!scope.needsLeases()) {
-      return call.applyAsLong(matched -> {});
+      return call.applyAsLong(_ -> {});
     }
     List<DocumentName> names =
         ids.get().stream()
@@ -185,7 +185,7 @@ public final class DocumentEraser {
         .snapshot(document)
         .filter(state -> !state.exists())
         .flatMap(
-            state ->
+            _ ->
                 scope
                     .idMapper()
                     .findIdInHistory(document, executor.await(() -> replica.history(document))));

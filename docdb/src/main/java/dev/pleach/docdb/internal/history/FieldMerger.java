@@ -197,9 +197,9 @@ final class FieldMerger {
     DocumentState state = replay(version, new BitSet());
     try {
       return state.lacksPurgedContent(path) ? Base.UNKNOWN : new Base(true, merge(version, state));
-    } catch (UnknownBaseException e) {
+    } catch (UnknownBaseException _) {
       return Base.UNKNOWN;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       // A handler that rejects the values of a former conflict can still merge the current values.
       return new Base(true, Optional.empty());
     }

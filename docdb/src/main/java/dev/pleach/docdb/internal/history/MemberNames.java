@@ -50,6 +50,6 @@ public final class MemberNames {
                             .map(member -> of(members, member))
                             .orElseGet(() -> CompletableFuture.completedFuture(""))
                             .thenAccept(name -> names.put(author, name))))
-        .thenApply(all -> names);
+        .thenApply(_ -> names);
   }
 }

@@ -75,6 +75,6 @@ public final class TextCursors {
         new DocumentEdit(
             document,
             (editor, state) -> result.complete(query.apply(editor, TextSnapshot.at(state, path))));
-    return replica.edit(List.of(edit)).thenCompose(done -> result);
+    return replica.edit(List.of(edit)).thenCompose(_ -> result);
   }
 }

@@ -136,7 +136,7 @@ public final class QuerySnapshot implements AutoCloseable {
       for (int attempt = 1; ; attempt++) {
         try {
           return work.get();
-        } catch (SnapshotExpiredException e) {
+        } catch (SnapshotExpiredException _) {
           if (attempt == ATTEMPTS_MAX) {
             throw expired("the query was started " + ATTEMPTS_MAX + " times");
           }

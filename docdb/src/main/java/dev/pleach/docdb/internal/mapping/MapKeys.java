@@ -56,7 +56,7 @@ public final class MapKeys {
       return map.keySet().stream()
               .allMatch(key -> key instanceof String name && name.startsWith("$"))
           && !PathValues.isObject(ValueConverter.ofNullable(map));
-    } catch (InvalidDocumentException e) {
+    } catch (InvalidDocumentException _) {
       return false;
     }
   }
@@ -101,7 +101,7 @@ public final class MapKeys {
     for (Function<String, Value> parser : parsers) {
       try {
         return Optional.of(parser.apply(text)).filter(key -> format(key).equals(Optional.of(text)));
-      } catch (IllegalArgumentException | DateTimeException e) {
+      } catch (IllegalArgumentException | DateTimeException _) {
         // The next parser may accept the text.
       }
     }

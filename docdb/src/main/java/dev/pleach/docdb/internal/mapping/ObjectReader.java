@@ -133,7 +133,7 @@ public final class ObjectReader {
   private static @Nullable Object time(Value value) {
     try {
       return value instanceof Value.Text text ? LocalTime.parse(text.value()) : null;
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return null;
     }
   }
@@ -253,7 +253,7 @@ public final class ObjectReader {
     List<@Nullable Object> items = readAll(type.argument(0), value, path);
     try {
       collection.addAll(items);
-    } catch (NullPointerException | ClassCastException e) {
+    } catch (NullPointerException | ClassCastException _) {
       throw rejectedContent(type, value, path);
     }
     return collection;
@@ -304,7 +304,7 @@ public final class ObjectReader {
       Object item = read(type.argument(1), entry.getValue(), entryPath);
       try {
         map.put(key, item);
-      } catch (NullPointerException | ClassCastException e) {
+      } catch (NullPointerException | ClassCastException _) {
         throw rejectedContent(type, value, path);
       }
     }
@@ -377,7 +377,7 @@ public final class ObjectReader {
       if (subtype.isEnum() || subtypes().hasConverter(subtype)) {
         try {
           objects.add(Objects.requireNonNull(read(subtype, value, path)));
-        } catch (InvalidDocumentException e) {
+        } catch (InvalidDocumentException _) {
           // The value may belong to another subtype. The caller reports a value without a subtype.
         }
       }

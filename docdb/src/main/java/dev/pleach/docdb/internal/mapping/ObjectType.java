@@ -59,7 +59,7 @@ public final class ObjectType {
     try {
       fields.values().forEach(field -> field.setAccessible(true));
       constructor.makeAccessible();
-    } catch (RuntimeException e) { // InaccessibleObjectException does not exist on Android.
+    } catch (RuntimeException _) { // InaccessibleObjectException does not exist on Android.
       throw new InvalidDocumentException(
           type.getName()
               + " is not open to reflection; write \"opens "
@@ -191,7 +191,7 @@ public final class ObjectType {
     try {
       Object other = constructor.newInstance(arguments, missing);
       return absent.filter(field -> hasDefault(field, get(field, other))).toList();
-    } catch (InvalidDocumentException e) {
+    } catch (InvalidDocumentException _) {
       return absent.toList();
     }
   }

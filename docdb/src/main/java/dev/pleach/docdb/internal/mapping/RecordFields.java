@@ -55,7 +55,7 @@ final class RecordFields {
         names[i] = components[i].getName();
       }
       return Optional.of(List.of(names));
-    } catch (NoSuchMethodError e) {
+    } catch (NoSuchMethodError _) {
       return Optional.empty(); // Android 13 has no record components.
     }
   }

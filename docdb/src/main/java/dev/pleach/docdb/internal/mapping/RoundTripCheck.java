@@ -138,7 +138,7 @@ public final class RoundTripCheck {
     try {
       compare(written, read, "");
       return true;
-    } catch (InvalidDocumentException e) {
+    } catch (InvalidDocumentException _) {
       return false;
     }
   }

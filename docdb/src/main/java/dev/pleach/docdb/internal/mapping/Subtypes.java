@@ -57,7 +57,7 @@ public final class Subtypes {
     try {
       Class<?>[] permitted = type.getPermittedSubclasses();
       return permitted == null ? List.of() : List.of(permitted);
-    } catch (NoSuchMethodError e) {
+    } catch (NoSuchMethodError _) {
       return List.of(); // Older Android versions have no sealed classes.
     }
   }

@@ -37,7 +37,7 @@ public final class TopicFactory {
 
   /** Returns a topic whose messages are not encrypted. */
   public MessageTopic unencrypted(String name) {
-    return withBroadcasters(wrap((broadcaster, self) -> broadcaster), name);
+    return withBroadcasters(wrap((broadcaster, _) -> broadcaster), name);
   }
 
   /** Returns a topic of a public database, whose id is the key that encrypts the messages. */

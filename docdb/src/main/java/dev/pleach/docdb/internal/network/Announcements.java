@@ -106,7 +106,7 @@ public final class Announcements {
                       .flatMap(name -> CollectionName.fromId(name).stream())
                       .toList()))
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

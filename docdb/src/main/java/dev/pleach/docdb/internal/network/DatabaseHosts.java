@@ -107,7 +107,7 @@ public final class DatabaseHosts {
   static Optional<PeerAddress> parse(String text) {
     try {
       return Optional.of(new PeerAddress(text));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -136,7 +136,7 @@ public final class DatabaseHosts {
    */
   CompletionStage<Boolean> replaceSelfWith(PeerId peer, PeerAddress address) {
     return writeEntry(peer, dialable(peer, address).text())
-        .thenCompose(written -> members())
+        .thenCompose(_ -> members())
         .thenCompose(
             state ->
                 new Hosts(state.orElseThrow()).current().containsKey(peer.key())
@@ -145,7 +145,7 @@ public final class DatabaseHosts {
   }
 
   CompletionStage<Void> remove(PeerId peer, PeerAddress address) {
-    return writeEntry(peer, "").thenCompose(isInLog -> updateRecord(address, false));
+    return writeEntry(peer, "").thenCompose(_ -> updateRecord(address, false));
   }
 
   /**
@@ -214,8 +214,8 @@ public final class DatabaseHosts {
                       members ->
                           members.writeExtensions(
                               Extension.Type.HOST,
-                              (entries, now) -> List.of(Hosts.encode(host.key(), address))))
-                  .thenApply(written -> true);
+                              (_, _) -> List.of(Hosts.encode(host.key(), address))))
+                  .thenApply(_ -> true);
             });
   }
 

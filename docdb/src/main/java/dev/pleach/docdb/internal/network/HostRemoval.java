@@ -53,8 +53,7 @@ public final class HostRemoval {
                     ? download(peer)
                         .thenCompose(digests -> requestDeletion(peer, token, digests))
                         .thenCompose(this::uploadToSuccessor)
-                    : requestDeletion(peer, token, List.of(Value.NULL))
-                        .thenAccept(hasSuccessor -> {}));
+                    : requestDeletion(peer, token, List.of(Value.NULL)).thenAccept(_ -> {}));
   }
 
   /**
@@ -64,7 +63,7 @@ public final class HostRemoval {
     requireNoPartialCollection();
     return waiter
         .waitFor(replica.internal().syncOnce(TIMEOUT))
-        .thenCompose(synced -> downloadAttachments(peer));
+        .thenCompose(_ -> downloadAttachments(peer));
   }
 
   private CompletionStage<List<Value>> downloadAttachments(PeerId peer) {
@@ -115,9 +114,9 @@ public final class HostRemoval {
         .thenAccept(this::requireDeleted)
         // The connection would still report the deleted scopes as in sync. The replicators of other
         // databases reconnect.
-        .thenCompose(deleted -> waiter.waitFor(replica.disconnect(peer)))
+        .thenCompose(_ -> waiter.waitFor(replica.disconnect(peer)))
         .thenApply(
-            disconnected -> {
+            _ -> {
               executor.await(
                   () -> replica.internal().syncStates().withdrawConfirmations(peer, common));
               executor.await(() -> hosts.remove(peer, node));
@@ -146,7 +145,7 @@ public final class HostRemoval {
 
   private CompletionStage<Void> uploadToSuccessor(boolean hasSuccessor) {
     return hasSuccessor
-        ? waiter.waitFor(replica.internal().syncOnce(TIMEOUT)).thenAccept(synced -> {})
+        ? waiter.waitFor(replica.internal().syncOnce(TIMEOUT)).thenAccept(_ -> {})
         : CompletableFuture.completedFuture(null);
   }
 

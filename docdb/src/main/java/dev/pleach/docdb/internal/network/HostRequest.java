@@ -166,7 +166,7 @@ public record HostRequest(String token, Invite invite) {
               && items.get(2) instanceof Value.Text link
           ? Optional.of(new HostRequest(token.value(), Invite.parse(link.value())))
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

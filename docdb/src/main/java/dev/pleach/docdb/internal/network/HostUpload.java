@@ -151,16 +151,14 @@ final class HostUpload {
               + " s; the upload continues in the background, so call again to wait for its end");
     }
     CompletionStage<HostedUser> elapsed =
-        replica
-            .internal()
-            .withDeadline(POLL_INTERVAL, deadline -> deadline.thenApply(expired -> usage));
+        replica.internal().withDeadline(POLL_INTERVAL, deadline -> deadline.thenApply(_ -> usage));
     continueAfter(waiter.waitFor(elapsed), this::poll);
   }
 
   private <T> void continueAfter(CompletionStage<T> stage, Consumer<T> step) {
     Stages.onEnd(
         stage.thenAccept(step),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure != null) {
             result.completeExceptionally(failure);
           }

@@ -175,7 +175,7 @@ public final class InviteCodec {
   private static Optional<PeerId> parsePeerId(String id) {
     try {
       return Optional.of(PeerId.parse(id));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty(); // The string only resembles a peer id, and is encoded literally.
     }
   }
@@ -260,7 +260,7 @@ public final class InviteCodec {
   private static byte[] parseBase32(String characters) {
     try {
       return Multibase.parseBase32(characters);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw invalidInvite();
     }
   }

@@ -30,7 +30,7 @@ public final class InviteRelays {
     }
     try {
       return Optional.of(RelayAddress.parse(entry.text().split(CIRCUIT, 2)[0]));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -38,7 +38,7 @@ public final class LegacyInviteParser {
       int equals = pair.indexOf('=');
       if (equals > 0) {
         fields
-            .computeIfAbsent(pair.substring(0, equals), name -> new ArrayList<>())
+            .computeIfAbsent(pair.substring(0, equals), _ -> new ArrayList<>())
             .add(urlDecode(pair.substring(equals + 1)));
       }
     }

@@ -40,10 +40,10 @@ final class StoredScopeFinder {
             database.collectionsIfReadable().stream().toList(),
             all -> visitCatalogue(all.catalogue(), all.states(), add))
         .thenCompose(
-            done ->
+            _ ->
                 SequentialRunner.run(
                     database.members().stream().toList(), members -> visitMemberLog(members, add)))
-        .thenCompose(done -> replica.internal().leaves().findStored(candidates.keySet()))
+        .thenCompose(_ -> replica.internal().leaves().findStored(candidates.keySet()))
         .thenApply(
             stored ->
                 candidates.values().stream()

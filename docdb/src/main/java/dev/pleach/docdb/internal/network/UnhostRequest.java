@@ -68,7 +68,7 @@ public record UnhostRequest(
                       ? DatabaseHosts.parse(next.value())
                       : Optional.empty()))
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

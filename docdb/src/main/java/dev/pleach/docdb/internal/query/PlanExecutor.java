@@ -197,7 +197,7 @@ final class PlanExecutor {
   private Source<Document> sortById(Source<FoundRow> rows) {
     Map<byte[], List<FoundRow>> byId = new TreeMap<>(Backports::compareUnsigned);
     for (FoundRow found = rows.poll(); found != null; found = rows.poll()) {
-      byId.computeIfAbsent(found.segment.idPart(found.row.key()), id -> new ArrayList<>(1))
+      byId.computeIfAbsent(found.segment.idPart(found.row.key()), _ -> new ArrayList<>(1))
           .add(found);
     }
     return Source.concat(

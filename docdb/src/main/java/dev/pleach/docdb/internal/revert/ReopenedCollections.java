@@ -26,7 +26,7 @@ public record ReopenedCollections(
   public boolean isLocal(CollectionScope scope) {
     try {
       return !scope.isClosed() || collections.get().states().localNameOf(scope.id()).isPresent();
-    } catch (UnknownDatabaseException | NotAMemberException e) {
+    } catch (UnknownDatabaseException | NotAMemberException _) {
       return false;
     }
   }

@@ -70,7 +70,7 @@ public record StepReverter(
               areAllReverted(parts, written) ? UndoResult.REVERTED : UndoResult.PARTLY_REVERTED,
               written,
               commits);
-    } catch (PartialUndoException e) {
+    } catch (PartialUndoException _) {
       return Result.NOTHING;
     } finally {
       leases.forEach(PartialSync.Lease::release);

@@ -38,7 +38,7 @@ public final class ArrayKeywords {
     int bound = operand.count();
     String expected = (isMinimum ? "at least " : "at most ") + bound + " items";
     return ifList(
-        (items, context) ->
+        (items, _) ->
             (isMinimum ? items.size() >= bound : items.size() <= bound)
                 ? List.of()
                 : List.of(ValidationError.of(expected, Value.of(items))));
@@ -47,7 +47,7 @@ public final class ArrayKeywords {
   private static Optional<Schema.Rule> uniqueItems(SchemaOperand operand) {
     return operand.bool()
         ? ifList(
-            (items, context) -> {
+            (items, _) -> {
               Set<Value> seen = new TreeSet<>(DocumentOrder.INSTANCE);
               return validateItems(
                   items,

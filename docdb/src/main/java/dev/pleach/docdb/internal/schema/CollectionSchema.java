@@ -136,14 +136,14 @@ public final class CollectionSchema {
       // schema that is in effect.
       lastChange =
           lastChange
-              .exceptionally(failure -> null)
+              .exceptionally(_ -> null)
               .thenCompose(
-                  done ->
+                  _ ->
                       source.equals(source()) && !isInterrupted
                           ? CompletableFuture.completedFuture(null)
                           : change(source, schema, stored))
               .thenCompose(
-                  done ->
+                  _ ->
                       version == 0
                           ? CompletableFuture.completedFuture(null)
                           : sharedVersion().announce(version));
@@ -162,9 +162,9 @@ public final class CollectionSchema {
     CompletionStage<Void> changed =
         replica
             .putState(stored)
-            .thenCompose(done -> replica.dropView(scope.id(), VIEW))
+            .thenCompose(_ -> replica.dropView(scope.id(), VIEW))
             .thenAccept(
-                done -> {
+                _ -> {
                   if (source.isEmpty()) {
                     active = Optional.empty();
                   } else {
@@ -192,7 +192,7 @@ public final class CollectionSchema {
     active = Optional.empty();
     return replica
         .dropView(scope.id(), VIEW)
-        .thenCompose(done -> replica.putState(StateRecord.delete(recordKey())));
+        .thenCompose(_ -> replica.putState(StateRecord.delete(recordKey())));
   }
 
   // ---------------------------------------------------------------- schema violations
@@ -251,7 +251,7 @@ public final class CollectionSchema {
 
   private static Stream<Misfit> violations(CollectionView view) {
     RowCursor.Rows rows =
-        new RowCursor.Rows(view, row -> RowValue.read(row.value(), id -> Optional.empty()));
+        new RowCursor.Rows(view, row -> RowValue.read(row.value(), _ -> Optional.empty()));
     return PlannedQuery.stream(
             RowCursor.ascending(
                 rows, List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator()))
@@ -270,8 +270,7 @@ public final class CollectionSchema {
         .map(
             edit -> {
               SchemaValidation validation = new SchemaValidation();
-              return EditHooks.after(
-                  track(validation, edit), (editor, state) -> validation.validate());
+              return EditHooks.after(track(validation, edit), (_, _) -> validation.validate());
             })
         .toList();
   }

@@ -47,13 +47,13 @@ public final class ObjectKeywords {
 
   private static Optional<Schema.Rule> required(SchemaOperand operand) {
     List<String> names = operand.texts();
-    return ifMap((map, context) -> missing(map, names, "a value"));
+    return ifMap((map, _) -> missing(map, names, "a value"));
   }
 
   private static Optional<Schema.Rule> dependentRequired(SchemaOperand operand) {
     Map<String, List<String>> needed = operand.textsByName();
     return ifMap(
-        (map, context) -> {
+        (map, _) -> {
           List<ValidationError> all = new ArrayList<>();
           needed.forEach(
               (name, names) -> {
@@ -79,7 +79,7 @@ public final class ObjectKeywords {
     int bound = operand.count();
     String expected = (isMinimum ? "at least " : "at most ") + bound + " fields";
     return ifMap(
-        (map, context) ->
+        (map, _) ->
             (isMinimum ? map.entries().size() >= bound : map.entries().size() <= bound)
                 ? List.of()
                 : List.of(ValidationError.of(expected, map)));
@@ -147,7 +147,7 @@ public final class ObjectKeywords {
   private static Optional<Schema.Rule> propertyNames(SchemaOperand operand) {
     Schema schema = operand.schema();
     return forEachField(
-        (name, value, context) ->
+        (name, _, context) ->
             schema.validate(Value.of(name), context).stream()
                 .map(
                     error -> new ValidationError("", "a name: " + error.expected(), error.actual()))

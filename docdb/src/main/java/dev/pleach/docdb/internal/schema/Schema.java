@@ -31,7 +31,7 @@ public final class Schema {
 
     public List<ValidationError> validate(Schema schema, Value value) {
       Map<Value, List<ValidationError>> results =
-          found.computeIfAbsent(schema, key -> new IdentityHashMap<>());
+          found.computeIfAbsent(schema, _ -> new IdentityHashMap<>());
       List<ValidationError> cached = results.get(value);
       if (cached != null) {
         return cached;

@@ -72,7 +72,7 @@ public enum SchemaFormat {
   private static boolean isDate(String text) {
     try {
       return text.length() == DATE_CHARS && DateTimeParser.date(text) != null;
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return false;
     }
   }
@@ -103,7 +103,7 @@ public enum SchemaFormat {
       Instant time =
           DateTimeParser.instant("1970-01-02T" + parts.group(1) + ":" + seconds + parts.group(3));
       return !isLeap || (time.getEpochSecond() + 1) % DAY_SECONDS == 0;
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return false;
     }
   }

@@ -43,7 +43,7 @@ public interface SchemaKeyword {
     return operand -> {
       Constraint one = test.apply(operand);
       return Optional.of(
-          (value, context) ->
+          (value, _) ->
               one.passes().test(value)
                   ? List.of()
                   : List.of(ValidationError.of(one.expected(), value)));
@@ -76,7 +76,7 @@ public interface SchemaKeyword {
   private static Constraint type(SchemaOperand operand) {
     List<String> names =
         operand.value() instanceof Value.Text one ? List.of(one.value()) : operand.texts();
-    Predicate<Value> matchesAny = value -> false;
+    Predicate<Value> matchesAny = _ -> false;
     for (String name : names) {
       matchesAny =
           matchesAny.or(

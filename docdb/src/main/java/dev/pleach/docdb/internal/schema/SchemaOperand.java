@@ -128,7 +128,7 @@ public record SchemaOperand(
     Map<String, List<String>> texts = new LinkedHashMap<>();
     Map<String, Value> all = map();
     all.forEach(
-        (name, item) ->
+        (name, _) ->
             texts.put(name, new SchemaOperand(reader, childPointer(""), name, all).texts()));
     return texts;
   }

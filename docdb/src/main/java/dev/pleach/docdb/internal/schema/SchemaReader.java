@@ -86,7 +86,7 @@ public final class SchemaReader {
     if (value instanceof Value.MapValue map) {
       schema.setRules(rules(location, map.entries()));
     } else if (value.equals(Value.of(false))) {
-      schema.setRules(List.of((any, context) -> List.of(ValidationError.of("nothing", any))));
+      schema.setRules(List.of((any, _) -> List.of(ValidationError.of("nothing", any))));
     } else if (!value.equals(Value.of(true))) {
       throw invalidSchema(
           location, "a schema must be an object or a boolean, got " + JsonText.abbreviated(value));
@@ -97,7 +97,7 @@ public final class SchemaReader {
   private List<Schema.Rule> rules(String location, Map<String, Value> keywords) {
     List<Schema.Rule> rules = new ArrayList<>();
     keywords.forEach(
-        (name, value) -> {
+        (name, _) -> {
           SchemaOperand operand = new SchemaOperand(this, location, name, keywords);
           SchemaKeyword known = SchemaKeyword.ALL.get(name);
           if (known != null) {
@@ -158,7 +158,7 @@ public final class SchemaReader {
       return reference.startsWith("#")
           ? Optional.ofNullable(new URI(reference).getFragment())
           : Optional.empty();
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException _) {
       return Optional.empty();
     }
   }

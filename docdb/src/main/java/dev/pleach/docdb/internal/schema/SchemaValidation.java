@@ -54,8 +54,8 @@ public final class SchemaValidation {
     checks.add(check);
     return EditHooks.around(
         edit,
-        (editor, before) -> check.before = before,
-        (editor, after) -> finalStates.put(edit.name(), after));
+        (_, before) -> check.before = before,
+        (_, after) -> finalStates.put(edit.name(), after));
   }
 
   /**

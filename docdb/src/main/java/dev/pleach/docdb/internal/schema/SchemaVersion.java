@@ -139,7 +139,7 @@ public final class SchemaVersion {
               }
             })
         .handle(
-            (done, failure) -> {
+            (_, failure) -> {
               if (failure == null || Tasks.unwrapped(failure) instanceof NotAllowedException) {
                 return null;
               }

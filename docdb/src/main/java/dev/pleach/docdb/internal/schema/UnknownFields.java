@@ -61,7 +61,7 @@ record UnknownFields(Value root) {
   private Value copyIntoElements(Value schema, List<Value> old, List<Value> replacement) {
     Map<Value, List<Integer>> oldIndexes = new HashMap<>();
     for (int i = old.size() - 1; i >= 0; i--) {
-      oldIndexes.computeIfAbsent(identity(schema, old.get(i)), any -> new ArrayList<>()).add(i);
+      oldIndexes.computeIfAbsent(identity(schema, old.get(i)), _ -> new ArrayList<>()).add(i);
     }
     List<Value> result = new ArrayList<>(replacement);
     boolean[] isPaired = new boolean[old.size()];

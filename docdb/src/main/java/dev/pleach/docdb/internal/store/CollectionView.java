@@ -47,7 +47,7 @@ public final class CollectionView {
   public boolean isInSnapshot() {
     try {
       return snapshot().isEmpty() || read(rows -> rows.count(new byte[0], new byte[0])) == 0;
-    } catch (SnapshotExpiredException e) {
+    } catch (SnapshotExpiredException _) {
       return false;
     }
   }

@@ -22,7 +22,7 @@ import java.util.function.ToIntFunction;
 public record DatabaseSecrets(
     DatabaseId database, KnownSecrets known, ToIntFunction<String> timesErased) {
   public DatabaseSecrets(DatabaseId database, ReadAccess access) {
-    this(database, new KnownSecrets(access), collection -> 0);
+    this(database, new KnownSecrets(access), _ -> 0);
   }
 
   public DatabaseSecrets withErasureCounts(ToIntFunction<String> times) {

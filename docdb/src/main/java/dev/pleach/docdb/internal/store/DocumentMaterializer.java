@@ -59,7 +59,7 @@ public final class DocumentMaterializer {
    * be stored in the row.
    */
   public static Optional<Materialized> fromRow(byte[] value) {
-    return RowValue.read(value, id -> Optional.empty())
+    return RowValue.read(value, _ -> Optional.empty())
         .map(found -> new Materialized(found, new RowValue(found, value)));
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Attaches code to an edit that runs on the engine thread before or after the edit is applied. */
 public final class EditHooks {
-  private static final DocumentEdit.Edit NOTHING = (editor, state) -> {};
+  private static final DocumentEdit.Edit NOTHING = (_, _) -> {};
 
   private EditHooks() {}
 
@@ -44,7 +44,7 @@ public final class EditHooks {
   public static List<DocumentEdit> afterAll(List<DocumentEdit> edits, Runnable task) {
     List<DocumentEdit> result = new ArrayList<>(edits);
     int last = result.size() - 1;
-    result.set(last, after(result.get(last), (editor, state) -> task.run()));
+    result.set(last, after(result.get(last), (_, _) -> task.run()));
     return result;
   }
 }

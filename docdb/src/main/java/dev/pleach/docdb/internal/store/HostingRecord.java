@@ -55,7 +55,7 @@ public record HostingRecord(
                   items.size() > 3 && items.get(3).equals(Value.of(true)),
                   items.size() > 4 && items.get(4).equals(Value.of(true))))
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

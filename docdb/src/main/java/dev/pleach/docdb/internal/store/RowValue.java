@@ -38,7 +38,7 @@ public final class RowValue {
       return Optional.of(value(INLINE_DOCUMENT, DagCbor.encode(document.toValue())));
     } catch (
         IllegalArgumentException
-            e) { // Other writers may nest values more deeply than this encoding supports.
+            _) { // Other writers may nest values more deeply than this encoding supports.
       return Optional.empty();
     }
   }
@@ -76,7 +76,7 @@ public final class RowValue {
   public static Value id(byte[] value) {
     return value[0] == ID_ONLY
         ? content(value)
-        : read(value, id -> Optional.empty()).flatMap(Document::id).orElseThrow();
+        : read(value, _ -> Optional.empty()).flatMap(Document::id).orElseThrow();
   }
 
   /** Returns the content of a row value, which is either the document or its {@code _id}. */

@@ -35,7 +35,7 @@ public final class WriteRules {
   }
 
   private Optional<WriteRule> applicableTo(ScopeMembership membership) {
-    return configured.filter(rule -> membership.closedDatabase().isPresent());
+    return configured.filter(_ -> membership.closedDatabase().isPresent());
   }
 
   /** Returns true if a rule with a version applies to a scope. */

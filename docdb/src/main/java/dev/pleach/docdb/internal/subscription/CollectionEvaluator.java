@@ -75,7 +75,7 @@ public final class CollectionEvaluator implements FilterEvaluator {
   private static Optional<Filter> parse(Value.ByteString filter) {
     try {
       return Optional.of(EncodedFilter.parse(filter));
-    } catch (InvalidQueryException | InvalidDocumentException e) {
+    } catch (InvalidQueryException | InvalidDocumentException _) {
       return Optional.empty();
     }
   }
@@ -163,7 +163,7 @@ public final class CollectionEvaluator implements FilterEvaluator {
     boolean test(Document document) {
       try {
         return filter.matches(document);
-      } catch (InvalidQueryException e) {
+      } catch (InvalidQueryException _) {
         return true;
       }
     }

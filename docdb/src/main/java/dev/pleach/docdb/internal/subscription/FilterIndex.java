@@ -66,16 +66,13 @@ final class FilterIndex<T> {
     PathIndex<T> index =
         byPath.computeIfAbsent(
             requirement.path,
-            any -> new PathIndex<>(new HashMap<>(), new IntervalIndex<>(), new LinkedHashSet<>()));
+            _ -> new PathIndex<>(new HashMap<>(), new IntervalIndex<>(), new LinkedHashSet<>()));
     if (!requirement.coversLists) {
       index.forLists.add(item);
     }
     for (KeyRange range : requirement.keys.ranges()) {
       if (range.isPoint()) {
-        index
-            .points
-            .computeIfAbsent(Value.of(range.from()), any -> new LinkedHashSet<>())
-            .add(item);
+        index.points.computeIfAbsent(Value.of(range.from()), _ -> new LinkedHashSet<>()).add(item);
       } else {
         index.intervals.add(range, item);
       }
@@ -128,7 +125,7 @@ final class FilterIndex<T> {
         for (KeyRange range : requirement.keys.ranges()) {
           index.points.computeIfPresent(
               Value.of(range.from()),
-              (any, items) -> items.remove(item) && items.isEmpty() ? null : items);
+              (_, items) -> items.remove(item) && items.isEmpty() ? null : items);
         }
         if (index.points.isEmpty() && index.intervals.isEmpty() && index.forLists.isEmpty()) {
           byPath.remove(requirement.path);

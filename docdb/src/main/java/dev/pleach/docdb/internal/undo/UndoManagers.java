@@ -61,7 +61,7 @@ public final class UndoManagers {
     List<Listener> notified = open.stream().filter(manager -> manager.tracks(scope)).toList();
     notified.forEach(Listener::onCallStart);
     try {
-      return call.get().whenComplete((done, failure) -> notified.forEach(Listener::onCallEnd));
+      return call.get().whenComplete((_, _) -> notified.forEach(Listener::onCallEnd));
     } catch (RuntimeException e) {
       notified.forEach(Listener::onCallEnd);
       throw e;

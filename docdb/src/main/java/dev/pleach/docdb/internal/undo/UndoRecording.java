@@ -29,8 +29,8 @@ public final class UndoRecording {
     Reversible.Start[] start = new Reversible.Start[1];
     return EditHooks.around(
         edit,
-        (editor, before) -> start[0] = Reversible.start(editor),
-        (editor, after) -> add(scope, schema, edit.name(), start[0].end(editor)));
+        (editor, _) -> start[0] = Reversible.start(editor),
+        (editor, _) -> add(scope, schema, edit.name(), start[0].end(editor)));
   }
 
   /** Returns an edit that undoes a part, and adds its own change to this recording. */
@@ -39,9 +39,8 @@ public final class UndoRecording {
     return EditHooks.after(
         new DocumentEdit(
             part.originalName(),
-            (editor, before) -> start[0] = inverse.apply(editor.restoreTextsAsStrings())),
-        (editor, after) ->
-            add(part.scope(), part.schema(), part.originalName(), start[0].end(editor)));
+            (editor, _) -> start[0] = inverse.apply(editor.restoreTextsAsStrings())),
+        (editor, _) -> add(part.scope(), part.schema(), part.originalName(), start[0].end(editor)));
   }
 
   private void add(

@@ -52,7 +52,7 @@ public final class UndoStep {
   }
 
   private void add(Part part) {
-    List<Part> parts = documents.computeIfAbsent(part.name(), any -> new ArrayList<>(1));
+    List<Part> parts = documents.computeIfAbsent(part.name(), _ -> new ArrayList<>(1));
     Optional<Reversible> merged =
         parts.isEmpty() || parts.get(parts.size() - 1).change().mustStayApartFrom(part.change())
             ? Optional.empty()

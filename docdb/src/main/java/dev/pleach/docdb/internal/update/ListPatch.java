@@ -159,7 +159,7 @@ final class ListPatch {
     int target = 0;
     for (int i = 0; i < elements.length; i++) {
       if (elements[i] == NEW) {
-        added.computeIfAbsent(target, at -> new ArrayList<>()).add(i);
+        added.computeIfAbsent(target, _ -> new ArrayList<>()).add(i);
       } else if (!isMoved[i]) {
         target = Math.max(target, elements[i] + 1);
       }
@@ -236,7 +236,7 @@ final class ListPatch {
     Map<Value, Deque<Integer>> added = new HashMap<>();
     for (int i = 0; i < after.size(); i++) {
       if (!isPaired[i]) {
-        added.computeIfAbsent(after.get(i), any -> new ArrayDeque<>()).add(i);
+        added.computeIfAbsent(after.get(i), _ -> new ArrayDeque<>()).add(i);
       }
     }
     List<Integer> removed = new ArrayList<>();

@@ -73,7 +73,7 @@ public final class TreePatch {
     }
 
     List<String> childrenOf(String parent) {
-      return children.computeIfAbsent(parent, any -> new ArrayList<>());
+      return children.computeIfAbsent(parent, _ -> new ArrayList<>());
     }
 
     boolean isSelfOrDescendantOf(String id, String other) {

@@ -72,7 +72,7 @@ public final class DocumentIds {
           .decimal(Document.ID)
           .<Value>map(number -> Value.of(number.longValueExact()))
           .orElse(id);
-    } catch (ArithmeticException e) {
+    } catch (ArithmeticException _) {
       return id;
     }
   }

@@ -52,7 +52,7 @@ public final class ExtendedJson {
   private static final Map<String, Function<Value, Value>> READERS = new LinkedHashMap<>();
 
   static {
-    TypedValue.OPAQUE.forEach((name, kind) -> READERS.put(name, value -> opaque(name, value)));
+    TypedValue.OPAQUE.forEach((name, _) -> READERS.put(name, value -> opaque(name, value)));
     READERS.put(BYTES, value -> Value.of(base64(text(BYTES, value, "base64"))));
     READERS.put(LINK, value -> Value.of(Cid.parse(text(LINK, value, "a CID"))));
     READERS.put(BINARY, ExtendedJson::binary);
@@ -183,7 +183,7 @@ public final class ExtendedJson {
       if (integer >= min && integer <= max) {
         return Value.of(integer);
       }
-    } catch (ArithmeticException e) {
+    } catch (ArithmeticException _) {
       // Reported below, in the same way as a string that is not a number.
     }
     throw invalidValue(name, expected, value);
@@ -234,7 +234,7 @@ public final class ExtendedJson {
           text.length() <= "2026-01-31".length()
               ? DateTimeParser.date(text).atStartOfDay().toInstant(ZoneOffset.UTC)
               : DateTimeParser.instant(text));
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       throw invalidValue(TypedValue.DATE, expected, value);
     }
   }

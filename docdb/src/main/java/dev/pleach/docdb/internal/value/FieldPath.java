@@ -40,7 +40,7 @@ public record FieldPath(List<String> parts) {
    *     with $
    */
   public static FieldPath parse(String text) {
-    return parse(text, part -> false);
+    return parse(text, _ -> false);
   }
 
   /**

@@ -56,7 +56,7 @@ public final class JsonText {
     PrefixWriter prefix = new PrefixWriter();
     try {
       write(value, prefix);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The prefix is complete. The rest of a computed value may not fit into memory.
     }
     String json = prefix.text.toString();

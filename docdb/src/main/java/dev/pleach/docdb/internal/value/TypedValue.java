@@ -151,7 +151,7 @@ public final class TypedValue {
   public static Value date(Instant instant) {
     try {
       return date(instant.toEpochMilli());
-    } catch (ArithmeticException e) {
+    } catch (ArithmeticException _) {
       throw new InvalidDocumentException(
           "the date "
               + instant

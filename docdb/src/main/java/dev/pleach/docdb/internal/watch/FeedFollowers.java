@@ -13,7 +13,7 @@ public final class FeedFollowers {
 
   /** Records a page that a reader has received, and returns the page. */
   public synchronized List<FeedEntry> onRead(String from, List<FeedEntry> page) {
-    counts.computeIfPresent(from, (position, count) -> count == 1 ? null : count - 1);
+    counts.computeIfPresent(from, (_, count) -> count == 1 ? null : count - 1);
     String to = page.isEmpty() ? from : page.get(page.size() - 1).position();
     if (!to.equals(FeedEntry.START)) {
       counts.merge(to, 1, Integer::sum);

@@ -75,7 +75,7 @@ record FormerState(Optional<Document> document, Optional<Version> version, Optio
   private static Optional<Digest> hashOf(Document document) {
     try {
       return Optional.of(Digest.sha256(DagCbor.encode(document.toValue())));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // Other writers may nest values more deeply than the encoding allows.
       return Optional.empty();
     }

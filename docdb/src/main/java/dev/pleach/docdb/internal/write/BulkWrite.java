@@ -155,8 +155,7 @@ public final class BulkWrite {
     for (int i = 0; i < batches.size(); i += concurrency) {
       rounds.add(batches.subList(i, Math.min(batches.size(), i + concurrency)));
     }
-    return SequentialRunner.run(rounds, this::executeConcurrently)
-        .thenApply(nothing -> outcome.result());
+    return SequentialRunner.run(rounds, this::executeConcurrently).thenApply(_ -> outcome.result());
   }
 
   private List<Batch> splitIntoBatches() {
@@ -200,7 +199,7 @@ public final class BulkWrite {
             : change(batch.from(), subset);
     return sharedCommit
         .toCompletableFuture()
-        .handle((done, failure) -> failure == null ? sharedCommit : onSharedFailure(batch, failure))
+        .handle((_, failure) -> failure == null ? sharedCommit : onSharedFailure(batch, failure))
         .thenCompose(next -> next);
   }
 

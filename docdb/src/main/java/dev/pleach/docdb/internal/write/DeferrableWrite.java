@@ -93,7 +93,7 @@ final class DeferrableWrite<R> {
   CompletionStage<R> run() {
     CompletionStage<R> result =
         Tasks.start(() -> retryIfDeferred(this::attempt))
-            .whenComplete((done, failure) -> ended.complete(true));
+            .whenComplete((_, _) -> ended.complete(true));
     return engine.progress().trackCommit(edits.size(), result);
   }
 
@@ -118,9 +118,9 @@ final class DeferrableWrite<R> {
     CompletionStage<T> stage = request.get();
     return stage
         .handle(
-            (value, failure) ->
+            (_, failure) ->
                 failure != null && Tasks.unwrapped(failure) instanceof DeferredException deferred
-                    ? deferred.prerequisite.get().thenCompose(done -> retryIfDeferred(request))
+                    ? deferred.prerequisite.get().thenCompose(_ -> retryIfDeferred(request))
                     : stage)
         .thenCompose(next -> next);
   }
@@ -144,7 +144,7 @@ final class DeferrableWrite<R> {
   /** Reads with empty edits, because edits also see the uncommitted writes of a transaction. */
   private CompletionStage<List<DocumentSnapshot>> readStates(List<Edit> page) {
     List<DocumentEdit> empty =
-        page.stream().map(edit -> access.newEdit(edit.id(), (editor, state) -> {})).toList();
+        page.stream().map(edit -> access.newEdit(edit.id(), (_, _) -> {})).toList();
     return retryIfDeferred(() -> access.edit(empty))
         .thenApply(results -> results.stream().map(EditResult::after).toList());
   }
@@ -159,7 +159,7 @@ final class DeferrableWrite<R> {
               }
               return true;
             })
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -256,7 +256,7 @@ final class DeferrableWrite<R> {
         return new DeferredException(() -> evaluateOnWorker(List.of(this), List.of(state)));
       }
       CompletionStage<Void> locked = lock(); // The next edit of this task must see the locks.
-      return new DeferredException(() -> locked.thenCompose(done -> evaluateAllOnWorker()));
+      return new DeferredException(() -> locked.thenCompose(_ -> evaluateAllOnWorker()));
     }
 
     void evaluateAndCache(DocumentSnapshot state) {

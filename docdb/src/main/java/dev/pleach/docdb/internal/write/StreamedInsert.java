@@ -120,7 +120,7 @@ public final class StreamedInsert {
 
   /** Validates all documents, and returns the memory for one commit and for all results. */
   private long validate(Iterable<Document> documents) {
-    Value placeholder = DocumentIds.generate(scope.idPrefix(), random -> {});
+    Value placeholder = DocumentIds.generate(scope.idPrefix(), _ -> {});
     Set<Value> ids = new HashSet<>();
     long resultBytes = 0;
     long batchBytes = BATCH_BYTES_MAX;

@@ -12,7 +12,7 @@ import java.util.Optional;
 record TwoPhaseEdit(Value id, Evaluator evaluator, Applier applier) {
   /** Decides how a document changes. Has no side effects, and may run on any thread. */
   interface Evaluator {
-    Evaluator NONE = (state, current) -> Optional.empty();
+    Evaluator NONE = (_, _) -> Optional.empty();
 
     /** Returns the change, or empty if the document does not match. */
     Optional<CollectionWriter.Change> evaluate(DocumentSnapshot state, Optional<Document> current);
@@ -28,8 +28,7 @@ record TwoPhaseEdit(Value id, Evaluator evaluator, Applier applier) {
   }
 
   static TwoPhaseEdit withoutEvaluation(Value id, DocumentEdit.Edit edit) {
-    return new TwoPhaseEdit(
-        id, Evaluator.NONE, (editor, state, current, change) -> edit.apply(editor, state));
+    return new TwoPhaseEdit(id, Evaluator.NONE, (editor, state, _, _) -> edit.apply(editor, state));
   }
 
   Optional<Document> materialize(DocumentSnapshot state) {

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** Builds the document that an upsert inserts, before the update is applied to that document. */
 final class Upsert {
-  static final CollectionWriter.Change NO_CHANGE = (editor, state, current) -> {};
+  static final CollectionWriter.Change NO_CHANGE = (_, _, _) -> {};
 
   private static final FieldPath ID_PATH = FieldPath.parse(Document.ID);
 

@@ -74,7 +74,7 @@ class CustomSchedulerTest {
       afterTimeout =
           () -> {
             if (timeouts == 100) {
-              var unused = database.createCollectionAsync("late");
+              var _ = database.createCollectionAsync("late");
             }
           };
 

@@ -71,7 +71,7 @@ class InterruptTest {
 
   @AfterEach
   void close() {
-    var unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     scheduler.waitsUntilInterrupt = -1;
     pleach.close();
   }

@@ -75,7 +75,7 @@ class QueryLimitsTest {
   @AfterEach
   void close() {
     onClockRead = () -> {};
-    var unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     pleach.close();
   }
 

@@ -92,7 +92,7 @@ class TypedWarningsTest {
   void filter_ofAWriteOrWithACollation_warns() {
     record Task(String id, boolean archived, int rank, List<String> tags) {}
     typed(Task.class).updateMany(NOT_ARCHIVED, Update.set("rank", 1));
-    var unused =
+    var _ =
         typed(Task.class).find(Filter.lt("rank", 5)).collation(Collation.of(Locale.UK)).toList();
     typed(Task.class).deleteMany(Filter.not(Filter.size("tags", 0)));
     assertThat(warnings())
@@ -127,7 +127,7 @@ class TypedWarningsTest {
             Filter.and(NOT_ARCHIVED, Filter.exists("archived", true)),
             Filter.exists("archived", false),
             Filter.eq("archived", Value.NULL))) {
-      long unused = typed(Task.class).find(filter).count();
+      long _ = typed(Task.class).find(filter).count();
     }
     assertThat(warnings()).isEmpty();
   }
@@ -205,7 +205,7 @@ class TypedWarningsTest {
   @Test
   void sort_byAFieldThatIsNotStored_warns() {
     record Task(String id, String owner) {}
-    var unused =
+    var _ =
         typed(Task.class)
             .find()
             .sort(Sort.byTextScore().thenAscending("owner").thenDescending("id"));

@@ -31,7 +31,7 @@ public final class AllPlans {
     for (Plan plan : plans(collection, filter, Optional.of(sort), true)) {
       for (long keys : List.of(0L, 20L, 100_000L)) {
         PlanExecutor executor = new PlanExecutor(plan, run, limit);
-        var unused = executor.prefetch(keys);
+        var _ = executor.prefetch(keys);
         assertThat(ids(executor.inOrder().limit(limit)))
             .as("sorted by %s", plan.index())
             .isEqualTo(ids.stream().limit(limit).toList());

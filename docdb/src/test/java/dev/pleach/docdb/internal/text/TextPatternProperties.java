@@ -60,8 +60,7 @@ class TextPatternProperties {
   void anyPattern_isCompiledOrRejected(
       @ForAll("patterns") String pattern, @ForAll boolean allowsWhiteSpace) {
     try {
-      boolean unused =
-          TextPattern.of("a", pattern, allowsWhiteSpace ? "x" : "").test(Value.of("aab b"));
+      boolean _ = TextPattern.of("a", pattern, allowsWhiteSpace ? "x" : "").test(Value.of("aab b"));
     } catch (InvalidQueryException e) {
       assertThat(e).hasMessageContaining("'a'");
     }

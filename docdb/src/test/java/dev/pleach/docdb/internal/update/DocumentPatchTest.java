@@ -62,7 +62,7 @@ class DocumentPatchTest {
       String before, String one, String other, String after) {
     Document original = json("{'_id':1,'f':" + before + "}");
     Document expected = json("{'_id':1,'f':" + after + "}");
-    alice.write(original, (editor, now, unused) -> {});
+    alice.write(original, (editor, now, _) -> {});
     sync();
     applyPatch(alice, original, json("{'_id':1,'f':" + one + "}"));
     applyPatch(bob, original, json("{'_id':1,'f':" + other + "}"));
@@ -94,7 +94,7 @@ class DocumentPatchTest {
       })
   void apply_patchFromStaleCopy_preservesOtherWrites(
       String original, String now, String changed, String after) {
-    alice.write(json("{'f':" + now + "}"), (editor, state, unused) -> {});
+    alice.write(json("{'f':" + now + "}"), (editor, state, _) -> {});
     applyPatch(alice, json("{'f':" + original + "}"), json("{'f':" + changed + "}"));
     assertThat(alice.document()).isEqualTo(json("{'_id':1,'f':" + after + "}"));
   }
@@ -111,7 +111,7 @@ class DocumentPatchTest {
   void apply_concurrentPatchesOfSet_containsEachMemberOnce(
       String before, String one, String other, String after) {
     Document original = json("{'set':" + before + "}");
-    alice.write(original, (editor, now, unused) -> {});
+    alice.write(original, (editor, now, _) -> {});
     sync();
     applyPatch(alice, original, json("{'set':" + one + "}"));
     applyPatch(bob, original, json("{'set':" + other + "}"));

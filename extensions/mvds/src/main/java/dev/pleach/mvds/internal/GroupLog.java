@@ -65,7 +65,7 @@ final class GroupLog {
     this.messages = messages;
     rows.last(LOG, id.bytes(), RowBuffer.number(-1))
         .ifPresent(key -> nextNumber = 1 + ByteBuffer.wrap(key).getLong(32));
-    rows.scan(HEAD, id.bytes(), (key, value) -> heads.add(digest(key, 1)));
+    rows.scan(HEAD, id.bytes(), (key, _) -> heads.add(digest(key, 1)));
     rows.scan(
         GAP,
         id.bytes(),
@@ -134,8 +134,8 @@ final class GroupLog {
   }
 
   private void recordMissingParent(Digest parent, Digest child, long sinceMillis) {
-    children.computeIfAbsent(parent, any -> new LinkedHashSet<>()).add(child);
-    gaps.computeIfAbsent(child, any -> new Gap(sinceMillis, new LinkedHashSet<>()))
+    children.computeIfAbsent(parent, _ -> new LinkedHashSet<>()).add(child);
+    gaps.computeIfAbsent(child, _ -> new Gap(sinceMillis, new LinkedHashSet<>()))
         .missing()
         .add(parent);
   }
@@ -235,7 +235,7 @@ final class GroupLog {
   /** Returns all stored messages. The messages that are waiting for a parent come last. */
   List<Digest> all() {
     Set<Digest> ids = new LinkedHashSet<>();
-    rows.scan(LOG, id.bytes(), (key, value) -> ids.add(Digest.of(value)));
+    rows.scan(LOG, id.bytes(), (_, value) -> ids.add(Digest.of(value)));
     ids.addAll(gaps.keySet());
     return List.copyOf(ids);
   }
@@ -246,7 +246,7 @@ final class GroupLog {
       messages.delete(message);
     }
     for (String index : List.of(LOG, HEAD, GAP)) {
-      rows.scan(index, id.bytes(), (key, value) -> rows.delete(index, key));
+      rows.scan(index, id.bytes(), (key, _) -> rows.delete(index, key));
     }
     rows.put(StateRecord.delete(STATES + id.hex()));
   }

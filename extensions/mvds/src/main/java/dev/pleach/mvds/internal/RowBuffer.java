@@ -85,7 +85,7 @@ final class RowBuffer {
         .scanDown(
             index,
             key(prefix, bound),
-            (key, value) -> {
+            (key, _) -> {
               found.add(key);
               return false;
             });

@@ -155,7 +155,7 @@ final class SyncState {
   }
 
   private PeerState peer(PeerId id) {
-    return peers.computeIfAbsent(id, any -> new PeerState());
+    return peers.computeIfAbsent(id, _ -> new PeerState());
   }
 
   boolean isOnline(PeerId peer) {
@@ -317,7 +317,7 @@ final class SyncState {
                 .forEach(item -> found.put(item, peer)));
     Map<Digest, Set<PeerId>> missing = new LinkedHashMap<>();
     found.forEach(
-        (item, peer) -> missing.computeIfAbsent(item.id, any -> new LinkedHashSet<>()).add(peer));
+        (item, peer) -> missing.computeIfAbsent(item.id, _ -> new LinkedHashSet<>()).add(peer));
     return missing;
   }
 

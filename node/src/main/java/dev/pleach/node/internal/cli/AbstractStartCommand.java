@@ -201,7 +201,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
       invite.ifPresent(link -> join(node, link));
       storeOptions.storages().forEach(node::syncThrough);
       StopReason reason;
-      try (AutoCloseable httpServer = http.open(node)) {
+      try (AutoCloseable _ = http.open(node)) {
         metrics.watch(node);
         printStartup(node);
         reason = stopReason.get();
@@ -232,7 +232,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
     try {
       return closed.await(
           publishes ? PUBLISHING_SECONDS_MAX : CLOSING_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

@@ -217,7 +217,7 @@ public final class DemoCommand implements Callable<Integer> {
     demo.run();
     try {
       closed.await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     if (isBySignal) {

@@ -106,7 +106,7 @@ public final class SignalCommand implements Callable<Integer> {
                   stopRequested.countDown();
                   try {
                     closed.await();
-                  } catch (InterruptedException e) {
+                  } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                   }
                   Runtime.getRuntime().halt(0); // exit code 0: the shutdown was orderly
@@ -162,7 +162,7 @@ public final class SignalCommand implements Callable<Integer> {
         throw new Failures.BadInputException("--key " + file + " is too long for a key");
       }
       return TokenKey.of(Files.readAllBytes(file));
-    } catch (IOException e) {
+    } catch (IOException _) {
       throw new Failures.BadInputException("--key " + file + " cannot be read");
     }
   }

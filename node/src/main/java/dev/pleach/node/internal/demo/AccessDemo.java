@@ -188,7 +188,7 @@ public final class AccessDemo implements AutoCloseable {
 
   private static String expectRejection(NodeProcess node, String path, ObjectNode arguments) {
     try {
-      node.client().stream(path, arguments, value -> {});
+      node.client().stream(path, arguments, _ -> {});
     } catch (Failures.BadInputException e) {
       return String.valueOf(e.getMessage());
     }

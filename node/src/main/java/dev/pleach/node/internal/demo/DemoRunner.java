@@ -80,7 +80,7 @@ final class DemoRunner implements AutoCloseable {
     try {
       ObjectNode call = Json.node("collection", collection, "filter", filter);
       node.client().stream("doc/find", call, found::add);
-    } catch (Failures.BadInputException e) {
+    } catch (Failures.BadInputException _) {
       return List.of();
     }
     return found;

@@ -99,7 +99,7 @@ final class PageServer implements AutoCloseable {
   private static HttpServer bind(InetAddress host) {
     try {
       return HttpServer.create(new InetSocketAddress(host, PREFERRED_PORT), 0);
-    } catch (BindException e) {
+    } catch (BindException _) {
       System.err.println(
           "port "
               + PREFERRED_PORT

@@ -120,9 +120,9 @@ public final class TodoPage implements AutoCloseable {
     server.setExecutor(workers);
     server.createContext("/", this::handle);
     server.start();
-    watch = todos.watch(change -> changed());
-    syncWatch = database.map(one -> one.watchSyncState(state -> changed()));
-    var unused =
+    watch = todos.watch(_ -> changed());
+    syncWatch = database.map(one -> one.watchSyncState(_ -> changed()));
+    var _ =
         pool.subscribe(
             new PoolListener() {
               @Override
@@ -279,7 +279,7 @@ public final class TodoPage implements AutoCloseable {
       while (version.get() == seenVersion && left > 0) {
         try {
           version.wait(left);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
           break;
         }

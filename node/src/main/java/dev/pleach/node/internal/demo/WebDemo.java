@@ -89,9 +89,9 @@ public final class WebDemo implements AutoCloseable {
             }
           }
         };
-    try (Subscription subscription = pool.subscribe(listener)) {
+    try (Subscription _ = pool.subscribe(listener)) {
       return database.awaitCollection(TODOS, JOIN_TIMEOUT);
-    } catch (UnknownCollectionException e) {
+    } catch (UnknownCollectionException _) {
       throw new Failures.FailedException(
           "no peer delivered the list within "
               + JOIN_TIMEOUT.toSeconds()

@@ -59,7 +59,7 @@ public final class LogProvider implements SLF4JServiceProvider {
       Properties settings = new Properties();
       settings.load(in);
       return !settings.containsKey(DEFAULTS_MARKER_KEY);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -42,7 +42,7 @@ final class HealthProbe {
       pendingSince = Optional.of(began);
       Stages.onEnd(
           node.replica().state("node/pulse"),
-          (nothing, failure) -> {
+          (_, _) -> {
             waits.add(ticker.nanos() - began);
             pendingSince = Optional.empty();
           });
@@ -59,6 +59,6 @@ final class HealthProbe {
     }
     return pendingSince
         .filter(since -> ticker.nanos() - since >= ENGINE_TIMEOUT.toNanos())
-        .map(since -> HealthFailure.ENGINE_SILENT);
+        .map(_ -> HealthFailure.ENGINE_SILENT);
   }
 }

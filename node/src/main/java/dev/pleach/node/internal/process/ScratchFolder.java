@@ -33,7 +33,7 @@ public final class ScratchFolder implements AutoCloseable {
   private static long size(Path file) {
     try {
       return Files.size(file);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return 0;
     }
   }

@@ -142,7 +142,7 @@ public final class LiveReplay {
 
   private static void edit(
       Replica replica, DocumentName document, Consumer<DocumentEditor> change) {
-    AdminApi.await(replica.edit(document, (editor, now) -> change.accept(editor)));
+    AdminApi.await(replica.edit(document, (editor, _) -> change.accept(editor)));
   }
 
   private static long wireBytes(Replica replica) {

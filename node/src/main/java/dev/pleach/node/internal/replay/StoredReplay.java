@@ -92,7 +92,7 @@ final class StoredReplay {
               .forEach(
                   patches ->
                       replica
-                          .edit(DOCUMENT, (editor, now) -> apply(editor, patches))
+                          .edit(DOCUMENT, (editor, _) -> apply(editor, patches))
                           .toCompletableFuture()
                           .join());
         });

@@ -105,7 +105,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
                     + path
                     + "': make sure that only trusted users have access");
       }
-    } catch (UnsupportedOperationException e) {
+    } catch (UnsupportedOperationException _) {
       // The file system has no POSIX permissions, and its own access rules apply.
     } catch (IOException e) {
       throw new UncheckedIOException(
@@ -121,7 +121,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
         Files.setAttribute(path, "unix:mode", mode & MODE_WITHOUT_OTHERS_WRITE);
       }
       return !mayOthersWrite(path);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -147,7 +147,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     try {
       FileStore disk = Files.getFileStore(path);
       return exceedsReserve(disk.getUsableSpace(), disk.getTotalSpace());
-    } catch (IOException e) {
+    } catch (IOException _) {
       return true; // a write will reveal whether there is space
     }
   }

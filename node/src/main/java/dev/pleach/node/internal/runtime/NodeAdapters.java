@@ -46,7 +46,7 @@ public record NodeAdapters(
 
   /** Creates adapters without relay tokens. */
   public NodeAdapters(AdapterSpec store, List<AdapterSpec> transports, List<PeerAddress> listen) {
-    this(store, transports, listen, key -> List.of());
+    this(store, transports, listen, _ -> List.of());
   }
 
   /** Returns the default adapters, which are RocksDB and libp2p. */

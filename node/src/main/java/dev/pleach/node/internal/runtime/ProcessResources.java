@@ -59,7 +59,7 @@ public final class ProcessResources {
   public static Optional<Long> openFiles() {
     try (Stream<Path> files = Files.list(SELF.resolve("fd"))) {
       return Optional.of(files.count());
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException _) {
       return Optional.empty();
     }
   }
@@ -73,7 +73,7 @@ public final class ProcessResources {
     try {
       FileStore disk = Files.getFileStore(folder);
       return Optional.of(new Disk(disk.getUsableSpace(), disk.getTotalSpace()));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }
@@ -83,7 +83,7 @@ public final class ProcessResources {
       Matcher found =
           line.matcher(Files.readString(SELF.resolve(file), StandardCharsets.ISO_8859_1));
       return found.find() ? Optional.of(Long.valueOf(found.group(1))) : Optional.empty();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

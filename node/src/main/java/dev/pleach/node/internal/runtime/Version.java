@@ -27,7 +27,7 @@ public final class Version implements IVersionProvider {
     try {
       return buildId(
           Path.of(Version.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
-    } catch (IOException | URISyntaxException | RuntimeException e) {
+    } catch (IOException | URISyntaxException | RuntimeException _) {
       return "unknown";
     }
   }

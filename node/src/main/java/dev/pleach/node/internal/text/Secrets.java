@@ -38,7 +38,7 @@ public final class Secrets {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       throw new Failures.BadInputException("there is no password file '" + file + "'");
     } catch (IOException e) {
       throw new Failures.BadInputException(

@@ -111,7 +111,7 @@ public final class TextDecoder {
         throw new Failures.BadInputException(
             "'" + name + "' must be UTF-8 without a byte-order mark; " + LOCALE_REMEDY);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // picocli reports the error later.
     }
   }
@@ -153,7 +153,7 @@ public final class TextDecoder {
           from = i + 1;
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The operating system is not Linux.
     }
     return rawArguments;

@@ -24,8 +24,7 @@ record WindowsArguments(String codePage, Optional<String> commandLine) {
     // A child process inherits the variable but not the property, and has other arguments.
     boolean hasLauncher = "cmd".equals(System.getProperty("pleach.launcher"));
     return new WindowsArguments(
-        codePage,
-        Optional.ofNullable(System.getenv("PLEACH_ARGUMENTS")).filter(line -> hasLauncher));
+        codePage, Optional.ofNullable(System.getenv("PLEACH_ARGUMENTS")).filter(_ -> hasLauncher));
   }
 
   /**

@@ -24,7 +24,7 @@ public final class FutureBackports {
     if (!future.isDone()) {
       var task =
           TIMER.schedule(() -> future.complete(value), timeout.toMillis(), TimeUnit.MILLISECONDS);
-      var unused = future.whenComplete((result, failure) -> task.cancel(false));
+      var _ = future.whenComplete((_, _) -> task.cancel(false));
     }
     return future;
   }

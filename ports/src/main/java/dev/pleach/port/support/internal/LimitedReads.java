@@ -45,7 +45,7 @@ public final class LimitedReads {
   private static void close(InputStream in) {
     try {
       in.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return; // the stream is no longer needed
     }
   }

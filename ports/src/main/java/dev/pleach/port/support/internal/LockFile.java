@@ -93,7 +93,7 @@ public final class LockFile implements Closeable {
     boolean isAcquired = false;
     try {
       isAcquired = channel.tryLock() != null && takeOwnership(file, channel);
-    } catch (OverlappingFileLockException e) {
+    } catch (OverlappingFileLockException _) {
       // Another copy of this class in the same process holds the lock.
     } finally {
       if (!isAcquired) {
@@ -127,7 +127,7 @@ public final class LockFile implements Closeable {
       channel.truncate(0);
       channel.write(ByteBuffer.wrap(self.get().getBytes(StandardCharsets.US_ASCII)), 0);
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return channel.isOpen(); // A store on a full disk must open, with only the file lock.
     }
   }
@@ -155,7 +155,7 @@ public final class LockFile implements Closeable {
   private static String readOrEmpty(String path) {
     try {
       return new String(Files.readAllBytes(Paths.get(path)), StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }

@@ -33,11 +33,11 @@ public final class NativeLibraryFolder implements Closeable {
     try {
       File probe = Files.createTempFile(parent, PREFIX, "").toFile();
       // A drive without permissions refuses the change, but may report every file as executable.
-      boolean unusedChange = probe.setExecutable(true);
+      boolean _ = probe.setExecutable(true);
       boolean isExecutable = probe.canExecute();
-      boolean unusedDeletion = RetryingFiles.tryDelete(probe.toPath());
+      boolean _ = RetryingFiles.tryDelete(probe.toPath());
       return isExecutable;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -52,8 +52,8 @@ public final class NativeLibraryFolder implements Closeable {
   public void close() {
     File[] files = path.toFile().listFiles();
     for (File file : files == null ? new File[0] : files) {
-      boolean unused = RetryingFiles.tryDelete(file.toPath());
+      boolean _ = RetryingFiles.tryDelete(file.toPath());
     }
-    boolean unused = RetryingFiles.tryDelete(path);
+    boolean _ = RetryingFiles.tryDelete(path);
   }
 }

@@ -109,14 +109,14 @@ public final class RetryingFiles {
     try {
       Files.deleteIfExists(path);
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
 
   /** Runs an operation, and repeats the operation while another program may be blocking it. */
   void run(Operation operation) throws IOException {
-    boolean unused =
+    boolean _ =
         repeat(
             () -> {
               operation.run();
@@ -163,7 +163,7 @@ public final class RetryingFiles {
   private void pause(FileSystemException failure) throws InterruptedIOException {
     try {
       sleeper.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       var interrupted =
           new InterruptedIOException("interrupted while waiting for " + failure.getMessage());

@@ -23,9 +23,9 @@ public final class Stages {
 
   /** Logs the failure of a stage that no other code reads. */
   public static void ignore(CompletionStage<?> stage) {
-    var unused =
+    var _ =
         stage.whenComplete(
-            (result, failure) -> {
+            (_, failure) -> {
               if (failure != null) {
                 report(failure);
               }
@@ -38,7 +38,7 @@ public final class Stages {
    */
   public static <T> void onEnd(
       CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> action) {
-    var unused = stage.whenComplete((result, failure) -> run(() -> action.accept(result, failure)));
+    var _ = stage.whenComplete((result, failure) -> run(() -> action.accept(result, failure)));
   }
 
   /**
@@ -46,12 +46,12 @@ public final class Stages {
    * of the stage must handle the failure of the stage.
    */
   public static <T> void onResult(CompletionStage<T> stage, Consumer<? super T> action) {
-    var unused = stage.thenAccept(result -> run(() -> action.accept(result)));
+    var _ = stage.thenAccept(result -> run(() -> action.accept(result)));
   }
 
   /** Works like {@link #onResult}, for an action that needs no result. */
   public static void onSuccess(CompletionStage<?> stage, Runnable action) {
-    var unused = stage.thenRun(() -> run(action));
+    var _ = stage.thenRun(() -> run(action));
   }
 
   private static void run(Runnable action) {

@@ -119,7 +119,7 @@ public final class ViewKeyCache {
     boolean isFirst;
     synchronized (this) {
       isFirst = !views.containsKey(key);
-      view = views.computeIfAbsent(key, any -> new CachedView());
+      view = views.computeIfAbsent(key, _ -> new CachedView());
       if (isFirst) {
         // A running write may commit after the keys are read, but before the scan's snapshot.
         pendingPuts.forEach(this::addToCachedView);

@@ -35,9 +35,9 @@ final class Findings {
 
   /** Adds a document, or without an item a finding about the whole scope. */
   void add(ScopeId scope, Cause cause, Optional<SyncReason> obstacle, Optional<Item> item) {
-    Group group = groups.computeIfAbsent(new Key(scope, cause, obstacle), any -> new Group());
+    Group group = groups.computeIfAbsent(new Key(scope, cause, obstacle), _ -> new Group());
     group.count++;
-    item.filter(any -> group.listed.size() < listedMax).ifPresent(group.listed::add);
+    item.filter(_ -> group.listed.size() < listedMax).ifPresent(group.listed::add);
   }
 
   List<WriteFinding> toList() {

@@ -61,6 +61,6 @@ final class ChangeSearch {
           }
           return result.isEmpty();
         };
-    return jobs.runNow(JobRunner.Policy.CONTINUOUS, search).thenCompose(done -> result.get(0));
+    return jobs.runNow(JobRunner.Policy.CONTINUOUS, search).thenCompose(_ -> result.get(0));
   }
 }

@@ -53,6 +53,6 @@ public final class HiddenScopeRebaser {
     }
     lifecycle.join(hidden);
     return jobs.run(JobRunner.Policy.CONTINUOUS, rebase)
-        .whenComplete((done, failure) -> lifecycle.leave(hidden.scopeId()));
+        .whenComplete((_, _) -> lifecycle.leave(hidden.scopeId()));
   }
 }

@@ -38,7 +38,7 @@ public final class ScopeRemover {
   public CompletionStage<Void> discard(ScopeId scope, DeletionPermit permit) {
     erasures.discard(scope, permit);
     stored.events().notifyAttachmentListeners(listener -> listener.scopeDiscarded(scope));
-    return views.dropAll(scope).thenCompose(dropped -> erasures.whenIdle());
+    return views.dropAll(scope).thenCompose(_ -> erasures.whenIdle());
   }
 
   void leaveAndDrop(ScopeId scope) {

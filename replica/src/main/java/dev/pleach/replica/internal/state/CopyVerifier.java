@@ -201,7 +201,7 @@ public final class CopyVerifier {
       List<StoredCopy> found = new ArrayList<>();
       return jobs.runNow(JobRunner.Policy.CONTINUOUS, state.receipts().visitJob(scope, found::add))
           .thenApply(
-              done -> {
+              _ -> {
                 remainingAttachments = Optional.of(found);
                 return found.isEmpty() ? State.COMPLETE : State.LACKS_ATTACHMENTS;
               });
@@ -219,7 +219,7 @@ public final class CopyVerifier {
           .receipts()
           .handOverTo(peer, scope, List.copyOf(batch), accepted)
           .thenCompose(
-              asked -> {
+              _ -> {
                 confirmedAttachments.addAll(accepted);
                 hasProgressed |= batch.removeIf(copy -> accepted.contains(copy.id()));
                 return uploadHosted(batch);

@@ -106,7 +106,7 @@ final class DriveClassifier {
   private static boolean isRemovableOnWindows(FileStore drive) throws IOException {
     try {
       return Boolean.TRUE.equals(drive.getAttribute("volume:isRemovable"));
-    } catch (UnsupportedOperationException e) {
+    } catch (UnsupportedOperationException _) {
       return false;
     }
   }

@@ -14,7 +14,7 @@ final class Drives {
   static Optional<FileStore> of(Path file) throws IOException {
     try {
       return Optional.of(Files.getFileStore(file));
-    } catch (SecurityException e) {
+    } catch (SecurityException _) {
       return Optional.empty();
     }
   }

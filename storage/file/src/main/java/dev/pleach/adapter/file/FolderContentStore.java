@@ -75,7 +75,7 @@ final class FolderContentStore implements ContentStore {
   private boolean isIntact(Digest name, Path file, int length) {
     try {
       return Files.size(file) == length && Digest.sha256(Files.readAllBytes(file)).equals(name);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // Writing the file again is harmless.
     }
   }
@@ -92,7 +92,7 @@ final class FolderContentStore implements ContentStore {
     Path file = find(name);
     try {
       return Files.size(file) == length;
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return Folder.isEvictedToIcloud(file);
     } catch (IOException e) {
       throw folder.failure("cannot be read", e);

@@ -95,7 +95,7 @@ final class FolderRecordStore implements NameSystem {
           files.add(file);
         }
       }
-    } catch (NoSuchFileException | NotDirectoryException e) {
+    } catch (NoSuchFileException | NotDirectoryException _) {
       return files;
     } catch (DirectoryIteratorException | IOException e) {
       throw folder.failure("cannot be read", e);

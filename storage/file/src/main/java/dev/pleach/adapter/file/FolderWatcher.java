@@ -92,7 +92,7 @@ final class FolderWatcher implements AutoCloseable {
   private void registerIfExists(Path entry) throws IOException {
     try {
       entry.register(service, KINDS);
-    } catch (NoSuchFileException | NotDirectoryException e) {
+    } catch (NoSuchFileException | NotDirectoryException _) {
       LOG.debug("'{}' no longer exists", entry);
     }
   }
@@ -112,9 +112,9 @@ final class FolderWatcher implements AutoCloseable {
           onChange.run(); // The listener reads the folder and discovers any problem itself.
         }
       }
-    } catch (ClosedWatchServiceException e) {
+    } catch (ClosedWatchServiceException _) {
       LOG.debug("folder '{}' is no longer watched", folder);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -60,7 +60,7 @@ final class OwnerAcl {
       List<AclEntry> entries = view.get().getAcl();
       return entries.isEmpty()
           || entries.stream().anyMatch(entry -> !owners.contains(entry.principal()));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return true;
     }
   }
@@ -88,7 +88,7 @@ final class OwnerAcl {
       String user = System.getProperty("user.name", "");
       return List.of(
           owner, path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
-    } catch (UserPrincipalNotFoundException e) {
+    } catch (UserPrincipalNotFoundException _) {
       return List.of(owner);
     }
   }

@@ -30,7 +30,7 @@ class FolderWatcherTest {
     NameSystem watched = open();
     Optional<AutoCloseable> watch = watched.watch(() -> notifications.add("changed"));
     assumeTrue(watch.isPresent(), "skipped: this file system does not report changes");
-    try (AutoCloseable unused = watch.get()) {
+    try (AutoCloseable _ = watch.get()) {
       NameSystem writer = open();
       String version = writer.write("a/one", new byte[] {1}, Optional.empty()).orElseThrow();
       awaitVersion(notifications, watched, version);
@@ -49,7 +49,7 @@ class FolderWatcherTest {
     watched.write("a/one", new byte[] {1}, Optional.empty());
     Optional<AutoCloseable> watch = watched.watch(() -> notifications.add("changed"));
     assumeTrue(watch.isPresent(), "skipped: this file system does not report changes");
-    try (AutoCloseable unused = watch.get()) {
+    try (AutoCloseable _ = watch.get()) {
       Path records = folder.resolve("shared/records");
       Files.delete(records.resolve("a/one"));
       Files.delete(records.resolve("a"));

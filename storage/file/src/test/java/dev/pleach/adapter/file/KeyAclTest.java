@@ -45,7 +45,7 @@ class KeyAclTest {
     try (FileSystem windows = windows()) {
       Path data = windows.getPath("C:\\pleach");
 
-      var unused = FileKeyStore.in(data).peerKey();
+      var _ = FileKeyStore.in(data).peerKey();
 
       for (String name : List.of("", "keys", "keys\\peer.key")) {
         assertThat(acl(data.resolve(name)))
@@ -62,7 +62,7 @@ class KeyAclTest {
     try (FileSystem windows = windows()) {
       Path keys = Files.createDirectories(windows.getPath("C:\\pleach\\keys"));
 
-      var unused = FileKeyStore.in(keys.getParent()).peerKey();
+      var _ = FileKeyStore.in(keys.getParent()).peerKey();
 
       assertThat(acl(keys)).extracting(AclEntry::principal).containsExactly(ALL_USERS);
       assertThat(acl(keys.resolve("peer.key")))
@@ -74,7 +74,7 @@ class KeyAclTest {
   @Test
   void peerKey_fileSystemWithoutAcls_isCreated() throws IOException {
     try (FileSystem fat = Jimfs.newFileSystem(Configuration.windows())) {
-      var unused = FileKeyStore.in(fat.getPath("C:\\pleach")).peerKey();
+      var _ = FileKeyStore.in(fat.getPath("C:\\pleach")).peerKey();
 
       assertThat(fat.getPath("C:\\pleach\\keys\\peer.key")).isRegularFile();
     }

@@ -33,7 +33,7 @@ record JdbcBlocks(RowReader reader) implements BlockStore {
   public boolean contains(Cid cid) {
     return cid.isBlock()
         && reader
-            .get(Layout.BLOCKS, "1", cid.digest().bytes(), () -> "block " + cid, row -> true)
+            .get(Layout.BLOCKS, "1", cid.digest().bytes(), () -> "block " + cid, _ -> true)
             .isPresent();
   }
 

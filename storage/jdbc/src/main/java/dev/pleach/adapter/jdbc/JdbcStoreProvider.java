@@ -37,7 +37,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
   @Override
   public Store open(Settings settings) {
-    return open(settings, isStandby -> {});
+    return open(settings, _ -> {});
   }
 
   @Override

@@ -58,7 +58,7 @@ final class Outage {
       while (true) {
         try {
           return ended.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           isInterrupted = true; // the caller's operation still completes
         }
       }

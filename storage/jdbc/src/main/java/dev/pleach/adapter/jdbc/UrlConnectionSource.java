@@ -50,7 +50,7 @@ final class UrlConnectionSource implements ConnectionPool.Attempt<Connection> {
   private static void loadDriver() {
     try {
       Class.forName("org.postgresql.Driver");
-    } catch (ClassNotFoundException e) {
+    } catch (ClassNotFoundException _) {
       // Another driver may accept the URL. Otherwise DriverManager reports the missing driver.
     }
   }

@@ -83,7 +83,7 @@ final class FaultInjectingConnections implements ConnectionPool.Attempt<Connecti
             return call(() -> method.invoke(real, arguments));
           }
           if (nextFailure == FailurePoint.AFTER) {
-            Object unused = call(() -> method.invoke(real, arguments));
+            Object _ = call(() -> method.invoke(real, arguments));
           }
           boolean isWaiting = nextFailure == FailurePoint.WAITING;
           nextFailure = FailurePoint.NEVER;

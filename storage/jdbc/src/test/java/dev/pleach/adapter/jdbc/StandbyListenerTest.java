@@ -54,7 +54,7 @@ class StandbyListenerTest {
     try (Store active = open("listener_lost");
         Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
-      var unused = executor.submit(() -> open("listener_lost"));
+      var _ = executor.submit(() -> open("listener_lost"));
       await().until(() -> states.equals(List.of(true)));
 
       statement.execute(

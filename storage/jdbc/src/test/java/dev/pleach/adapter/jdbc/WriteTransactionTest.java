@@ -39,7 +39,7 @@ class WriteTransactionTest {
 
   private void executeInLockedSession(String sql) throws SQLException {
     try (Statement statement = connections.get(0).createStatement()) {
-      boolean unused = statement.execute(sql);
+      boolean _ = statement.execute(sql);
     }
   }
 

@@ -201,7 +201,7 @@ final class BatchWriter {
           .map(stored -> Layout.storedBlock(cid, stored).bytes())
           .filter(stored -> Arrays.equals(stored, block.block().bytes()))
           .isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return false; // overwriting the block repairs it
     }
   }

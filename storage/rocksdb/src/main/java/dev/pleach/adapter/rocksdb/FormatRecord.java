@@ -52,7 +52,7 @@ final class FormatRecord {
           new byte[0],
           new byte[0],
           () -> DESCRIPTION,
-          (key, value) -> {
+          (_, _) -> {
             throw new CorruptDataException(
                 "the store in "
                     + directory

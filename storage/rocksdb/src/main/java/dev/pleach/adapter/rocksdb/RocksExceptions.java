@@ -43,7 +43,7 @@ final class RocksExceptions {
   private static boolean isFull(Path directory) {
     try {
       return Files.getFileStore(directory).getUsableSpace() < MIN_FREE_BYTES;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -53,7 +53,7 @@ final class RocksExceptions {
     try (Options options = new Options()) {
       return RocksDB.listColumnFamilies(options, files.toString()).stream()
           .anyMatch(name -> known.stream().noneMatch(knownName -> Arrays.equals(knownName, name)));
-    } catch (RocksDBException e) {
+    } catch (RocksDBException _) {
       return false;
     }
   }

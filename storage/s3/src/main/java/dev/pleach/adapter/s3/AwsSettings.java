@@ -128,7 +128,7 @@ final class AwsSettings {
       Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
       String text = new String(bytes, charset);
       return text.startsWith("\ufeff") ? text.substring(1) : text;
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return "";
     } catch (IOException e) {
       throw new StorageException("'" + file + "' cannot be read: " + e.getMessage(), e);

@@ -126,8 +126,7 @@ final class DecryptingRowReader implements StoreTables.Records<Table> {
       NavigableSet<byte[]> keys =
           viewKeys.keysOf(
               view,
-              cache ->
-                  readUnordered(Table.INDEXES, view, VIEW_ROW, (key, value) -> cache.accept(key)));
+              cache -> readUnordered(Table.INDEXES, view, VIEW_ROW, (key, _) -> cache.accept(key)));
       sessions.use(
           () -> VIEW_ROW.get() + " cannot be read",
           session -> {

@@ -36,7 +36,7 @@ final class SqliteBlocks implements BlockStore {
 
   @Override
   public boolean contains(Cid cid) {
-    return find(cid, "SELECT 1 FROM blocks WHERE key = ?", row -> true).isPresent();
+    return find(cid, "SELECT 1 FROM blocks WHERE key = ?", _ -> true).isPresent();
   }
 
   private interface RowMapper<T> {

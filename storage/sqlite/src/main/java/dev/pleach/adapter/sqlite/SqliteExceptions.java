@@ -51,7 +51,7 @@ final class SqliteExceptions {
     String path;
     try {
       path = file.toFile().getCanonicalPath();
-    } catch (IOException e) {
+    } catch (IOException _) {
       path = file.toAbsolutePath().toString();
     }
     return path.getBytes(StandardCharsets.UTF_8).length;

@@ -47,7 +47,7 @@ final class StoreLocation {
   private Optional<Object> keyOf(Path path) {
     try {
       return Optional.ofNullable(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       throw changed(path);
     } catch (IOException e) {
       throw new StoreException(

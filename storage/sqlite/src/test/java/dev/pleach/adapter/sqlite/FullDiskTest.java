@@ -64,7 +64,7 @@ class FullDiskTest {
 
       assertThat(store.indexes().get("rows", keyOf(0))).isEmpty();
       assertThat(folder.resolve("pleach.db-reserve").toFile().length()).isEqualTo(256 << 10);
-      var unused = store.commit(batchOf(1));
+      var _ = store.commit(batchOf(1));
     } finally {
       assertThat(SmallDisk.unmount(folder)).isTrue();
     }
@@ -78,7 +78,7 @@ class FullDiskTest {
     assumeTrue(SmallDisk.mount(folder, disk), SmallDisk.SKIP_REASON);
     try {
       try (SqliteStore store = openStore()) {
-        var unused = store.commit(batchOf(megabytes));
+        var _ = store.commit(batchOf(megabytes));
 
         assertThat(folder.resolve("pleach.db-reserve").toFile().length()).isLessThan(16 << 20);
       }

@@ -43,7 +43,7 @@ class SortedRowsTest {
           row.value()
               .ifPresent(value -> expected.put(HEX.formatHex(row.key()), HEX.formatHex(value)));
         }
-        var unused = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+        var _ = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
         assertThat(readAll(store)).isEqualTo(expected);
       }
     }

@@ -33,7 +33,7 @@ class SpaceReserveTest {
 
   private static void put(Store store, int key, int bytes) {
     IndexRow row = IndexRow.put("rows", new byte[] {(byte) key}, new byte[bytes]);
-    var unused = store.commit(new Batch(List.of(), List.of(), List.of(row), List.of()));
+    var _ = store.commit(new Batch(List.of(), List.of(), List.of(row), List.of()));
   }
 
   private static void addRows(Store store) {
@@ -87,7 +87,7 @@ class SpaceReserveTest {
           IntStream.range(0, 40)
               .mapToObj(key -> IndexRow.put("rows", new byte[] {(byte) key}, new byte[ROW_BYTES]))
               .toList();
-      var unused = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+      var _ = store.commit(new Batch(List.of(), List.of(), rows, List.of()));
 
       assertThat(size("a.db-reserve")).isGreaterThan(40 * ROW_BYTES);
     }

@@ -69,7 +69,7 @@ record Intent(
 
   boolean isRejectedBy(Optional<PlainDocument> document) {
     try {
-      var unused = effect.apply(document);
+      var _ = effect.apply(document);
       return false;
     } catch (PlainDocument.RejectedException e) {
       return true;

@@ -119,7 +119,7 @@ final class LiveQueries {
   }
 
   private void subscribe(ScopeId scope) {
-    var unused = peer.device.pleach().replica().subscribe(scope, states::put, this::stateChanged);
+    var _ = peer.device.pleach().replica().subscribe(scope, states::put, this::stateChanged);
   }
 
   /**

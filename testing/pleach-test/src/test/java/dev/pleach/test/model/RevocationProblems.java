@@ -28,7 +28,7 @@ final class RevocationProblems {
         pleach -> {
           Set<String> members = new HashSet<>();
           reported.put(peer, members);
-          var unused =
+          var _ =
               pleach.watchProblems(
                   problem -> {
                     kinds.get(peer).add(problem.kind());

@@ -14,7 +14,7 @@ final class StatusBar {
 
   StatusBar(Peer peer) {
     this.peer = peer;
-    var unused = peer.database().watchSyncState(state -> shown = Optional.of(state));
+    var _ = peer.database().watchSyncState(state -> shown = Optional.of(state));
   }
 
   /** Checks that the listener has missed no change, once the network has settled. */

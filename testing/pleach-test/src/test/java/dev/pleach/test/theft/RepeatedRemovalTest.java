@@ -147,7 +147,7 @@ class RepeatedRemovalTest {
     theft.remove(bob, lost);
     theft.sync(ann);
     ann.crashAtWrite(1, point);
-    Throwable unused = catchThrowable(() -> members(ann).removeDevice(lost.peerId()));
+    Throwable _ = catchThrowable(() -> members(ann).removeDevice(lost.peerId()));
     assertThat(ann.isRunning()).isFalse();
     ann.start();
 

@@ -91,7 +91,7 @@ public record Edit(List<Action> actions) implements Change<DocumentState, Payloa
     try {
       edit(state, actions).finish();
       return true;
-    } catch (EditException e) {
+    } catch (EditException _) {
       return false;
     }
   }

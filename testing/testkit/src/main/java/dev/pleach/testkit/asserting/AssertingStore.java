@@ -117,7 +117,7 @@ public final class AssertingStore implements ForwardingStore {
         if (row.index().equals(PACKS) && row.value().isPresent()) {
           packs
               .computeIfAbsent(
-                  ByteBuffer.wrap(Arrays.copyOf(row.key(), 40)), any -> new ByteArrayOutputStream())
+                  ByteBuffer.wrap(Arrays.copyOf(row.key(), 40)), _ -> new ByteArrayOutputStream())
               .writeBytes(row.value().get());
         }
       }

@@ -161,7 +161,7 @@ public abstract class SequenceLaws<S, O> {
 
     void observe(List<String> view) {
       for (int i = 1; i < view.size(); i++) {
-        successors.computeIfAbsent(view.get(i - 1), t -> new HashSet<>()).add(view.get(i));
+        successors.computeIfAbsent(view.get(i - 1), _ -> new HashSet<>()).add(view.get(i));
       }
     }
 

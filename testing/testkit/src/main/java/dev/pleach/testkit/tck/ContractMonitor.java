@@ -89,7 +89,7 @@ final class ContractMonitor {
   }
 
   void awaitCompletion(String description, CompletableFuture<?> dial, IdleTimeout timeout) {
-    var unused = dial.whenComplete((peer, failure) -> recordEvent());
+    var _ = dial.whenComplete((_, _) -> recordEvent());
     await(() -> description, dial::isDone, timeout);
   }
 }

@@ -55,7 +55,7 @@ final class CrashTestWriter {
       store.commit(update(i));
       System.out.println(COMMITTED + (i + 1));
     }
-    int unused = System.in.read(); // blocks forever, because the pipe stays open
+    int _ = System.in.read(); // blocks forever, because the pipe stays open
   }
 
   private static Store open(String suite, Path location) {

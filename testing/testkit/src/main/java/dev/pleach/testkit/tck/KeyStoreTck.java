@@ -63,7 +63,7 @@ public abstract class KeyStoreTck extends ContractSuite {
     Set<PublicKey> authors = ConcurrentHashMap.newKeySet();
     ParallelRunner.run(
         8,
-        number -> {
+        _ -> {
           peers.add(keys.peerKey().publicKey());
           authors.add(keys.authorKey().publicKey());
         });
@@ -122,7 +122,7 @@ public abstract class KeyStoreTck extends ContractSuite {
     for (int round = 0; round < 10; round++) {
       Path roundLocation = location.resolve("round" + round);
       Set<PublicKey> seen = ConcurrentHashMap.newKeySet();
-      ParallelRunner.run(8, number -> seen.add(open(roundLocation).authorKey().publicKey()));
+      ParallelRunner.run(8, _ -> seen.add(open(roundLocation).authorKey().publicKey()));
       ContractAssertions.assertEqual(
           "the number of author keys after 8 first starts", 1, seen.size());
     }

@@ -56,7 +56,7 @@ final class ParallelRunner {
    */
   static void awaitBriefly(CountDownLatch latch) {
     try {
-      boolean unused = latch.await(500, TimeUnit.MILLISECONDS);
+      boolean _ = latch.await(500, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       throw new AssertionError("interrupted", e);
     }

@@ -27,7 +27,7 @@ final class RuleReportingExtension
       throws Throwable {
     ParallelRunner.run(
         1,
-        threadNumber -> {
+        _ -> {
           try {
             invocation.proceed();
           } catch (RuntimeException | Error e) {

@@ -70,7 +70,7 @@ public abstract class SchedulerTck extends ContractSuite {
     AtomicInteger completed = new AtomicInteger();
     ParallelRunner.run(
         THREADS,
-        thread -> {
+        _ -> {
           AtomicInteger next = new AtomicInteger();
           for (int i = 0; i < TASKS; i++) {
             int number = i;

@@ -264,7 +264,7 @@ abstract class StoreReadRules extends ContractSuite {
             "rows",
             ascii("b"),
             ascii("bb"),
-            (key, value) -> seen.add(new String(key, StandardCharsets.US_ASCII)));
+            (key, _) -> seen.add(new String(key, StandardCharsets.US_ASCII)));
     ContractAssertions.assertEqual(
         "reverse scan of prefix 'b' before 'bb'", List.of("ba", "b"), seen);
   }
@@ -288,7 +288,7 @@ abstract class StoreReadRules extends ContractSuite {
         .scanDown(
             "rows",
             ascii(before),
-            (key, value) -> {
+            (key, _) -> {
               seen.add(new String(key, StandardCharsets.US_ASCII));
               return seen.size() < rowsMax;
             });
@@ -393,7 +393,7 @@ abstract class StoreReadRules extends ContractSuite {
     records.add(StateRecord.put("q", ascii("v")));
     commitSuccessfully(Batch.ofStates(records));
     List<String> seen = new ArrayList<>();
-    store.states().forEach("p", (name, value) -> seen.add(name));
+    store.states().forEach("p", (name, _) -> seen.add(name));
     ContractAssertions.assertEqual("the names with prefix p", names, seen);
   }
 
@@ -428,7 +428,7 @@ abstract class StoreReadRules extends ContractSuite {
             index,
             prefix,
             from,
-            (key, value) -> {
+            (key, _) -> {
               keys.add(key);
               return keys.size() < rowsMax;
             });

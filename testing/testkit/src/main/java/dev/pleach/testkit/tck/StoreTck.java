@@ -223,7 +223,7 @@ public abstract class StoreTck extends StoreReadRules {
 
   private List<String> rows(String index) {
     List<String> values = new ArrayList<>();
-    forEachRow(index, (key, value) -> values.add(new String(value, StandardCharsets.ISO_8859_1)));
+    forEachRow(index, (_, value) -> values.add(new String(value, StandardCharsets.ISO_8859_1)));
     return values;
   }
 
@@ -241,7 +241,7 @@ public abstract class StoreTck extends StoreReadRules {
             List.of(StateRecord.put("name", ascii("value")))));
     ParallelRunner.run(
         1,
-        number -> {
+        _ -> {
           ContractAssertions.assertEqual(
               "contains() for a committed block",
               true,
@@ -292,7 +292,7 @@ public abstract class StoreTck extends StoreReadRules {
     List<String> states = new ArrayList<>();
     store
         .states()
-        .forEach("s", (name, value) -> states.add(new String(value, StandardCharsets.US_ASCII)));
+        .forEach("s", (_, value) -> states.add(new String(value, StandardCharsets.US_ASCII)));
     for (List<String> seen : List.of(rows, states)) {
       ContractAssertions.assertTrue(
           seen.stream().distinct().count() <= 1,
@@ -311,7 +311,7 @@ public abstract class StoreTck extends StoreReadRules {
     List<String> rows = new ArrayList<>();
     forEachRow(
         "x",
-        (key, value) -> {
+        (_, value) -> {
           commitEqualRows(2);
           return rows.add(new String(value, StandardCharsets.US_ASCII));
         });
@@ -321,7 +321,7 @@ public abstract class StoreTck extends StoreReadRules {
     store
         .heads()
         .forEach(
-            (document, frontier) -> {
+            (_, frontier) -> {
               heads.add(frontier);
               if (heads.size() == 1) {
                 commitSuccessfully(
@@ -344,7 +344,7 @@ public abstract class StoreTck extends StoreReadRules {
     commitSuccessfully(Samples.blocks(block));
     assertStoresBlock("block that was written again", block);
     AtomicInteger count = new AtomicInteger();
-    store.blocks().forEach(stored -> count.incrementAndGet());
+    store.blocks().forEach(_ -> count.incrementAndGet());
     ContractAssertions.assertEqual(
         "the number of visits to a block that was written again", 1, count.get());
   }
@@ -386,12 +386,12 @@ public abstract class StoreTck extends StoreReadRules {
               Samples.rows(IndexRow.put("y", new byte[] {visits.byteValue()}, ascii("v"))));
           visits.incrementAndGet();
         };
-    store.blocks().forEach(stored -> use.run());
-    store.heads().forEach((document, heads) -> use.run());
-    store.states().forEach("", (name, value) -> use.run());
+    store.blocks().forEach(_ -> use.run());
+    store.heads().forEach((_, _) -> use.run());
+    store.states().forEach("", (_, _) -> use.run());
     forEachRow(
         "x",
-        (key, value) -> {
+        (_, _) -> {
           use.run();
           return true;
         });
@@ -417,13 +417,13 @@ public abstract class StoreTck extends StoreReadRules {
             "commit", () -> store.commit(Samples.blocks(Samples.block(2))),
             "blocks().get", () -> store.blocks().get(cid),
             "blocks().contains", () -> store.blocks().contains(cid),
-            "blocks().forEach", () -> store.blocks().forEach(stored -> {}),
+            "blocks().forEach", () -> store.blocks().forEach(_ -> {}),
             "heads().heads", () -> store.heads().heads(block.block().document()),
-            "heads().forEach", () -> store.heads().forEach((document, heads) -> {}),
+            "heads().forEach", () -> store.heads().forEach((_, _) -> {}),
             "indexes().get", () -> store.indexes().get("x", ascii("k")),
             "indexes().scan", () -> rows("x"),
             "states().get", () -> store.states().get("name"),
-            "states().forEach", () -> store.states().forEach("", (name, value) -> {}));
+            "states().forEach", () -> store.states().forEach("", (_, _) -> {}));
     calls.forEach(
         (call, run) ->
             ContractAssertions.assertThrows(call + " after close", StoreException.class, run));

@@ -195,7 +195,7 @@ public abstract class TransportSecurityTck extends PeerSuite {
   void required_t8_1_mediumDropsAllData_idleConnectionCloses() {
     RecordingConnectionListener localEnd = alice().dial(bob());
     RecordingConnectionListener remoteEnd = bob().awaitConnection(alice());
-    medium = data -> List.of();
+    medium = _ -> List.of();
     monitor.await(
         "call of closed at both ends; the transport needs heartbeats and a timeout",
         () -> !localEnd.isOpen() && !remoteEnd.isOpen());

@@ -67,7 +67,7 @@ public abstract class VirtualScheduler implements Scheduler, Ticker, WallClock {
     if (order == Order.READY_TASKS_FIRST) {
       ready.add(task);
     } else {
-      Cancellation unused = runAfter(Duration.ZERO, task);
+      Cancellation _ = runAfter(Duration.ZERO, task);
     }
   }
 
@@ -96,7 +96,7 @@ public abstract class VirtualScheduler implements Scheduler, Ticker, WallClock {
   /** Advances the clocks, and runs the tasks that become due. */
   public void advance(Duration duration) {
     long end = now + duration.toNanos();
-    boolean unused = runUntil(() -> false, duration);
+    boolean _ = runUntil(() -> false, duration);
     now = Math.max(now, end);
   }
 

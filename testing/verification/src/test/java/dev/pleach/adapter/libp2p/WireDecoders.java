@@ -73,7 +73,7 @@ public final class WireDecoders {
         () -> {
           while (!in.isEmpty() && side.agreed().isEmpty()) {
             side.receive(ByteBuffer.wrap(in.take(1 + in.below(64))));
-            byte[] unused = side.poll();
+            byte[] _ = side.poll();
           }
         });
   }
@@ -88,7 +88,7 @@ public final class WireDecoders {
           NoiseXx handshake =
               new NoiseXx(isInitiator, new byte[0], secret((byte) 1), secret((byte) 2));
           if (isInitiator) {
-            byte[] unused = handshake.write(new byte[0]);
+            byte[] _ = handshake.write(new byte[0]);
           }
           Uint16FrameDecoder frames = new Uint16FrameDecoder();
           while (!in.isEmpty() && !handshake.isDone()) {
@@ -98,9 +98,9 @@ public final class WireDecoders {
               byte[] message = new byte[frame.get().remaining()];
               frame.get().get(message);
               byte[] payload = handshake.read(message);
-              NoisePayload unused = NoisePayload.decode(payload);
+              NoisePayload _ = NoisePayload.decode(payload);
               if (handshake.isReadyToWrite() && !handshake.isDone()) {
-                byte[] unusedAnswer = handshake.write(new byte[0]);
+                byte[] _ = handshake.write(new byte[0]);
               }
             }
           }
@@ -146,7 +146,7 @@ public final class WireDecoders {
               }
               event = yamux.pollEvent();
             }
-            int unused = yamux.poll(out, 0, out.length);
+            int _ = yamux.poll(out, 0, out.length);
           }
         });
   }
@@ -157,7 +157,7 @@ public final class WireDecoders {
         () -> {
           Identify first = Identify.decode(data);
           Identify reencoded = Identify.decode(first.encode());
-          Identify unused = first.merge(reencoded).withPush(reencoded);
+          Identify _ = first.merge(reencoded).withPush(reencoded);
         });
   }
 

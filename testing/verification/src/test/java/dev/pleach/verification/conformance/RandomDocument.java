@@ -81,7 +81,7 @@ final class RandomDocument {
   private void tryEdit(LocalDocument author) {
     try {
       author.edit(this::edit);
-    } catch (EditException ignored) {
+    } catch (EditException _) {
       // The edit does not suit the field's type, as with an increment of a string.
     }
   }

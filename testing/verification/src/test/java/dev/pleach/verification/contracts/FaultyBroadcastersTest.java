@@ -147,7 +147,7 @@ class FaultyBroadcastersTest {
 
     @Override
     public Subscription subscribe(Topic topic, Listener listener) {
-      var unused = super.subscribe(topic, listener);
+      var _ = super.subscribe(topic, listener);
       return () -> {};
     }
   }

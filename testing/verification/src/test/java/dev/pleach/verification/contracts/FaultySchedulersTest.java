@@ -92,7 +92,7 @@ class FaultySchedulersTest {
   private static final class CannotCancel extends CorrectScheduler {
     @Override
     public Cancellation runAfter(Duration delay, Runnable task) {
-      Cancellation unused = inner.runAfter(delay, task);
+      Cancellation _ = inner.runAfter(delay, task);
       return () -> {};
     }
   }

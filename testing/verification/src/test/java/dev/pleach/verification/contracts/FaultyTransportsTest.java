@@ -220,7 +220,7 @@ class FaultyTransportsTest {
     @Override
     public CompletionStage<PeerId> dial(PeerAddress address) {
       CompletableFuture<PeerId> dialled = new CompletableFuture<>();
-      var unused = super.dial(address).thenAccept(dialled::complete);
+      var _ = super.dial(address).thenAccept(dialled::complete);
       return dialled;
     }
   }

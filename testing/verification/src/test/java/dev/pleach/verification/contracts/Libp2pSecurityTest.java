@@ -50,7 +50,7 @@ class Libp2pSecurityTest extends TransportSecurityTck {
   protected Transport create(SigningKey key, Interceptor interceptor) {
     Transport transport = Libp2pTransports.create(key, OPTIONS);
     ServerSocket proxy = listen();
-    var unused = threads.submit(() -> accept(proxy, transport, interceptor));
+    var _ = threads.submit(() -> accept(proxy, transport, interceptor));
     return new InterceptingTransport(transport) {
       @Override
       public List<PeerAddress> listenAddresses() {
@@ -76,8 +76,8 @@ class Libp2pSecurityTest extends TransportSecurityTck {
       int port = Integer.parseInt(target.listenAddresses().get(0).text().split("/")[4]);
       Socket server = new Socket(proxy.getInetAddress(), port);
       sockets.addAll(List.of(client, server));
-      var unusedUpstream = threads.submit(() -> forward(client, server, interceptor));
-      var unusedDownstream = threads.submit(() -> forward(server, client, interceptor));
+      var _ = threads.submit(() -> forward(client, server, interceptor));
+      var _ = threads.submit(() -> forward(server, client, interceptor));
     }
   }
 

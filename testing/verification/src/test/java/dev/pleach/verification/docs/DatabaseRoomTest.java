@@ -125,7 +125,7 @@ class DatabaseRoomTest {
     Stream.generate(() -> ApiBridge.createDatabase(device))
         .limit(kind.equals("missing") ? 64 : 0)
         .forEach(Database::release);
-    var unused = garden.watchSyncState(state -> state.reason().ifPresent(reasons::add));
+    var _ = garden.watchSyncState(state -> state.reason().ifPresent(reasons::add));
     await().until(() -> reasons.contains(SyncReason.OFFLINE));
 
     device.setOnline(true);

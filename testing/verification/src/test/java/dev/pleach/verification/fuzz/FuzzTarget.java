@@ -164,15 +164,15 @@ enum FuzzTarget {
                 "the filter has an empty string form"));
     allowRejection(
         () -> {
-          boolean unused = Filter.parse(Document.parse(json)).matches(SAMPLE);
+          boolean _ = Filter.parse(Document.parse(json)).matches(SAMPLE);
         });
     allowRejection(
         () -> {
-          Update unused = Update.parse(Document.parse(json));
+          Update _ = Update.parse(Document.parse(json));
         });
     allowRejection(
         () -> {
-          Sort unused = Sort.parse(json);
+          Sort _ = Sort.parse(json);
         });
   }
 

@@ -36,7 +36,7 @@ public record CircuitAddress(Optional<PeerId> relayId, Optional<Multiaddr> relay
       return Optional.of(Multiaddr.parse(text))
           .filter(peer -> idOf(peer).isPresent())
           .filter(peer -> peer.isDirect() || text.matches("/p2p/[^/]+"));
-    } catch (WireFault e) {
+    } catch (WireFault _) {
       return Optional.empty();
     }
   }

@@ -101,7 +101,7 @@ public final class Multiaddr {
   public static Optional<Multiaddr> tryDecode(byte[] bytes) {
     try {
       return Optional.of(decode(bytes));
-    } catch (WireFault unknown) {
+    } catch (WireFault _) {
       return Optional.empty();
     }
   }

@@ -98,7 +98,7 @@ final class MultiaddrValueCodec {
     try {
       byte[] ip = InetAddress.getByName(text).getAddress();
       return ip.length == 16 ? ip : toIp4Mapped(ip);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       throw fault;
     }
   }
@@ -119,7 +119,7 @@ final class MultiaddrValueCodec {
   private static byte[] parsePercent(String text) throws WireFault {
     try {
       return UrlCoding.decode(text.replace("+", "%2B")).getBytes(StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw WireFault.malformed("'" + text + "' is not percent-encoded");
     }
   }
@@ -130,7 +130,7 @@ final class MultiaddrValueCodec {
     }
     try {
       return Base64.getUrlDecoder().decode(text.substring(1));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw WireFault.malformed("certhash is not base64url (multibase 'u')");
     }
   }
@@ -138,7 +138,7 @@ final class MultiaddrValueCodec {
   private static String utf8(byte[] value) throws WireFault {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString();
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw WireFault.malformed("multiaddr name is not UTF-8");
     }
   }

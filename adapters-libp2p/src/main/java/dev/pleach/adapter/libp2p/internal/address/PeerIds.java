@@ -55,7 +55,7 @@ public final class PeerIds {
     try {
       return Optional.of(
           decodeKey(Arrays.copyOfRange(multihash, MULTIHASH_PREFIX.length, multihash.length)));
-    } catch (WireFault otherKey) {
+    } catch (WireFault _) {
       return Optional.empty();
     }
   }
@@ -69,7 +69,7 @@ public final class PeerIds {
     try {
       boolean legacy = text.startsWith("1") || text.startsWith("Qm");
       multihash = legacy ? Multibase.parseBase58(text) : stripCid(Multibase.parse(text));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw WireFault.malformed("'" + shorten(text) + "' is not a peer id");
     }
     checkMultihash(multihash);

@@ -14,7 +14,7 @@ public final class ReusePort {
     try {
       return Optional.of(
           (SocketOption<Boolean>) StandardSocketOptions.class.getField("SO_REUSEPORT").get(null));
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return Optional.empty();
     }
   }

@@ -54,7 +54,7 @@ public record TcpTarget(String host, Family family, int port, Optional<WebSocket
   public Optional<InetAddress> ip() {
     try {
       return isLiteral() ? Optional.of(InetAddress.getByName(host)) : Optional.empty();
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return Optional.empty(); // The zone refers to a missing network interface.
     }
   }

@@ -115,7 +115,7 @@ public final class GossipBroadcaster
   }
 
   private void add(String topic, ListenerQueue subscription, Consumer<String> subscribe) {
-    subscriptions.computeIfAbsent(topic, name -> new LinkedHashSet<>()).add(subscription);
+    subscriptions.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(subscription);
     subscribe.accept(topic);
   }
 
@@ -167,7 +167,7 @@ public final class GossipBroadcaster
   private GossipConnection connectionFor(Link link) {
     return connections.computeIfAbsent(
         link,
-        key -> {
+        _ -> {
           GossipConnection created = new GossipConnection(link, this);
           run(
               () -> {

@@ -196,7 +196,7 @@ final class GossipRouter {
   private void removeSubscriber(Neighbour neighbour, String topic) {
     neighbour.removeTopic(topic);
     subscribers.computeIfPresent(
-        topic, (name, all) -> all.remove(neighbour) && all.isEmpty() ? null : all);
+        topic, (_, all) -> all.remove(neighbour) && all.isEmpty() ? null : all);
     Set<Neighbour> mesh = meshes.get(topic);
     if (mesh != null) {
       mesh.remove(neighbour);
@@ -238,7 +238,7 @@ final class GossipRouter {
   }
 
   private void joinMesh(String topic, Collection<Neighbour> recipients) {
-    meshes.computeIfAbsent(topic, name -> new LinkedHashSet<>());
+    meshes.computeIfAbsent(topic, _ -> new LinkedHashSet<>());
     List<Neighbour> grafted = fillMesh(topic);
     for (Neighbour neighbour : recipients) {
       Rpc.Builder builder = new Rpc.Builder();
@@ -320,7 +320,7 @@ final class GossipRouter {
     if (!received.subscribe()) {
       removeSubscriber(from, topic);
     } else if (from.addTopic(topic)) {
-      subscribers.computeIfAbsent(topic, name -> new LinkedHashSet<>()).add(from);
+      subscribers.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(from);
       Set<Neighbour> mesh = meshes.get(topic);
       if (mesh == null && isRelayedTopic(topic)) {
         joinMesh(topic, subscribers(topic));
@@ -350,7 +350,7 @@ final class GossipRouter {
         from.recordAuthenticMessage();
         acceptMessage(from, message);
       }
-    } catch (WireFault forged) {
+    } catch (WireFault _) {
       if (from.recordForgedMessage(heartbeat)) {
         meshes.forEach((topic, mesh) -> pruneIfMeshed(topic, mesh, from));
       }

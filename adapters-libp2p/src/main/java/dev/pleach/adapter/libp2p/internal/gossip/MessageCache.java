@@ -87,7 +87,7 @@ final class MessageCache {
     Map<String, List<MessageId>> offers = new LinkedHashMap<>();
     for (Entry message : entries.values()) {
       if (heartbeat - message.onHeartbeat < OFFERED_HEARTBEATS) {
-        offers.computeIfAbsent(message.topic, topic -> new ArrayList<>()).add(message.id);
+        offers.computeIfAbsent(message.topic, _ -> new ArrayList<>()).add(message.id);
       }
     }
     return offers;

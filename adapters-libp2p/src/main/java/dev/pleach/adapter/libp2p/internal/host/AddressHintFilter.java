@@ -41,7 +41,7 @@ final class AddressHintFilter {
 
   /** The number of connected peers at each distance. */
   private final List<AtomicInteger> peerCounts =
-      Arrays.stream(Distance.values()).map(any -> new AtomicInteger()).toList();
+      Arrays.stream(Distance.values()).map(_ -> new AtomicInteger()).toList();
 
   AddressHintFilter(NameResolver resolver, Executor lookupExecutor) {
     this.resolver = resolver;
@@ -92,7 +92,7 @@ final class AddressHintFilter {
     }
     try {
       lookupExecutor.execute(() -> lookUp(target));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       // The transport is closed, so no more addresses are dialled.
     }
     return Distance.LINK;
@@ -112,7 +112,7 @@ final class AddressHintFilter {
           .map(AddressHintFilter::distance)
           .min(Distance::compareTo)
           .orElse(Distance.LINK);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return Distance.LINK;
     }
   }

@@ -77,9 +77,7 @@ final class DirectLinkUpgrader {
                 attemptMillisMax,
                 stream ->
                     new HolePunch.Responder(
-                        stream,
-                        () -> ownAddresses(link),
-                        (addresses, afterMillis) -> dial(link, addresses))))
+                        stream, () -> ownAddresses(link), (addresses, _) -> dial(link, addresses))))
         : Optional.empty();
   }
 
@@ -99,7 +97,7 @@ final class DirectLinkUpgrader {
     if (identify.protocols().contains(HolePunch.ID)) {
       Stages.onEnd(
           CompletableFuture.allOf(attempts),
-          (all, e) -> link.execute(() -> requestHolePunch(link, attemptsMax, true)));
+          (_, _) -> link.execute(() -> requestHolePunch(link, attemptsMax, true)));
     }
   }
 
@@ -158,7 +156,7 @@ final class DirectLinkUpgrader {
         .filter(address -> literalIp(address).filter(ipFilter).isPresent())
         .distinct()
         .limit(addressesMax)
-        .filter(address -> dialLimiter.tryAcquire());
+        .filter(_ -> dialLimiter.tryAcquire());
   }
 
   /**

@@ -234,7 +234,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   private static Optional<Multiaddr> parse(PeerAddress address) {
     try {
       return Optional.of(Multiaddr.parse(address.text()));
-    } catch (WireFault e) {
+    } catch (WireFault _) {
       return Optional.empty();
     }
   }
@@ -374,7 +374,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       PeerId peer, CompletableFuture<PeerId> result, Throwable failure) {
     waiters.compute(
         peer,
-        (id, old) -> {
+        (_, old) -> {
           Set<CompletableFuture<PeerId>> all = old == null ? ConcurrentHashMap.newKeySet() : old;
           all.add(result);
           return all;
@@ -387,7 +387,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
         options.limit(Limit.SIMULTANEOUS_DIAL_MILLIS_MAX),
         () -> {
           waiters.computeIfPresent(
-              peer, (id, all) -> all.remove(result) && all.isEmpty() ? null : all);
+              peer, (_, all) -> all.remove(result) && all.isEmpty() ? null : all);
           result.completeExceptionally(failure);
         });
   }

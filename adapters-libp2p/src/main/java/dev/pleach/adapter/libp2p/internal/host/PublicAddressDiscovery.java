@@ -132,7 +132,7 @@ final class PublicAddressDiscovery {
             .filter(
                 address -> from.isPresent() && from.equals(DirectLinkUpgrader.literalIp(address)))
             .limit(addressesMax)
-            .filter(address -> dialLimiter.tryAcquire())
+            .filter(_ -> dialLimiter.tryAcquire())
             .toList();
     if (selected.isEmpty()) {
       return CompletableFuture.completedFuture(
@@ -143,7 +143,7 @@ final class PublicAddressDiscovery {
     return CompletableFuture.allOf(
             probes.stream().map(each -> each.reached).toArray(CompletableFuture[]::new))
         .thenApply(
-            all ->
+            _ ->
                 probes.stream()
                     .filter(each -> each.reached.join())
                     .findFirst()
@@ -164,7 +164,7 @@ final class PublicAddressDiscovery {
       sockets.connect(
           address.tcpTarget().orElseThrow(),
           carrier -> new Link(this, carrier, true, Optional.of(peer)),
-          cause -> reached.complete(false));
+          _ -> reached.complete(false));
     }
 
     @Override

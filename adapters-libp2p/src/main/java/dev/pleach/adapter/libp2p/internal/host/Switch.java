@@ -111,7 +111,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private final DirectLinkUpgrader upgrader;
   private final PublicAddressDiscovery publicAddresses;
   private volatile Listener listener = NO_OP_LISTENER;
-  private volatile BiConsumer<Link, Identify> identifyListener = (link, identify) -> {};
+  private volatile BiConsumer<Link, Identify> identifyListener = (_, _) -> {};
   private final NetworkMonitor networkMonitor;
   private volatile List<Multiaddr> configuredRelays = List.of();
   private volatile List<Multiaddr> relayAddresses = List.of();
@@ -237,7 +237,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     long idle = options.limit(Limit.STREAM_IDLE_MILLIS_MAX);
     int streams = options.limit(Limit.IDENTIFY_STREAMS_MAX);
     int pings = options.limit(Limit.PING_STREAMS_MAX);
-    registerProtocol(link -> new StreamProtocol(Ping.ID, pings, idle, Ping::new));
+    registerProtocol(_ -> new StreamProtocol(Ping.ID, pings, idle, Ping::new));
     registerProtocol(
         link ->
             new StreamProtocol(
@@ -314,7 +314,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
           .filter(
               circuit ->
                   sockets.listensAtRelays() && circuit.relay().filter(this::canDial).isPresent());
-    } catch (WireFault e) {
+    } catch (WireFault _) {
       return Optional.empty();
     }
   }
@@ -473,7 +473,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       if (running != dialled) {
         return running;
       }
-      Stages.onEnd(dialled, (link, e) -> runningDials.remove(address, dialled));
+      Stages.onEnd(dialled, (_, _) -> runningDials.remove(address, dialled));
     }
     sockets.connect(
         target.get(),
@@ -603,7 +603,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   private void onPush(Link link, Identify push) {
-    identified.computeIfPresent(link.remote(), (id, known) -> known.withPush(push));
+    identified.computeIfPresent(link.remote(), (_, known) -> known.withPush(push));
     identifyListener.accept(link, push);
   }
 

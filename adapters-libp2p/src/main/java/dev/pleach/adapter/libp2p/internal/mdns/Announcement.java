@@ -95,7 +95,7 @@ record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Lo
     Map<String, List<String>> strings = new HashMap<>();
     for (DnsMessage.ResourceRecord item : message.records()) {
       if (item.type() == DnsMessage.TXT) { // Some peers send one record per address.
-        strings.computeIfAbsent(item.name(), name -> new ArrayList<>()).addAll(item.strings());
+        strings.computeIfAbsent(item.name(), _ -> new ArrayList<>()).addAll(item.strings());
       }
     }
     List<Announcement> all = new ArrayList<>();

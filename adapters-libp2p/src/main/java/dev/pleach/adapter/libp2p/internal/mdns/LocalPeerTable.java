@@ -56,7 +56,7 @@ final class LocalPeerTable {
     for (String text : announcement.addresses()) {
       Optional<PeerId> peer = peerAt(text);
       peer.ifPresent(peerIds::add);
-      peer.ifPresent(id -> addresses.add(new PeerAddress(text)));
+      peer.ifPresent(_ -> addresses.add(new PeerAddress(text)));
     }
     if (peerIds.size() != 1) {
       return false; // No dialable peer, or several peers with one name.
@@ -79,7 +79,7 @@ final class LocalPeerTable {
       return address.tcpTarget().filter(this::isOnLocalNetwork).isPresent()
           ? address.peerMultihash().flatMap(PeerIds::keyOf).map(PeerId::new)
           : Optional.empty();
-    } catch (WireFault e) {
+    } catch (WireFault _) {
       return Optional.empty(); // An unknown protocol such as QUIC. Another address may work.
     }
   }

@@ -94,7 +94,7 @@ public final class MdnsDiscovery implements PeerDiscovery, AutoCloseable {
   private static Optional<InetAddress> ip(PeerAddress address) {
     try {
       return Multiaddr.parse(address.text()).tcpTarget().flatMap(TcpTarget::ip);
-    } catch (WireFault e) {
+    } catch (WireFault _) {
       return Optional.empty(); // The attempt to listen reports the error.
     }
   }

@@ -377,7 +377,7 @@ public final class RelayClient {
             .toList();
     CompletableFuture<Link> result = FutureBackports.failedFuture(notConnectedTo("any relay"));
     for (PeerId relay : candidates) {
-      result = Futures.orElse(result, failure -> dialThroughKnownRelay(relay, target));
+      result = Futures.orElse(result, _ -> dialThroughKnownRelay(relay, target));
     }
     return result;
   }
@@ -432,9 +432,9 @@ public final class RelayClient {
         result =
             Futures.orElse(
                 result,
-                before ->
+                _ ->
                     Futures.orElse(
-                        dial(state.relay, target), e -> FutureBackports.failedFuture(direct)));
+                        dial(state.relay, target), _ -> FutureBackports.failedFuture(direct)));
       }
     }
     return result;

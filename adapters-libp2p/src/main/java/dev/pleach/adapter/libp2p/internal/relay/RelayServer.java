@@ -132,7 +132,7 @@ public final class RelayServer {
 
   private synchronized void removeCircuit(PeerId dialler, PeerId target) {
     for (PeerId peer : List.of(dialler, target)) {
-      circuits.computeIfPresent(peer, (id, count) -> count == 1 ? null : count - 1);
+      circuits.computeIfPresent(peer, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 

@@ -64,7 +64,7 @@ final class DnsAddrResolver {
       return text.startsWith(RECORD_PREFIX)
           ? Optional.of(Multiaddr.parse(text.substring(RECORD_PREFIX.length())))
           : Optional.empty();
-    } catch (WireFault e) {
+    } catch (WireFault _) {
       return Optional.empty(); // Another record may have known protocols.
     }
   }

@@ -54,7 +54,7 @@ public interface NameResolver {
   private InetAddress[] lookUpOrExplain(String name) throws UnknownHostException {
     try {
       return lookUp(name);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       throw new UnknownHostException("the name " + name + " is unknown");
     }
   }

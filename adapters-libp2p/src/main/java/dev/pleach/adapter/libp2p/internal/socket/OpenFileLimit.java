@@ -28,7 +28,7 @@ final class OpenFileLimit {
       return socketsMax(
           new String(
               Files.readAllBytes(Paths.get("/proc/self/limits")), StandardCharsets.US_ASCII));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Integer.MAX_VALUE;
     }
   }

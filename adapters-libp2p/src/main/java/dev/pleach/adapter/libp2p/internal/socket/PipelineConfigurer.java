@@ -83,7 +83,7 @@ final class PipelineConfigurer {
    */
   Consumer<ChannelPipeline> inboundInitializer(TcpTarget target) {
     if (target.webSocket().isEmpty()) {
-      return pipeline -> {};
+      return _ -> {};
     }
     Optional<SslContext> tls =
         target.webSocket().get().secure()

@@ -73,7 +73,7 @@ final class ProxyDial {
             }
             tryNext(otherwise);
           });
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       otherwise.run();
     }
   }

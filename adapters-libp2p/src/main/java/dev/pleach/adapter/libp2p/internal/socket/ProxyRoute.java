@@ -52,7 +52,7 @@ record ProxyRoute(
                 : given;
         routes.add(new ProxyRoute(target, proxy.type(), resolved, Optional.empty()));
       }
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException _) {
       return List.of(); // Such a host cannot be named in a request to a proxy.
     }
     return routes;

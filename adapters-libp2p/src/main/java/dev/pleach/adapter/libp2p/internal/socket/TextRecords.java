@@ -40,7 +40,7 @@ final class TextRecords {
     } catch (InvocationTargetException e) {
       throw new UnknownHostException(
           "the TXT records of " + name + " cannot be read: " + e.getCause());
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       throw new UnknownHostException(Sockets.NO_DNSADDR);
     }
   }

@@ -12,7 +12,7 @@ public final class Futures {
   public static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> first, Function<Throwable, CompletableFuture<T>> second) {
     return first
-        .handle((value, failure) -> Optional.ofNullable(failure))
+        .handle((_, failure) -> Optional.ofNullable(failure))
         .thenCompose(failure -> failure.isEmpty() ? first : second.apply(failure.get()));
   }
 }

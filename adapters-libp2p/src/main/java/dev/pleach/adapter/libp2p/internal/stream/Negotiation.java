@@ -56,7 +56,7 @@ public final class Negotiation {
     if (proposals.isEmpty() || proposals.size() > PROPOSALS_MAX) {
       throw new IllegalArgumentException(proposals.size() + " proposals");
     }
-    Negotiation negotiation = new Negotiation(true, proposals, id -> false);
+    Negotiation negotiation = new Negotiation(true, proposals, _ -> false);
     negotiation.send(HEADER);
     negotiation.send(proposals.get(0));
     return negotiation;

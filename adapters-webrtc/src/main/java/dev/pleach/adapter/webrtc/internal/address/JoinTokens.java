@@ -34,7 +34,7 @@ public final class JoinTokens {
       String text = new String(Base64.getUrlDecoder().decode(token), StandardCharsets.ISO_8859_1);
       return Optional.of(text.substring(0, Math.max(0, text.indexOf('\0'))))
           .filter(room -> room.equals(ALL_ROOMS) || RoomAddress.isRoom(room));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

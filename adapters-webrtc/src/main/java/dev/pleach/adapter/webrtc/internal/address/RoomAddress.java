@@ -34,7 +34,7 @@ public record RoomAddress(String room, Optional<PeerId> peer) {
       return Optional.of(
           new RoomAddress(
               matcher.group(1), peer == null ? Optional.empty() : Optional.of(PeerId.parse(peer))));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -101,7 +101,7 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
           client.newWebSocketBuilder().connectTimeout(connectTimeout).buildAsync(server, this);
       Stages.onEnd(
           opening,
-          (socket, failure) -> {
+          (_, failure) -> {
             if (failure != null) {
               end("cannot reach " + server + ": " + rootMessage(failure));
             }
@@ -130,7 +130,7 @@ public final class JdkWebSocketFactory implements WebSocketFactory {
       }
       Stages.onEnd(
           current.sendText(text, true),
-          (done, failure) -> {
+          (_, failure) -> {
             if (failure == null) {
               loop.execute(onSent);
             } else {

@@ -95,7 +95,7 @@ record NativeJar(String classifier) {
       if (in != null) {
         properties.load(in);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The instructions are still useful with a placeholder.
     }
     return properties.getProperty("version", "VERSION");

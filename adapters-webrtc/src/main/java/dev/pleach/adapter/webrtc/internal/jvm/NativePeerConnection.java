@@ -262,7 +262,7 @@ public final class NativePeerConnection implements PeerConnection {
         // length.
         channel.send(new RTCDataChannelBuffer(ByteBuffer.wrap(message), true));
         return channel.getState() == RTCDataChannelState.OPEN;
-      } catch (Exception e) {
+      } catch (Exception _) {
         return false;
       }
     }

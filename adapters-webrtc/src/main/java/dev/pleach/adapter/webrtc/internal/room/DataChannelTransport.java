@@ -313,7 +313,7 @@ public final class DataChannelTransport
       outgoingOffers.count(presence);
     } catch (
         ProtocolViolationException
-            tooMany) { // A peer that repeatedly joins and leaves triggers an offer each time.
+            _) { // A peer that repeatedly joins and leaves triggers an offer each time.
       dials.fail(peer, "too many attempts to connect in a minute");
       return;
     }

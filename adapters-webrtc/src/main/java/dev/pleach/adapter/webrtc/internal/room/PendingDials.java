@@ -65,7 +65,7 @@ final class PendingDials {
 
   /** Returns the pending dials to a peer, and creates an empty entry if there is none. */
   PeerDials forPeer(PeerId peer) {
-    return byPeer.computeIfAbsent(peer, key -> new PeerDials());
+    return byPeer.computeIfAbsent(peer, _ -> new PeerDials());
   }
 
   boolean isAwaited(PeerId peer) {

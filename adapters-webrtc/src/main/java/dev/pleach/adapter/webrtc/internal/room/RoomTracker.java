@@ -240,7 +240,7 @@ public final class RoomTracker {
       return members.entrySet().stream()
           .filter(entry -> entry.getValue().filter(peer::equals).isPresent())
           .map(entry -> presence(entry.getKey()))
-          .reduce((earlier, later) -> later);
+          .reduce((_, later) -> later);
     }
 
     Presence presence(String member) {
@@ -297,7 +297,7 @@ public final class RoomTracker {
   static PeerId peer(SignalJson data) throws ProtocolViolationException {
     try {
       return PeerId.parse(data.text("peer", PEER_CHARS_MAX));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new ProtocolViolationException("a message whose 'peer' is not a peer id");
     }
   }

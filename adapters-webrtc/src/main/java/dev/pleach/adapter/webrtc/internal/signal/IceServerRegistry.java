@@ -59,7 +59,7 @@ public final class IceServerRegistry {
     String credential = json.text("credential");
     try {
       return Optional.of(new IceServer(urls, username, credential, Optional.empty()));
-    } catch (IllegalArgumentException invalid) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -131,7 +131,7 @@ public final class SdpValidator {
           && !ip.isAnyLocalAddress()
           && (isRelayed || !ip.isLoopbackAddress())
           && !ip.isMulticastAddress();
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return false;
     }
   }

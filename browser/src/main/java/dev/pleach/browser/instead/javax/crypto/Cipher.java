@@ -63,7 +63,7 @@ public class Cipher {
     try {
       int n = sealed.processBytes(in, from, length, out, at);
       return n + sealed.doFinal(out, at + n);
-    } catch (InvalidCipherTextException e) {
+    } catch (InvalidCipherTextException _) {
       throw new AEADBadTagException("tag mismatch");
     }
   }

@@ -139,7 +139,7 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   @Override
   public TCompletableFuture<Void> thenRun(Runnable action) {
     return then(
-        (next, v) -> {
+        (next, _) -> {
           action.run();
           next.completeWith(null, null);
         });
@@ -305,14 +305,14 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
 
   public TCompletableFuture<T> completeOnTimeout(T fallback, long time, TimeUnit unit) {
     TScheduledFuture<?> timer = TIMER.schedule(() -> complete(fallback), time, unit);
-    addDependent((v, e) -> timer.cancel(false));
+    addDependent((_, _) -> timer.cancel(false));
     return this;
   }
 
   public TCompletableFuture<T> orTimeout(long time, TimeUnit unit) {
     TScheduledFuture<?> timer =
         TIMER.schedule(() -> completeExceptionally(new TTimeoutException()), time, unit);
-    addDependent((v, e) -> timer.cancel(false));
+    addDependent((_, _) -> timer.cancel(false));
     return this;
   }
 
@@ -348,7 +348,7 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
     if (all.length == 0) result.completeWith(null, null);
     for (TCompletableFuture<?> dependent : all) {
       dependent.addDependent(
-          (v, e) -> {
+          (_, e) -> {
             if (e != null) error[0] = wrapped(e);
             if (--left[0] == 0) result.completeWith(null, error[0]);
           });

@@ -243,7 +243,7 @@ public final class Column {
       ByteBuffer rest = ByteBuffer.wrap(bytes, position, remaining());
       position = end;
       return StandardCharsets.UTF_8.newDecoder().decode(rest).toString();
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw new MalformedException("text is not UTF-8");
     }
   }

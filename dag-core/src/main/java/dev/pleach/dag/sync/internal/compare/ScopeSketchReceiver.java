@@ -190,14 +190,14 @@ final class ScopeSketchReceiver extends ScopeComparison {
   void reportDifferences(ScopeDiffHandler diffHandler) {
     StateKey key = freshKey.map(StateKey::of).orElse(StateKey.PLAIN);
     List<Map<Long, DifferingStates>> bySet = new ArrayList<>();
-    localSets.forEach(documents -> bySet.add(new TreeMap<>(Long::compareUnsigned)));
+    localSets.forEach(_ -> bySet.add(new TreeMap<>(Long::compareUnsigned)));
     for (SketchDifference difference : decoder.differences()) {
       DifferingStates differing =
           bySet
               .get(difference.set())
               .computeIfAbsent(
                   difference.item().first(),
-                  doc8 -> new DifferingStates(new ArrayList<>(1), new ArrayList<>(1)));
+                  _ -> new DifferingStates(new ArrayList<>(1), new ArrayList<>(1)));
       (difference.isRemote() ? differing.theirs() : differing.ours())
           .add(difference.item().second());
     }
@@ -222,7 +222,7 @@ final class ScopeSketchReceiver extends ScopeComparison {
     Map<SharedScope, List<DocumentState>> byScope = new LinkedHashMap<>();
     for (LocalDocumentSet.ScopedDocument found : documents.find(doc8)) {
       if (differing.ours().contains(found.state().state8())) {
-        byScope.computeIfAbsent(found.scope(), scope -> new ArrayList<>()).add(found.state());
+        byScope.computeIfAbsent(found.scope(), _ -> new ArrayList<>()).add(found.state());
       }
     }
     if (byScope.isEmpty()) {

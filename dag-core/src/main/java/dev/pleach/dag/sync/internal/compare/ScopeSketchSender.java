@@ -171,7 +171,7 @@ final class ScopeSketchSender extends ScopeComparison implements BulkSource {
     }
     List<Long> tags = new ArrayList<>();
     scopes.forEach(scope -> tags.add(scope.ownTag().high()));
-    List<Long> epochs = scopes.stream().map(scope -> ScopeSketches.EPOCH).toList();
+    List<Long> epochs = scopes.stream().map(_ -> ScopeSketches.EPOCH).toList();
     return new Message.ScopeSketch(
         xid(), PackedItems.ofNames(tags), epochs, freshKey, documents, from, symbols);
   }

@@ -56,7 +56,7 @@ final class LivePusher {
 
   /** Defers blocks until {@link #takeDeferred} is called. Returns false if there are too many. */
   boolean defer(DocumentId document, List<SignedBlock> blocks) {
-    List<Cid> waiting = deferred.computeIfAbsent(document, any -> new ArrayList<>());
+    List<Cid> waiting = deferred.computeIfAbsent(document, _ -> new ArrayList<>());
     if (waiting.size() + blocks.size() > DEFERRED_MAX) {
       return false;
     }

@@ -41,7 +41,7 @@ final class BlockPrefixLookup {
     Map<Long, List<Cid>> byId8 = new HashMap<>();
     for (AuthorId author : authors.computeIfAbsent(position.author8(), this::authorsOf)) {
       for (Cid cid : view.at(author, position.seq())) {
-        byId8.computeIfAbsent(cid.digest().prefix64(), id8 -> new ArrayList<>(1)).add(cid);
+        byId8.computeIfAbsent(cid.digest().prefix64(), _ -> new ArrayList<>(1)).add(cid);
       }
     }
     return byId8;

@@ -105,7 +105,7 @@ final class DocDeltaHandler {
   private Collection<Set<TipItem>> wantsByAuthor() {
     Map<Long, Set<TipItem>> byAuthor = new LinkedHashMap<>();
     for (TipItem want : wants) {
-      byAuthor.computeIfAbsent(want.author8(), any -> new LinkedHashSet<>(2)).add(want);
+      byAuthor.computeIfAbsent(want.author8(), _ -> new LinkedHashSet<>(2)).add(want);
     }
     byAuthor.keySet().removeAll(forks);
     return byAuthor.values();

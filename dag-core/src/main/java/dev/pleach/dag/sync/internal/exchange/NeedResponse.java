@@ -64,7 +64,7 @@ public final class NeedResponse {
   private static Map<Long, List<Message.Forked>> byAuthor(List<Message.Forked> forked) {
     Map<Long, List<Message.Forked>> lists = new LinkedHashMap<>();
     for (Message.Forked entry : forked) {
-      lists.computeIfAbsent(entry.author8(), name -> new ArrayList<>(1)).add(entry);
+      lists.computeIfAbsent(entry.author8(), _ -> new ArrayList<>(1)).add(entry);
     }
     return lists;
   }

@@ -40,7 +40,7 @@ public final class Chains {
   public static List<ChainSegment> above(
       DocumentView view, List<Tip> tips, Collection<Cid> without) {
     Map<AuthorId, List<Tip>> byAuthor = new HashMap<>();
-    tips.forEach(tip -> byAuthor.computeIfAbsent(tip.author(), a -> new ArrayList<>()).add(tip));
+    tips.forEach(tip -> byAuthor.computeIfAbsent(tip.author(), _ -> new ArrayList<>()).add(tip));
     List<ChainSegment> segments = new ArrayList<>();
     for (List<Tip> ofAuthor : byAuthor.values()) {
       if (ofAuthor.size() == 1 && without.isEmpty()) {

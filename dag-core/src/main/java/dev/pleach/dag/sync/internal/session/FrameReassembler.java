@@ -59,7 +59,7 @@ public final class FrameReassembler {
     if (!partials.containsKey(message) && partials.size() == PARTIAL_MAX) {
       partials.remove(partials.keySet().iterator().next());
     }
-    return partials.computeIfAbsent(message, number -> new Partial());
+    return partials.computeIfAbsent(message, _ -> new Partial());
   }
 
   private byte[] finish(FrameCodec.Frame frame) {

@@ -310,7 +310,7 @@ public final class Outbox {
   }
 
   private Optional<byte[]> nextControl() {
-    Optional<byte[]> next = control.next((bytes, credit) -> {});
+    Optional<byte[]> next = control.next((_, _) -> {});
     if (next.isPresent()) {
       return next;
     }
@@ -356,12 +356,12 @@ public final class Outbox {
     if (encoded.isPresent()) {
       int length = encoded.get().length;
       spend(length, credit);
-      deficits.computeIfPresent(source, (same, before) -> deficit - length);
+      deficits.computeIfPresent(source, (_, _) -> deficit - length);
     }
     return encoded;
   }
 
   private Deque<byte[]> frames(Priority priority) {
-    return frames.computeIfAbsent(priority, any -> new ArrayDeque<>());
+    return frames.computeIfAbsent(priority, _ -> new ArrayDeque<>());
   }
 }

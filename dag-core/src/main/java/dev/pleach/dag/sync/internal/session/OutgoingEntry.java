@@ -71,7 +71,7 @@ final class OutgoingEntry {
     }
     try {
       return supplier.get().map(MessageCodec::encode);
-    } catch (UnreadableDocumentException e) {
+    } catch (UnreadableDocumentException _) {
       return Optional.empty(); // the view that threw knows the document and the cause
     }
   }

@@ -38,7 +38,7 @@ final class OutgoingQueue {
         }
       } else {
         parked
-            .computeIfAbsent(entry.credit().orElseThrow(), any -> new ArrayDeque<>())
+            .computeIfAbsent(entry.credit().orElseThrow(), _ -> new ArrayDeque<>())
             .addLast(entry);
       }
     }

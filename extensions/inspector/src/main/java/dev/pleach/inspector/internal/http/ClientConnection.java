@@ -65,7 +65,7 @@ final class ClientConnection implements RequestLimiter.Client {
     lastPollNanos = ticker.nanos();
     try {
       return isAtEnd((SocketChannel) field(field(field(exchange, "impl"), "connection"), "chan"));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return true;
     } catch (ReflectiveOperationException | InaccessibleObjectException e) {
       LOG.debug("a disconnected client is detected only at the next result: {}", e.getMessage());

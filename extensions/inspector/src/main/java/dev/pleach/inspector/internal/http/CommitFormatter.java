@@ -187,7 +187,7 @@ final class CommitFormatter {
     try {
       return ValueFormatter.format(
           Json.parse("a value", Document.of("v", value).toJson()).path("v"));
-    } catch (InvalidDocumentException e) {
+    } catch (InvalidDocumentException _) {
       return "…"; // other peers may write values that this release rejects
     }
   }

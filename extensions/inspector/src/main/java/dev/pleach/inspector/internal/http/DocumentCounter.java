@@ -47,9 +47,9 @@ final class DocumentCounter {
               .thenApplyAsync(Collection::estimatedDocumentCount)
               .toCompletableFuture()
               .get(remainingNanos, TimeUnit.NANOSECONDS));
-    } catch (TimeoutException | ExecutionException | UnknownCollectionException e) {
+    } catch (TimeoutException | ExecutionException | UnknownCollectionException _) {
       return Optional.empty(); // the view of the collection reports a failure
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     } finally {

@@ -79,9 +79,9 @@ final class PageApi {
   Map<String, AdminServer.Handler> handlers() {
     return Map.of(
         AdminServer.PAGE + "status",
-        (in, out) -> out.send(status()),
+        (_, out) -> out.send(status()),
         AdminServer.PAGE + "diagnose",
-        (in, out) -> out.send(Json.node("text", node.pleach().diagnose().toText())),
+        (_, out) -> out.send(Json.node("text", node.pleach().diagnose().toText())),
         AdminServer.PAGE + "devices",
         this::devices,
         AdminServer.PAGE + "members",
@@ -147,7 +147,7 @@ final class PageApi {
         String state = database.collectionState(name).name().toLowerCase(Locale.ROOT);
         collections.add(
             Json.node("name", name, "state", state, "documents", counter.count(database, name)));
-      } catch (UnknownCollectionException e) {
+      } catch (UnknownCollectionException _) {
         // The collection was erased or evicted after the names were listed.
       }
     }
@@ -273,7 +273,7 @@ final class PageApi {
   static List<Conflict> conflicts(Collection collection, Value id) {
     try (Stream<Conflict> found = collection.conflicts(Filter.eq(Document.ID, id))) {
       return found.toList();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return List.of(); // the overview reports the document, and the other rows must still appear
     }
   }

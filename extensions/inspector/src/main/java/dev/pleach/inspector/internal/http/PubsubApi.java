@@ -115,7 +115,7 @@ final class PubsubApi {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(message)).toString();
       return node.put("text", text);
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       return node.put("base64", Base64.getEncoder().encodeToString(message));
     }
   }

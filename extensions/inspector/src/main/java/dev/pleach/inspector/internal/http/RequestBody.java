@@ -96,7 +96,7 @@ final class RequestBody {
   private JsonNode parse(@Nullable String arrayName) throws IOException {
     try (JsonParser parser = Json.MAPPER.createParser(text)) {
       scan(parser, arrayName);
-    } catch (JsonProcessingException e) {
+    } catch (JsonProcessingException _) {
       throw Json.notJson(DESCRIPTION, text);
     }
     String rest =

@@ -37,7 +37,7 @@ final class SharedStateWatch<T> {
   private synchronized void receive(Member from, T state) {
     if (from.isJoining) {
       from.isJoining = false;
-      Group joined = groups.computeIfAbsent(from.key, any -> new Group(from));
+      Group joined = groups.computeIfAbsent(from.key, _ -> new Group(from));
       if (!joined.provider.equals(from)) {
         joined.provider.closeOwnWatch();
         joined.provider = from;

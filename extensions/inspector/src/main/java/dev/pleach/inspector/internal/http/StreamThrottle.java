@@ -34,7 +34,7 @@ final class StreamThrottle {
         Thread.sleep(PAUSE);
         lastPauseNanos = System.nanoTime();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The next wait or write ends the stream.
     } finally {
       LOCK.unlock();

@@ -27,7 +27,7 @@ public record HostPort(String host, int port) {
         throw bad(text);
       }
       return new HostPort(isBracketed ? host.substring(1, host.length() - 1) : host, port);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw bad(text);
     }
   }
@@ -40,7 +40,7 @@ public record HostPort(String host, int port) {
   public InetSocketAddress resolve() {
     try {
       return new InetSocketAddress(InetAddress.getByName(host), port);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       throw new Failures.BadInputException("unknown host '" + host + "'");
     }
   }

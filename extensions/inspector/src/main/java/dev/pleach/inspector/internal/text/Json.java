@@ -89,7 +89,7 @@ public final class Json {
         throw new Failures.BadInputException(description + " is empty, JSON is needed");
       }
       return node;
-    } catch (JsonProcessingException e) {
+    } catch (JsonProcessingException _) {
       throw notJson(description, text);
     }
   }

@@ -87,7 +87,7 @@ class RequestLimiterTest {
   @Test
   void acquireRoutePermit_timeout_rejects() {
     limiter = new RequestLimiter(1, 1, Duration.ZERO);
-    var unused = start("sync", Client.CONNECTED, this::block);
+    var _ = start("sync", Client.CONNECTED, this::block);
     assertThat(call("sync")).contains("already running");
   }
 

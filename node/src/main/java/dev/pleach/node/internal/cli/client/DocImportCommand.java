@@ -178,7 +178,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   private Charset charset() {
     try {
       return encoding == null ? StandardCharsets.UTF_8 : Charset.forName(encoding);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new Failures.BadInputException(
           "--encoding '" + encoding + "' is unknown to Java; an example is windows-1252");
     }

@@ -96,7 +96,7 @@ public final class JsonArguments {
       return INTEGER.matcher(text).matches()
           ? Optional.of(LongNode.valueOf(Long.parseLong(text)))
           : Optional.empty();
-    } catch (NumberFormatException e) { // the number exceeds 64 bits
+    } catch (NumberFormatException _) { // the number exceeds 64 bits
       return Optional.empty();
     }
   }

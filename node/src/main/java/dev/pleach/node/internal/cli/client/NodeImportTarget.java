@@ -46,7 +46,7 @@ final class NodeImportTarget implements ImportTarget, ImportListener {
 
   @Override
   public ImportResult take(List<Document> documents, Existing existing) {
-    return take(documents, existing, counts -> {});
+    return take(documents, existing, _ -> {});
   }
 
   @Override

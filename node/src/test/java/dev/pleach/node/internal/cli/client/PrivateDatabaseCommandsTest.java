@@ -298,7 +298,7 @@ class PrivateDatabaseCommandsTest {
 
   @Test
   void revoke_pendingInvite_removesRole() {
-    String unused = invite("--role", "write", "--name", "Dave");
+    String _ = invite("--role", "write", "--name", "Dave");
     assertThat(member("Dave").path("expires").isNull()).isFalse();
     runForValue(alice, "database", "revoke", "Dave");
     assertThat(member("Dave").path("role").isNull()).isTrue();

@@ -111,7 +111,7 @@ class ReplicatorCommandsTest {
   /** Returns the latest state of a stream that ends when the node stops. */
   private static AtomicReference<JsonNode> watchSyncState(NodeProcess node) {
     AtomicReference<JsonNode> latest = new AtomicReference<>(Json.node());
-    var unused =
+    var _ =
         CompletableFuture.runAsync(
             () ->
                 node.client().stream(

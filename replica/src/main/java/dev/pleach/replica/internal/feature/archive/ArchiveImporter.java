@@ -202,7 +202,7 @@ public final class ArchiveImporter implements AutoCloseable {
     local
         .corruption()
         .reportSuspect(run.document(), new CorruptDataException("a pack is unreadable"));
-    unreadable.computeIfAbsent(run.name(), any -> new ArrayList<>()).addAll(run.blocks());
+    unreadable.computeIfAbsent(run.name(), _ -> new ArrayList<>()).addAll(run.blocks());
     return true;
   }
 
@@ -226,7 +226,7 @@ public final class ArchiveImporter implements AutoCloseable {
       }
     }
     for (BlockRun run : runs) {
-      List<Cid> cids = waiting.computeIfAbsent(run.name(), any -> new ArrayList<>());
+      List<Cid> cids = waiting.computeIfAbsent(run.name(), _ -> new ArrayList<>());
       run.blocks().stream()
           .map(one -> one.block().cid())
           .filter(cid -> isMissing(run.name(), cid))

@@ -42,7 +42,7 @@ public final class ArchiveSnapshot implements AutoCloseable {
    * @param archiveOf returns the index of the archive of a scope, always the same for one scope
    */
   public record Layout(int archives, ToIntFunction<ScopeId> archiveOf) {
-    public static final Layout SINGLE = new Layout(1, scope -> 0);
+    public static final Layout SINGLE = new Layout(1, _ -> 0);
   }
 
   private final BlockingEngineCalls engineCalls;
@@ -106,7 +106,7 @@ public final class ArchiveSnapshot implements AutoCloseable {
 
   /** Copies the given documents, skipping those that are not stored here. */
   public void copyDocuments(List<DocumentName> names) {
-    copy(engineCalls.call(() -> SnapshotReader.ofDocuments(local, scopes, names)), (at, of) -> {});
+    copy(engineCalls.call(() -> SnapshotReader.ofDocuments(local, scopes, names)), (_, _) -> {});
   }
 
   private void copy(SnapshotReader reader, TransferProgress progress) {
@@ -125,7 +125,7 @@ public final class ArchiveSnapshot implements AutoCloseable {
         for (SnapshotReader.Reference reference : slice.sets()) {
           Digest id = reference.set().id();
           sets.putIfAbsent(id, reference.set());
-          referrers.computeIfAbsent(id, any -> new LinkedHashSet<>()).add(reference.document());
+          referrers.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(reference.document());
         }
       } while (!slice.isLast());
     } finally {
@@ -199,7 +199,7 @@ public final class ArchiveSnapshot implements AutoCloseable {
       if (run.blocks().isEmpty()) {
         replaced.put(run.document(), new ArrayList<>());
       } else {
-        replaced.computeIfAbsent(run.document(), any -> new ArrayList<>()).add(reread.end());
+        replaced.computeIfAbsent(run.document(), _ -> new ArrayList<>()).add(reread.end());
         reread.add(run);
       }
     }

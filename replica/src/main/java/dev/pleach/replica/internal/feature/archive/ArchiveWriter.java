@@ -75,7 +75,7 @@ public final class ArchiveWriter {
       throws IOException {
     AtomicLong allChunks = new AtomicLong(chunksExpected);
     hosted.ifPresent(
-        one -> one.forEachUpload(hostedLogs, (upload, count) -> allChunks.addAndGet(count)));
+        one -> one.forEachUpload(hostedLogs, (_, count) -> allChunks.addAndGet(count)));
     announcesMarkers = allChunks.get() + skippedChunks + records.size() > 0 || position.isPresent();
     try {
       Pass dryRun = new Pass(Optional.empty(), 0, blocksExpected + allChunks.get());
@@ -126,7 +126,7 @@ public final class ArchiveWriter {
    */
   public ArchiveWriter withHosted(HostedChunks chunks, List<ScopeId> logs, boolean hasContent) {
     if (!hasContent) {
-      chunks.forEachUpload(logs, (upload, count) -> skippedChunks += count);
+      chunks.forEachUpload(logs, (_, count) -> skippedChunks += count);
       return this;
     }
     hosted = Optional.of(chunks);
@@ -175,7 +175,7 @@ public final class ArchiveWriter {
           all ->
               all.forEachUpload(
                   hostedLogs,
-                  (upload, count) -> {
+                  (upload, _) -> {
                     add(ArchiveMarker.of(upload).encode(manifest));
                     corruptChunks +=
                         all.forEachGroup(upload, group -> group.forEach(this::addChunk));

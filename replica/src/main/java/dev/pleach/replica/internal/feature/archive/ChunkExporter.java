@@ -53,7 +53,7 @@ public final class ChunkExporter {
         from = Arrays.copyOf(name, name.length + 1);
       }
     }
-    visitSets(stored, leaf -> {}, visitor);
+    visitSets(stored, _ -> {}, visitor);
   }
 
   /** Skips a chunk that its set cannot open, because any writer can put a hash into a document. */

@@ -118,8 +118,7 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
       List<DatabaseId> databases,
       ReferenceSearch search) {
     SnapshotReader reader =
-        new SnapshotReader(
-            local, scopes, isInScope, name -> true, search, Optional.of(new byte[0]));
+        new SnapshotReader(local, scopes, isInScope, _ -> true, search, Optional.of(new byte[0]));
     for (DatabaseId database : databases) {
       if (!scopes.scopesOf(database).isEmpty()) {
         scopes.logs().log(database).state().scopes().stream()
@@ -138,7 +137,7 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
             scopes,
             scope -> names.stream().anyMatch(name -> name.scope().equals(scope)),
             name -> names.contains(name) || isRecordOfAny(local, name, ids),
-            new ReferenceSearch(scope -> false, bytes -> List.of(), database -> {}),
+            new ReferenceSearch(_ -> false, _ -> List.of(), _ -> {}),
             Optional.empty());
     Set<DocumentId> withRecords = new TreeSet<>(ids);
     names.forEach(
@@ -271,7 +270,7 @@ final class SnapshotReader implements CommitListener, DocumentRemovalListener {
     }
     ScopeAccess access =
         Optional.ofNullable(listedScopes.get(scope))
-            .filter(listed -> scopes.find(scope).isEmpty())
+            .filter(_ -> scopes.find(scope).isEmpty())
             .map(listed -> scopes.logs().accessFor(listed))
             .orElseGet(() -> scopes.access(scope));
     var opener = BlockOpener.views(local.purges()).opener(scope, access);

@@ -143,7 +143,7 @@ final class StorageLimit {
                     () ->
                         deleting.step()
                             && (sweeper.isBeingDeleted(unneeded.element()) || !hasCapacityFor(0)))))
-        .thenApply(done -> remaining);
+        .thenApply(_ -> remaining);
   }
 
   /**
@@ -184,13 +184,13 @@ final class StorageLimit {
     List<Digest> ids = batch.stream().map(StoredCopy::id).toList();
     return copies
         .offerDuring(ids, () -> receipts.apply(batch).thenCompose(receipt -> delete(ids, receipt)))
-        .thenCompose(done -> evictWithReceipts(candidates));
+        .thenCompose(_ -> evictWithReceipts(candidates));
   }
 
   private CompletableFuture<Void> delete(List<Digest> offered, DeletionPermit.Receipt receipt) {
     Deque<Digest> accepted = new ArrayDeque<>();
     offered.forEach(id -> (receipt.content().contains(id) ? accepted : refused).add(id));
-    return jobs.apply(sweeper.deletionJob(accepted, id -> findEvictable(id).map(set -> receipt)));
+    return jobs.apply(sweeper.deletionJob(accepted, id -> findEvictable(id).map(_ -> receipt)));
   }
 
   RoomUsage usage() {

@@ -442,7 +442,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
                 .next(
                     erasureListId(scope),
                     after == 0 ? 0 : after + 1,
-                    (author, ord) -> ord <= last,
+                    (_, ord) -> ord <= last,
                     after == 0 ? Integer.MAX_VALUE : (int) (last - after),
                     Long.MAX_VALUE));
     found.sort(Comparator.comparingLong(ArrivalOrderReader.OrderedBlock::ordinal));

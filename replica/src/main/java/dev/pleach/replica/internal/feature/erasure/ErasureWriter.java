@@ -123,7 +123,7 @@ public final class ErasureWriter {
     applier.commitErasures(
         List.of(
             new LocalEdit<>(
-                list, document -> document.appendErasure(payload), (document, blocks) -> blocks),
+                list, document -> document.appendErasure(payload), (_, blocks) -> blocks),
             erasureListEdit(scopes.require(list.scope()), () -> entries)));
   }
 
@@ -146,7 +146,7 @@ public final class ErasureWriter {
           }
           return blocks;
         },
-        (document, blocks) -> blocks);
+        (_, blocks) -> blocks);
   }
 
   private static List<List<Erasure.Entry>> splitIntoBlocks(List<Erasure.Entry> entries) {

@@ -70,7 +70,7 @@ final class HiddenEdits {
         own.add(block);
       } else if (device
           .filter(
-              key -> isResponsible.computeIfAbsent(key, any -> mayStillRebase(key, document, log)))
+              key -> isResponsible.computeIfAbsent(key, _ -> mayStillRebase(key, document, log)))
           .isPresent()) {
         awaited = device.map(PeerId::new);
       } else if (isFirstOwner) {

@@ -100,7 +100,7 @@ public final class LocalEditRebaser {
     List<Block> history = finder.historyIfUnseen(id, seen);
     Set<Cid> unseen = finder.unseenLocalBlocks(history, seen);
     rebasedBlocks(id)
-        .filter(any -> skipsRebased)
+        .filter(_ -> skipsRebased)
         .ifPresent(before -> unseen.retainAll(before.unseen(history)));
     if (!unseen.isEmpty()) {
       commit(name, target, history, unseen);
@@ -138,7 +138,7 @@ public final class LocalEditRebaser {
             new LocalEdit<>(
                 ScopeMembership.erasureListName(document.list()),
                 list -> list.appendErasure(marker),
-                (list, created) -> created)),
+                (_, created) -> created)),
         List.of());
   }
 

@@ -64,7 +64,7 @@ public final class LostEditsReporter {
   void recordLoss(DocumentName name, SeenBlockSet seen) {
     try {
       recordLoss(name, finder.countUnseenLocalBlocks(name.documentId(), seen));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       recordLoss(name, 1); // the edits cannot be counted
     }
   }

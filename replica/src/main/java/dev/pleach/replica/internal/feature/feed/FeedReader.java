@@ -147,7 +147,7 @@ public final class FeedReader implements CommitListener, DocumentRemovalListener
     long run =
         runs.computeIfAbsent(
             scope,
-            any -> {
+            _ -> {
               byte[] bytes = new byte[Long.BYTES];
               entropy.fill(bytes);
               return ByteBuffer.wrap(bytes).getLong();
@@ -164,8 +164,7 @@ public final class FeedReader implements CommitListener, DocumentRemovalListener
    * future.
    */
   public void notifyOfChange(ScopeId scope, CompletableFuture<Void> changed) {
-    List<CompletableFuture<Void>> futures =
-        waiting.computeIfAbsent(scope, any -> new ArrayList<>());
+    List<CompletableFuture<Void>> futures = waiting.computeIfAbsent(scope, _ -> new ArrayList<>());
     futures.removeIf(CompletableFuture::isDone);
     futures.add(changed);
   }

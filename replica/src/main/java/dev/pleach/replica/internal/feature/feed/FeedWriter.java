@@ -85,7 +85,7 @@ public final class FeedWriter {
     Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
     removed.forEach(
         name ->
-            byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(name.documentId()));
+            byScope.computeIfAbsent(name.scope(), _ -> new ArrayList<>()).add(name.documentId()));
     List<IndexRow> rows = new ArrayList<>();
     byScope.forEach((scope, documents) -> rows.addAll(recordRemovals(scope, documents)));
     return rows;

@@ -223,7 +223,7 @@ public final class AdminTasks
   private void write(LocalMemberLog log, Extension.Type type, List<byte[]> payloads) {
     if (!payloads.isEmpty()) {
       commits.commitNow(
-          List.of(MemberLogEdits.appendExtensions(log, type, any -> payloads)), List.of());
+          List.of(MemberLogEdits.appendExtensions(log, type, _ -> payloads)), List.of());
     }
   }
 }

@@ -133,7 +133,7 @@ final class RevocationCandidates implements BackgroundJob {
 
   private Author authorOf(MemberState state, AuthorId author) {
     return authors.computeIfAbsent(
-        author, any -> new Author(state.rights(author, scope), new TreeSet<>()));
+        author, _ -> new Author(state.rights(author, scope), new TreeSet<>()));
   }
 
   /** The change log also returns the documents that change during the scan. */

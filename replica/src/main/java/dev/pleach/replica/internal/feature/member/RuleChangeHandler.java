@@ -134,7 +134,7 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
     LocalMemberLog log = scopes.logs().log(database);
     RuleRecords records = RuleRecords.of(log.state());
     idPrefixes.put(database, Map.copyOf(records.idPrefixes(log)));
-    Map<ScopeId, Set<Cid>> known = covered.computeIfAbsent(database, any -> readRecords(log));
+    Map<ScopeId, Set<Cid>> known = covered.computeIfAbsent(database, _ -> readRecords(log));
     records.scopes().forEach(scope -> known.putIfAbsent(scope, Set.of()));
     for (Map.Entry<ScopeId, Set<Cid>> entry : known.entrySet()) {
       Set<Cid> now = records.extensionsOf(entry.getKey());

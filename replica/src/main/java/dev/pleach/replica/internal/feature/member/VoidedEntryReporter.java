@@ -50,7 +50,7 @@ public final class VoidedEntryReporter implements MemberLogListener {
     }
     Set<Problem> current = new LinkedHashSet<>();
     searches
-        .computeIfAbsent(log.log(), any -> new VoidedEntries())
+        .computeIfAbsent(log.log(), _ -> new VoidedEntries())
         .find(log.log())
         .forEach(finding -> current.addAll(describe(log, finding)));
     Set<Problem> former = reported.getOrDefault(database, Set.of());

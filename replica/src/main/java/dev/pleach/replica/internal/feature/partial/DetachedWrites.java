@@ -83,8 +83,7 @@ public final class DetachedWrites {
         .store()
         .states()
         .forEach(
-            RECORD,
-            (name, value) -> unmerged.add(DocumentId.parse(name.substring(RECORD.length()))));
+            RECORD, (name, _) -> unmerged.add(DocumentId.parse(name.substring(RECORD.length()))));
     List.copyOf(unmerged).forEach(this::mergeSoon);
   }
 
@@ -117,7 +116,7 @@ public final class DetachedWrites {
       author.retireKey();
     }
     return missing
-        .filter(any -> !isFetched && !stored.completeness().isComplete(scope))
+        .filter(_ -> !isFetched && !stored.completeness().isComplete(scope))
         .map(
             entry ->
                 entry.existed() && !assignedPaths(document).contains(Value.of(List.<Value>of()))
@@ -220,7 +219,7 @@ public final class DetachedWrites {
       }
     }
     return detached.stream()
-        .reduce((first, second) -> second)
+        .reduce((_, second) -> second)
         .map(
             last -> {
               DocumentSnapshot written =

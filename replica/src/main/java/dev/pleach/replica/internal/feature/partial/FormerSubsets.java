@@ -46,7 +46,7 @@ final class FormerSubsets {
     }
     subsets.put(key, subset.stream().map(DocumentState::document).toList());
     documents += subset.size();
-    Map<DocumentId, DocumentState> known = states.computeIfAbsent(scope, any -> new HashMap<>());
+    Map<DocumentId, DocumentState> known = states.computeIfAbsent(scope, _ -> new HashMap<>());
     subset.forEach(state -> known.put(state.document(), state));
   }
 
@@ -72,7 +72,7 @@ final class FormerSubsets {
 
   void invalidate(ScopeId scope, DocumentId document) {
     states.computeIfPresent(
-        scope, (id, known) -> known.remove(document) != null && known.isEmpty() ? null : known);
+        scope, (_, known) -> known.remove(document) != null && known.isEmpty() ? null : known);
   }
 
   void removeAll(ScopeId scope) {

@@ -95,7 +95,7 @@ final class InterestMatcher {
                           && (cached != null
                               ? cached.matching().contains(filter)
                               : filter.matches(document, state))));
-    } catch (FilterEvaluator.UndecidedException e) {
+    } catch (FilterEvaluator.UndecidedException _) {
       enqueue(document);
       return Optional.empty();
     }

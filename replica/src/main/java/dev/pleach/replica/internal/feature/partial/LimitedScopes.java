@@ -80,7 +80,7 @@ final class LimitedScopes {
         BY_PEER,
         (name, value) ->
             byPeer
-                .computeIfAbsent(scopeOf(name), any -> new HashMap<>())
+                .computeIfAbsent(scopeOf(name), _ -> new HashMap<>())
                 .put(
                     new PeerId(PublicKey.of(Hex.parse(lastPartOf(name)))),
                     decode(name, value).stored().orElseThrow()));
@@ -161,7 +161,7 @@ final class LimitedScopes {
   }
 
   void apply(ScopeId id, PartialSync.Limits next) {
-    LimitedScope scope = scopes.computeIfAbsent(id, any -> new LimitedScope(local.tombstones()));
+    LimitedScope scope = scopes.computeIfAbsent(id, _ -> new LimitedScope(local.tombstones()));
     scope.setLimits(next, nextVersion());
     leastRecent(id, next.cacheSize()).forEach(scope.fetched()::remove);
     if (next.equals(PartialSync.Limits.NONE)) {

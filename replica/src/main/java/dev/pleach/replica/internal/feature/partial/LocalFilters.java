@@ -61,7 +61,7 @@ final class LocalFilters implements InterestMatcher.Owner {
     filters.forEach(
         filter ->
             compiled.computeIfAbsent(
-                filter, any -> evaluator.orElseThrow().add(filter).orElse(null)));
+                filter, _ -> evaluator.orElseThrow().add(filter).orElse(null)));
     return compiled.size() == filters.size();
   }
 
@@ -124,7 +124,7 @@ final class LocalFilters implements InterestMatcher.Owner {
       return scope.fetched().contains(document)
           || scope.wanted().idPrefixes().contains(document.prefix64())
           || compiled.values().stream().anyMatch(filter -> filter.matches(document, state));
-    } catch (FilterEvaluator.UndecidedException e) {
+    } catch (FilterEvaluator.UndecidedException _) {
       return ifUndecided;
     }
   }

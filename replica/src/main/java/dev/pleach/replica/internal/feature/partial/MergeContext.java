@@ -87,7 +87,7 @@ final class MergeContext {
   List<Integer> missingKeys(ScopeId scope) {
     return scopes
         .logOf(scope)
-        .filter(any -> canRead(scope))
+        .filter(_ -> canRead(scope))
         .map(log -> log.keys().missing(log.state(), scope))
         .orElse(List.of());
   }
@@ -141,7 +141,7 @@ final class MergeContext {
     Value.ByteString heads =
         scopes
             .logOf(scope)
-            .filter(log -> rule != RulesHandle.NO_WRITE_RULE)
+            .filter(_ -> rule != RulesHandle.NO_WRITE_RULE)
             .filter(log -> !RuleRecords.of(log.state()).requiresWriteRule())
             .map(MergeContext::hashOfHeads)
             .orElse(EMPTY);

@@ -10,12 +10,12 @@ final class Multimap<K, V> {
   private final Map<K, List<V>> map = new HashMap<>();
 
   void put(K key, V value) {
-    map.computeIfAbsent(key, any -> new ArrayList<>(1)).add(value);
+    map.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(value);
   }
 
   void remove(K key, V value) {
     map.computeIfPresent(
-        key, (any, values) -> values.remove(value) && values.isEmpty() ? null : values);
+        key, (_, values) -> values.remove(value) && values.isEmpty() ? null : values);
   }
 
   /** Returns a copy of the values of a key. */

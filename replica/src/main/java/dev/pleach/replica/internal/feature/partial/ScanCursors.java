@@ -114,7 +114,7 @@ final class ScanCursors {
 
   void invalidateAll() {
     valid.clear();
-    forEachRecord((host, value) -> invalid.add(host));
+    forEachRecord((host, _) -> invalid.add(host));
   }
 
   void deleteInvalid() {

@@ -48,7 +48,7 @@ final class SubsetServer {
   PeerSubset open(ScopeView whole, SessionChannel channel, Runnable onReady) {
     version++;
     return scopes
-        .computeIfAbsent(whole.id(), id -> new ServedScope(whole, this, matcher))
+        .computeIfAbsent(whole.id(), _ -> new ServedScope(whole, this, matcher))
         .open(channel, onReady);
   }
 

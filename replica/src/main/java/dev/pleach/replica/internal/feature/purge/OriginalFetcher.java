@@ -99,7 +99,7 @@ final class OriginalFetcher implements CommitListener, PeerListener {
   @Override
   public void peerLinked(PeerId peer) {
     fetches.forEach(
-        (target, fetch) -> {
+        (_, fetch) -> {
           fetch.timer.resetDelay();
           fetch.timer.scheduleAfter(PAGE_DELAY);
         });
@@ -122,7 +122,7 @@ final class OriginalFetcher implements CommitListener, PeerListener {
     boolean hasMore;
     try {
       hasMore = requestOriginals(target, fetch);
-    } catch (StoreException e) {
+    } catch (StoreException _) {
       hasMore = false;
       fetch.hasRequested = true; // The store may be readable at the next attempt.
     }
@@ -141,12 +141,7 @@ final class OriginalFetcher implements CommitListener, PeerListener {
   private boolean requestOriginals(Target target, Fetch fetch) {
     List<ArrivalOrderReader.OrderedBlock> page =
         new ArrivalOrderReader(local.rows())
-            .next(
-                target.document(),
-                fetch.nextOrdinal,
-                (author, ordinal) -> true,
-                PAGE_BLOCKS,
-                PAGE_BYTES);
+            .next(target.document(), fetch.nextOrdinal, (_, _) -> true, PAGE_BLOCKS, PAGE_BYTES);
     BlockOpener opener = histories.opener(target.scope());
     List<Cid> stubs =
         page.stream()

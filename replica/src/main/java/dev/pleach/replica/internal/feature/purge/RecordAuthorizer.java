@@ -104,7 +104,7 @@ final class RecordAuthorizer implements BackgroundJob {
           .map(PurgeRecord::block)
           .filter(block -> !scopes.access(scope).erasureFilter(() -> List.of(block)).test(block))
           .isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return false; // The record is checked after its repair.
     }
   }

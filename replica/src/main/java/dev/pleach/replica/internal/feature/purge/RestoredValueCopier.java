@@ -117,7 +117,7 @@ final class RestoredValueCopier {
     List<Cid> heads = Stream.concat(record.heads().stream(), undos.stream()).toList();
     DeadContent dead = new DeadContent(ContainerType.MAP, events);
     dead.retain(EventVersion.at(events, heads).merge(ContainerType.MAP));
-    DocumentSnapshot purged = mergeBlanked(events, record, (event, mask) -> mask);
+    DocumentSnapshot purged = mergeBlanked(events, record, (_, mask) -> mask);
     DocumentSnapshot restored =
         mergeBlanked(
             events,
@@ -125,7 +125,7 @@ final class RestoredValueCopier {
             (event, mask) -> unseenByUndos.get(event) ? mask : dead.of(event, events.op(event)));
     DocumentEdit edit =
         new DocumentEdit(
-            name, (editor, now) -> DeleteOverride.copyPurgedFields(editor, purged, restored));
+            name, (editor, _) -> DeleteOverride.copyPurgedFields(editor, purged, restored));
     commits.commitNow(List.of(LocalEdit.withCommitsOnly(edit)), List.of());
   }
 
@@ -160,7 +160,7 @@ final class RestoredValueCopier {
           Payload payload = events.op(event);
           return record
               .maskOf(PurgeRecord.StubKey.of(stored))
-              .filter(mask -> !payload.isVoid())
+              .filter(_ -> !payload.isVoid())
               .map(mask -> payload.blank(record.target(), masks.apply(event, mask)))
               .orElse(payload);
         };

@@ -32,7 +32,7 @@ final class SyncWaits {
   boolean awaits(ScopeId scope, PurgeRecord record) {
     long now = ticker.nanos();
     return links.isAnySending(scope, now - WAIT_NANOS_MAX)
-        && now - starts.computeIfAbsent(record.id(), any -> now) < WAIT_NANOS_MAX;
+        && now - starts.computeIfAbsent(record.id(), _ -> now) < WAIT_NANOS_MAX;
   }
 
   void onDecided(PurgeRecord record) {

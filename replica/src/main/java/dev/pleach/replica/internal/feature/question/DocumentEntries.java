@@ -107,7 +107,7 @@ public final class DocumentEntries {
       LocalStore local, ScopeId scope, Value.ByteString question) {
     byte[] in = question.bytes();
     return in.length > ID_BYTES && in[0] == ENTRIES
-        ? answerEntries(local, scope, Arrays.copyOfRange(in, 1, in.length), any -> false, 0)
+        ? answerEntries(local, scope, Arrays.copyOfRange(in, 1, in.length), _ -> false, 0)
         : NONE;
   }
 

@@ -108,8 +108,8 @@ public record ScopeReport(
   /** Returns the document that references the attachment, if the sender has named one. */
   public Optional<DocumentId> referrer() {
     return attachment
-        .filter(any -> documents.length() == ID_BYTES)
-        .map(any -> DocumentId.of(documents.bytes()));
+        .filter(_ -> documents.length() == ID_BYTES)
+        .map(_ -> DocumentId.of(documents.bytes()));
   }
 
   public boolean has(Flag flag) {

@@ -45,7 +45,7 @@ record ChunkList(Optional<Digest> previous, List<Digest> attachments, Map<Digest
           .contents()
           .get(name)
           .map(bytes -> read(ByteBuffer.wrap(folder.cipher().decrypt(bytes))));
-    } catch (MalformedException | BufferUnderflowException e) {
+    } catch (MalformedException | BufferUnderflowException _) {
       return Optional.empty();
     }
   }

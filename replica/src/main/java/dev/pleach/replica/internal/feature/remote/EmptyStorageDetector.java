@@ -81,7 +81,7 @@ final class EmptyStorageDetector {
       report();
     }
     isChecked |= !scopes.isEmpty();
-    contents.replaceAll((scope, content) -> content == Content.EMPTIED ? Content.OWN_LOG : content);
+    contents.replaceAll((_, content) -> content == Content.EMPTIED ? Content.OWN_LOG : content);
   }
 
   private boolean hasOldLog(Collection<ScopeSync> scopes) {

@@ -52,7 +52,7 @@ record LogFiles(
   private static Optional<LogPage> decodePage(byte[] encrypted, ScopeFolder folder) {
     try {
       return Optional.of(LogPage.read(folder.cipher().decrypt(encrypted)));
-    } catch (MalformedException e) {
+    } catch (MalformedException _) {
       return Optional.empty();
     }
   }

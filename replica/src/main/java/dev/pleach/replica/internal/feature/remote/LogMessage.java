@@ -105,8 +105,7 @@ record LogMessage(ScopeId scope, byte[] body) {
     Map<DocumentName, List<SignedBlock>> blocks = new LinkedHashMap<>();
     for (LogMessage message : oldestFirst) {
       for (DocumentPacks.Part part : message.parts()) {
-        List<SignedBlock> ofDocument =
-            blocks.computeIfAbsent(part.name(), name -> new ArrayList<>());
+        List<SignedBlock> ofDocument = blocks.computeIfAbsent(part.name(), _ -> new ArrayList<>());
         for (PackRecord record : part.records()) {
           ofDocument.add(new SignedBlock(record.block().orThrow(), record.signature()));
         }

@@ -105,7 +105,7 @@ final class SkippedAttachments {
 
   private List<Digest> readRecords() {
     List<Digest> ids = new ArrayList<>();
-    store.states().forEach(recordPrefix, (name, value) -> ids.add(Digest.of(value)));
+    store.states().forEach(recordPrefix, (_, value) -> ids.add(Digest.of(value)));
     return ids;
   }
 

@@ -269,7 +269,7 @@ final class StorageSyncState {
             TABLE,
             from,
             from,
-            (key, row) ->
+            (_, row) ->
                 found.add(
                     new AbandonedLog(
                         ByteBuffer.wrap(row).getLong(),

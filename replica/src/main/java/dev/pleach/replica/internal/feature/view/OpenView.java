@@ -244,7 +244,7 @@ public final class OpenView {
    * Works like {@link #derive}, but skips a recently edited document whose inputs are unchanged.
    */
   List<IndexRow> update(PendingDocument one) {
-    Optional<Digest> hash = one.heads().flatMap(any -> hashInputs(one));
+    Optional<Digest> hash = one.heads().flatMap(_ -> hashInputs(one));
     if (hash.isEmpty()) {
       return derive(one.document(), one.isNew(), one.state(), one.history());
     }
@@ -265,7 +265,7 @@ public final class OpenView {
       return function instanceof SnapshotViewFunction own
           ? own.hashInputs(one.document(), one.state(), one.history())
           : Optional.empty();
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError _) {
       return Optional.empty(); // The failure is logged if deriving the rows fails too.
     }
   }
@@ -307,7 +307,7 @@ public final class OpenView {
       return ((ViewOfView) function).deriveFrom(source, derived::put)
           ? Optional.of(table.put(source.document(), derived))
           : Optional.empty();
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError _) {
       return Optional.empty(); // logged if deriving from the state fails too
     }
   }

@@ -156,7 +156,7 @@ public final class ViewTable {
         BY_DOCUMENT_TABLE,
         prefix,
         prefix,
-        (key, value) -> {
+        (key, _) -> {
           keys.add(Arrays.copyOfRange(key, prefix.length, key.length));
           return false;
         });
@@ -277,7 +277,7 @@ public final class ViewTable {
         BY_DOCUMENT_TABLE,
         documentPrefix,
         documentPrefix,
-        (key, value) -> obsolete.add(Arrays.copyOfRange(key, documentPrefix.length, key.length)));
+        (key, _) -> obsolete.add(Arrays.copyOfRange(key, documentPrefix.length, key.length)));
     boolean keepsValues =
         values == Values.CONSTANT
             || (values == Values.UNIFORM && staysEmpty(document, rows, obsolete));

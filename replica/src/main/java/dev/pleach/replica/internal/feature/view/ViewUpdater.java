@@ -150,7 +150,7 @@ final class ViewUpdater {
       Changes changes = changeLog.changes(open.scope, open.storedPosition(), DOCUMENTS_PER_WRITE);
       addChanges(open, changes);
       return !changes.documents().isEmpty();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       rebuild.accept(open);
       return false;
     }

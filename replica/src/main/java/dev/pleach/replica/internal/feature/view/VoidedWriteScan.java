@@ -116,7 +116,7 @@ final class VoidedWriteScan {
                     document,
                     state,
                     () -> histories.read(document),
-                    (key, value) -> values.add(value)));
+                    (_, value) -> values.add(value)));
     return values.stream().findFirst();
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  */
 public interface BlockAdmission {
   /** Admits every block. */
-  BlockAdmission ALL = (block, descendants) -> true;
+  BlockAdmission ALL = (_, _) -> true;
 
   /** The kind of place from which blocks arrive. */
   enum Source {

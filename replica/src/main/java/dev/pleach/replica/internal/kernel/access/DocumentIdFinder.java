@@ -66,7 +66,7 @@ final class DocumentIdFinder {
   Function<ScopeSecret, Optional<Value>> search(
       List<Block> blocks, Optional<DocumentSnapshot> state) {
     Map<ScopeSecret, Optional<Value>> results = new HashMap<>();
-    return secret -> results.computeIfAbsent(secret, any -> find(secret, blocks, state));
+    return secret -> results.computeIfAbsent(secret, _ -> find(secret, blocks, state));
   }
 
   private Optional<Value> find(

@@ -250,8 +250,7 @@ public final class LocalMemberLog {
 
   /** Returns a log with earlier rights, which is only for merging documents in the current task. */
   LocalMemberLog withRights(RightsSnapshot earlier) {
-    LocalMemberLog copy =
-        new LocalMemberLog(database, ports, author, blocks, unreadKeys, isFirst -> {});
+    LocalMemberLog copy = new LocalMemberLog(database, ports, author, blocks, unreadKeys, _ -> {});
     copy.log = log();
     copy.currentState = earlier.state;
     copy.keys = earlier.keys;
@@ -289,7 +288,7 @@ public final class LocalMemberLog {
         .flatMap(member -> member.devices().stream())
         .filter(device -> device.key().equals(self()))
         .flatMap(device -> device.authors().stream())
-        .reduce((first, second) -> second)
+        .reduce((_, second) -> second)
         .flatMap(state()::memberId);
   }
 
@@ -519,7 +518,7 @@ public final class LocalMemberLog {
     if (decrypted.isEmpty() && undecrypted.size() < MAX_UNDECRYPTED_DOCUMENTS) {
       keyCountAtFailure = Math.min(keyCountAtFailure, keys.keyCount());
       undecrypted
-          .computeIfAbsent(block.document(), any -> new TreeSet<>())
+          .computeIfAbsent(block.document(), _ -> new TreeSet<>())
           .add(ContentKey.idOf(block).getAsInt());
     }
     return decrypted.orElse(block);

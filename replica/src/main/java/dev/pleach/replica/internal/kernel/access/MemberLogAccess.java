@@ -51,6 +51,6 @@ final class MemberLogAccess implements ScopeAccess {
 
   @Override
   public Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
-    return block -> false;
+    return _ -> false;
   }
 }

@@ -83,14 +83,14 @@ final class RevocationFilter {
             .back()
             .ifPresent(
                 back ->
-                    listedDescendants.computeIfAbsent(back, any -> new HashSet<>()).addAll(listed));
+                    listedDescendants.computeIfAbsent(back, _ -> new HashSet<>()).addAll(listed));
         MemberState named = log.log().at(block.fields().authority());
         for (Role role : List.of(Role.OWNER, Role.ADMIN)) {
           Seen kept =
               named
                   .role(block.author())
                   .filter(own -> own.compareTo(role) >= 0)
-                  .map(own -> rights.actsAs(role, named))
+                  .map(_ -> rights.actsAs(role, named))
                   .orElse(Seen.ALL);
           if (!kept.isAll()
               && listed.stream().noneMatch(kept::names)
@@ -105,7 +105,7 @@ final class RevocationFilter {
 
   /** Returns the erasures or purge records that have no effect because of a decision. */
   Set<Cid> revokedAdminActs(List<Block> blocks) {
-    Set<Cid> revoked = new HashSet<>(revokedWrites(blocks, author -> true));
+    Set<Cid> revoked = new HashSet<>(revokedWrites(blocks, _ -> true));
     reducedRoles(blocks)
         .forEach(
             (block, role) -> {

@@ -41,7 +41,7 @@ public final class RightsTransition {
   /** Records that a document was published with the given rights. */
   public void advance(DocumentName name, RightsSnapshot rights) {
     scopes
-        .computeIfAbsent(name.scope(), any -> new Published(initial))
+        .computeIfAbsent(name.scope(), _ -> new Published(initial))
         .documents
         .put(name.documentId(), rights);
   }

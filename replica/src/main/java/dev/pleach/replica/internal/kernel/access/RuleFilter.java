@@ -239,7 +239,7 @@ final class RuleFilter {
       Function<ScopeSecret, Optional<Value>> id) {
     return findStoredViolation(write, named.valid(), id)
         .filter(
-            any ->
+            _ ->
                 reducedRole.isPresent()
                     || findStoredViolation(write, named.seen(), id).isPresent());
   }
@@ -251,7 +251,7 @@ final class RuleFilter {
     }
     MemberRule rule = writeRule.get();
     Optional<Value> id =
-        rule.idSecret().filter(any -> !write.payload().ops().isEmpty()).flatMap(search);
+        rule.idSecret().filter(_ -> !write.payload().ops().isEmpty()).flatMap(search);
     return !rule.allows(write.member(), write.role(), write.payload(), id)
         || (checksDrops
             && id.isPresent()

@@ -43,7 +43,7 @@ public final class RuleRecords {
           byScope.put(row.scope, row);
           byEntry.put(row.entry, row);
           for (ScopeId scope : List.of(row.scope, row.catalogue)) {
-            extensionsByScope.computeIfAbsent(scope, any -> new TreeSet<>()).add(extension.entry());
+            extensionsByScope.computeIfAbsent(scope, _ -> new TreeSet<>()).add(extension.entry());
           }
         }
       }

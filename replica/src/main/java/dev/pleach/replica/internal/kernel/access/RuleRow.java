@@ -117,7 +117,7 @@ public final class RuleRow {
                   ScopeSecret.of(Arrays.copyOf(bytes, ID_BYTES)),
                   CollectionRules.fromValue(decoded.get())))
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

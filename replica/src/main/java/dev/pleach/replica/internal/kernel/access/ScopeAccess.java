@@ -99,7 +99,7 @@ public interface ScopeAccess {
    * @param history supplies all blocks of the list in causal order; called at most once
    */
   default Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
-    return block -> true;
+    return _ -> true;
   }
 
   /**

@@ -74,7 +74,7 @@ public final class CheckpointTable {
         TABLE,
         document.bytes(),
         prefix(document, (long) firstNumber << HASH_BITS),
-        (key, value) -> ids.add(ByteBuffer.wrap(key).getLong(ID_BYTES)) && ids.size() < count);
+        (key, _) -> ids.add(ByteBuffer.wrap(key).getLong(ID_BYTES)) && ids.size() < count);
     return ids.stream().allMatch(id -> readPage(document, id).isPresent());
   }
 
@@ -85,11 +85,11 @@ public final class CheckpointTable {
           TABLE,
           prefix(document, id),
           prefix(document, id),
-          (key, value) -> {
+          (_, value) -> {
             Backports.writeBytes(parts, value);
             return true;
           });
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty();
     }
     return Compression.inflate(parts.toByteArray(), 0, BYTES_MAX + ID_BYTES);
@@ -130,14 +130,14 @@ public final class CheckpointTable {
 
   private List<IndexRow> deletions(byte[] prefix) {
     List<IndexRow> rows = new ArrayList<>();
-    index.scan(TABLE, prefix, prefix, (key, value) -> rows.add(IndexRow.delete(TABLE, key)));
+    index.scan(TABLE, prefix, prefix, (key, _) -> rows.add(IndexRow.delete(TABLE, key)));
     return rows;
   }
 
   /** Returns each document that has rows, and whether its root and its stored pages are intact. */
   public Map<DocumentId, Boolean> checkAll() {
     List<byte[]> keys = new ArrayList<>();
-    index.scan(TABLE, new byte[0], new byte[0], (key, value) -> keys.add(key));
+    index.scan(TABLE, new byte[0], new byte[0], (key, _) -> keys.add(key));
     Map<DocumentId, Boolean> results = new LinkedHashMap<>();
     for (byte[] key : keys) {
       DocumentId document = DocumentId.of(Arrays.copyOf(key, ID_BYTES));

@@ -55,7 +55,7 @@ final class BlockSigner {
     Block block = Plaintexts.retain(created);
     names.add(name);
     readable.add(block);
-    byDocument.computeIfAbsent(name, any -> new ArrayList<>(1)).add(block);
+    byDocument.computeIfAbsent(name, _ -> new ArrayList<>(1)).add(block);
     unsigned.add(block.stored());
     if (unsigned.size() == GROUP_SIZE) {
       List<Block> group = List.copyOf(unsigned);

@@ -213,7 +213,7 @@ public final class ChangePublisher implements CommitListener {
             false,
             former
                 .state()
-                .filter(any -> !published.isOutdated(name))
+                .filter(_ -> !published.isOutdated(name))
                 .orElseGet(() -> published.stateAt(name, version)),
             documents.open(name).snapshot(),
             gate.visibleBlocksAfter(id, former.heads()));

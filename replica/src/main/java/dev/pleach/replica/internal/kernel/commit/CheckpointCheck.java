@@ -30,13 +30,13 @@ public final class CheckpointCheck {
     DocumentCache documents =
         new DocumentCache(
             () -> AuthorId.of(new byte[32]),
-            bytes -> {},
+            _ -> {},
             () -> 0,
             ReplicaOptions.defaults(),
             new HistoryReader(local, new Scopes()),
             () -> 0,
             Set.of(),
-            document -> Set.of());
+            _ -> Set.of());
     intact.forEach(
         (document, isIntact) -> {
           if (!isIntact) {
@@ -46,7 +46,7 @@ public final class CheckpointCheck {
                     + " is damaged; no data is lost, and the checkpoint is rebuilt after further edits of the document");
           } else if (local
               .name(document)
-              .filter(name -> documents.open(name).equalsReplay(cid -> true))
+              .filter(name -> documents.open(name).equalsReplay(_ -> true))
               .isEmpty()) {
             findings.accept("the checkpoint of document " + document + " differs from its blocks");
           }

@@ -24,7 +24,7 @@ public final class DataTypeRegistry {
           DocumentCrdt.MAP,
           DocumentState::snapshot,
           Payload::bytes,
-          bytes -> {
+          _ -> {
             throw new IllegalArgumentException("unknown data type");
           });
 
@@ -39,7 +39,7 @@ public final class DataTypeRegistry {
     DataType<?, ?, ?> registered =
         ContainerType.of(type.number()).isPresent()
             ? of(type.number())
-            : customTypes.computeIfAbsent(type.number(), number -> type);
+            : customTypes.computeIfAbsent(type.number(), _ -> type);
     if (registered != type) {
       throw new IllegalArgumentException(
           String.format(

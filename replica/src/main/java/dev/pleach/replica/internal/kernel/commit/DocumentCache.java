@@ -125,7 +125,7 @@ public final class DocumentCache {
    * Returns an uncached document without blocks, which reads its blocks and rights from a reader.
    */
   CachedDocument empty(DocumentName name, HistoryReader reader) {
-    return newDocument(name, reader, document -> Set.of());
+    return newDocument(name, reader, _ -> Set.of());
   }
 
   private CachedDocument newDocument(
@@ -160,7 +160,7 @@ public final class DocumentCache {
       return open(name);
     }
     CachedDocument latest = empty(name);
-    latest.mergeStored(cid -> true);
+    latest.mergeStored(_ -> true);
     return latest;
   }
 
@@ -178,7 +178,7 @@ public final class DocumentCache {
         .orElseGet(
             () -> {
               CachedDocument read = emptyVisible(name);
-              read.mergeStored(cid -> true);
+              read.mergeStored(_ -> true);
               return read;
             })
         .snapshot();
@@ -190,7 +190,7 @@ public final class DocumentCache {
 
   /** Returns the state of a document without blocks. */
   public DocumentSnapshot emptyState(DocumentName name) {
-    return emptyStates.computeIfAbsent(name.rootType(), any -> empty(name).snapshot());
+    return emptyStates.computeIfAbsent(name.rootType(), _ -> empty(name).snapshot());
   }
 
   /**
@@ -228,7 +228,7 @@ public final class DocumentCache {
     DocumentId id = name.documentId();
     CachedDocument loaded = emptyVisible(name);
     long startNanos = ticker.nanos();
-    loaded.mergeStored(cid -> true);
+    loaded.mergeStored(_ -> true);
     long elapsedNanos = ticker.nanos() - startNanos;
     put(loaded);
     if (elapsedNanos > FAST_LOAD_NANOS) {

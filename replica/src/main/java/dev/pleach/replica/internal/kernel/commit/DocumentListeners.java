@@ -50,7 +50,7 @@ public final class DocumentListeners {
     private final Map<I, List<DocumentListener>> byId = new HashMap<>();
 
     public void add(I id, DocumentListener listener) {
-      byId.computeIfAbsent(id, key -> new ArrayList<>()).add(listener);
+      byId.computeIfAbsent(id, _ -> new ArrayList<>()).add(listener);
     }
 
     public void remove(I id, DocumentListener listener) {

@@ -92,7 +92,7 @@ public final class DocumentRemoval {
         .states()
         .forEach(
             StoreSchema.Records.SCAN_CURSORS + scope.hex(),
-            (name, value) -> put(StateRecord.delete(name)));
+            (name, _) -> put(StateRecord.delete(name)));
   }
 
   /** Adds a document to the removal, if the document is stored. */
@@ -321,7 +321,7 @@ public final class DocumentRemoval {
           replica.onHeadsChanged(
               name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
           local.corruption().clearMark(id);
-          byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(id);
+          byScope.computeIfAbsent(name.scope(), _ -> new ArrayList<>()).add(id);
         });
     replica.onBatchRecorded();
     statesBefore.forEach(

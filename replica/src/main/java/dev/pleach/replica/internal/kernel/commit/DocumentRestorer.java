@@ -58,7 +58,7 @@ record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeA
     try {
       access.requireAllowedByRules(List.of(block, access.encrypt(delete)), Optional.empty());
       return true;
-    } catch (NotAllowedException e) {
+    } catch (NotAllowedException _) {
       return false;
     }
   }

@@ -32,7 +32,7 @@ public final class ForkTracker {
 
   public ForkTracker(DocumentRows rows) {
     this.rows = rows;
-    rows.forEachForked(fork -> count++);
+    rows.forEachForked(_ -> count++);
   }
 
   public int count() {

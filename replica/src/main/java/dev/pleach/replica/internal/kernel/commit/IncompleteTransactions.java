@@ -82,7 +82,7 @@ final class IncompleteTransactions {
         for (End end : parts) {
           withdrawn.add(end.block().cid());
           for (Cid back : end.block().back().stream().toList()) {
-            tips.computeIfAbsent(end.scope(), any -> new ArrayList<>()).add(back);
+            tips.computeIfAbsent(end.scope(), _ -> new ArrayList<>()).add(back);
             read(end.block().document(), back).ifPresent(block -> add(end.scope(), block));
           }
         }
@@ -108,7 +108,7 @@ final class IncompleteTransactions {
   private Optional<Block> read(DocumentId document, Cid cid) {
     try {
       return local.name(document).map(name -> histories.read(name, cid));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty(); // The chain stays as it is.
     }
   }
@@ -117,7 +117,7 @@ final class IncompleteTransactions {
     TransactionMarker.read(block)
         .ifPresent(
             marker -> {
-              List<End> parts = ends.computeIfAbsent(marker.nonce(), any -> new ArrayList<>());
+              List<End> parts = ends.computeIfAbsent(marker.nonce(), _ -> new ArrayList<>());
               parts.add(new End(scope, block, marker.parts()));
               if (!Long.valueOf(marker.nonce()).equals(unchecked.peekLast())) {
                 unchecked.add(marker.nonce());

@@ -376,7 +376,7 @@ public final class LocalCommitQueue {
         } else {
           executor.run(this::step);
         }
-      } catch (SteppedEdits.ConflictException e) {
+      } catch (SteppedEdits.ConflictException _) {
         end().complete(Optional.empty());
       } catch (VirtualMachineError e) {
         end().completeExceptionally(e);

@@ -37,14 +37,14 @@ public record LocalEdit<R>(
   /** Returns an edit of a container document whose result is only the list of commits. */
   public static LocalEdit<List<Cid>> withCommitsOnly(DocumentEdit edit) {
     return new LocalEdit<>(
-        edit.name(), document -> document.edit(edit.edit()), (document, created) -> cids(created));
+        edit.name(), document -> document.edit(edit.edit()), (_, created) -> cids(created));
   }
 
   /** Returns an edit that writes one op, and whose result is the document's new value. */
   public static <V, O> LocalEdit<V> of(
       DocumentName name, DataType<?, V, O> type, Function<V, O> edit) {
     return new LocalEdit<>(
-        name, document -> document.edit(type, edit), (document, created) -> document.view(type));
+        name, document -> document.edit(type, edit), (document, _) -> document.view(type));
   }
 
   static Set<ScopeId> scopesOf(List<? extends LocalEdit<?>> edits) {

@@ -52,7 +52,7 @@ public final class Reevaluator {
 
   /** Enters the documents in the change log, deletes their checkpoints, and publishes them. */
   public void reevaluate(List<DocumentId> changed) {
-    pipeline.commit(new Reevaluation(changed, any -> Map.of()));
+    pipeline.commit(new Reevaluation(changed, _ -> Map.of()));
     documents.trim();
   }
 

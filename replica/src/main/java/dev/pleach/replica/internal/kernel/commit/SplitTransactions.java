@@ -111,7 +111,7 @@ final class SplitTransactions {
           found.put(block.cid(), block);
           if (queued.add(block.cid())) {
             cachedTransactions
-                .computeIfAbsent(block.cid(), any -> parts.reachableFrom(block))
+                .computeIfAbsent(block.cid(), _ -> parts.reachableFrom(block))
                 .stream()
                 .filter(other -> queued.add(other.cid()))
                 .forEach(next::add);
@@ -120,7 +120,7 @@ final class SplitTransactions {
       }
     }
     found.forEach(
-        (cid, block) -> hidden.computeIfAbsent(block.document(), any -> new HashSet<>()).add(cid));
+        (cid, block) -> hidden.computeIfAbsent(block.document(), _ -> new HashSet<>()).add(cid));
     return true;
   }
 

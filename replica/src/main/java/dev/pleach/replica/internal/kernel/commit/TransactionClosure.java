@@ -85,7 +85,7 @@ final class TransactionClosure {
   }
 
   private void add(DocumentName name, Tip tip, long afterSeq) {
-    tips.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(tip.cid());
+    tips.computeIfAbsent(name.scope(), _ -> new ArrayList<>()).add(tip.cid());
     listedSeqs.merge(Chain.of(name.documentId(), name.scope(), tip.author()), tip.seq(), Math::max);
     unread.add(new Range(name, tip.cid(), afterSeq));
   }
@@ -167,7 +167,7 @@ final class TransactionClosure {
       next =
           block
               .back()
-              .filter(any -> block.seq() - 1 > range.afterSeq())
+              .filter(_ -> block.seq() - 1 > range.afterSeq())
               .flatMap(cid -> read(range.name(), cid));
     }
   }
@@ -182,7 +182,7 @@ final class TransactionClosure {
         unreadable.add(name.scope());
       }
       return Optional.of(block);
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       unreadable.add(name.scope());
       return Optional.empty();
     }

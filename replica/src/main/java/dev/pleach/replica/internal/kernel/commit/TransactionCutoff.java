@@ -73,7 +73,7 @@ public final class TransactionCutoff {
     private void readLast() {
       try {
         last = lastTip.map(tip -> histories.read(name, tip.cid()));
-      } catch (CorruptDataException e) {
+      } catch (CorruptDataException _) {
         last = Optional.empty(); // The chain stays as it is.
       }
       marker = last.flatMap(TransactionMarker::read);
@@ -83,7 +83,7 @@ public final class TransactionCutoff {
       Block removed = last.orElseThrow();
       if (isLongest) {
         limits
-            .computeIfAbsent(name.documentId(), any -> new HashMap<>())
+            .computeIfAbsent(name.documentId(), _ -> new HashMap<>())
             .put(removed.author(), removed.seq() - 1);
       }
       lastTip = removed.back().map(cid -> new Tip(removed.author(), removed.seq() - 1, cid));
@@ -117,12 +117,12 @@ public final class TransactionCutoff {
     complete.forEach(partialScopes::remove);
     List<ScopeId> decided = scopes.stream().filter(one -> !undecided.contains(one)).toList();
     var listing =
-        new TransactionClosure(local, histories, members, (author, one) -> decided.contains(one));
+        new TransactionClosure(local, histories, members, (_, one) -> decided.contains(one));
     Consumer<Chain> keep =
         chain ->
             chain
                 .lastTip
-                .filter(any -> !undecided.contains(chain.name.scope()))
+                .filter(_ -> !undecided.contains(chain.name.scope()))
                 .ifPresent(tip -> listing.add(chain.name, tip));
     boolean revokesWrites =
         !Stream.concat(scopes.stream(), undecided.stream()).allMatch(staysWritable);

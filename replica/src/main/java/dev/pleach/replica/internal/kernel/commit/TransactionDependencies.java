@@ -92,14 +92,13 @@ final class TransactionDependencies {
     Set<Node> heads = new LinkedHashSet<>();
     List<Node> incomplete = new ArrayList<>();
     for (Block block : blocks) {
-      Map<Cid, Node> nodes =
-          waiting.computeIfAbsent(block.document(), any -> new LinkedHashMap<>());
+      Map<Cid, Node> nodes = waiting.computeIfAbsent(block.document(), _ -> new LinkedHashMap<>());
       Node node = new Node(block, sinceMillis);
       if (nodes.putIfAbsent(node.cid, node) == null) {
         node.links.stream().map(nodes::get).filter(Objects::nonNull).forEach(node::require);
         node.required.forEach(heads::remove);
         heads.add(node);
-        byPosition.computeIfAbsent(node.position, any -> new ArrayList<>(1)).add(node);
+        byPosition.computeIfAbsent(node.position, _ -> new ArrayList<>(1)).add(node);
         candidates.add(node);
         if (block.isStub() || block.opCount() == 0) {
           incomplete.add(node);
@@ -137,8 +136,8 @@ final class TransactionDependencies {
     if (!isMissing) {
       requireIfWaiting(node, part);
     } else if (missing
-        .computeIfAbsent(document, any -> new LinkedHashMap<>())
-        .computeIfAbsent(part, any -> new LinkedHashSet<>())
+        .computeIfAbsent(document, _ -> new LinkedHashMap<>())
+        .computeIfAbsent(part, _ -> new LinkedHashSet<>())
         .add(node)) {
       node.missing.add(part);
     }
@@ -232,7 +231,7 @@ final class TransactionDependencies {
 
   /** Records that a part has arrived or is no longer expected. */
   void resolve(Dependency part) {
-    replace(part, List.of(), any -> false);
+    replace(part, List.of(), _ -> false);
   }
 
   /** Makes the blocks that lack a part depend on other parts instead. */
@@ -294,7 +293,7 @@ final class TransactionDependencies {
   private void removeMissing(Node node, Dependency part) {
     Map<Dependency, Set<Node>> parts = missingIn(part.part().document());
     parts.computeIfPresent(
-        part, (key, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
+        part, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
     if (parts.isEmpty()) {
       missing.remove(part.part().document());
     }
@@ -373,13 +372,13 @@ final class TransactionDependencies {
     clearMissing(node);
     waiting.computeIfPresent(
         node.document(),
-        (key, nodes) -> nodes.remove(node.cid) != null && nodes.isEmpty() ? null : nodes);
+        (_, nodes) -> nodes.remove(node.cid) != null && nodes.isEmpty() ? null : nodes);
     byPosition.computeIfPresent(
-        node.position, (key, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
+        node.position, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
     node.parts.forEach(
         part ->
             referenceCounts.computeIfPresent(
-                part.part().document(), (key, count) -> count == 1 ? null : count - 1));
+                part.part().document(), (_, count) -> count == 1 ? null : count - 1));
     candidates.addAll(node.dependents);
     // A waiting block may still refer to this block, and must not retain all earlier blocks.
     node.dependents.clear();

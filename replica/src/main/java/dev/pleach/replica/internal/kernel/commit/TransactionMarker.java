@@ -62,7 +62,7 @@ public final class TransactionMarker {
    */
   static Map<DocumentId, byte[]> createMarkers(List<Part> parts, Entropy entropy) {
     Map<ScopeId, List<Part>> rings = new LinkedHashMap<>();
-    parts.forEach(part -> rings.computeIfAbsent(part.scope(), any -> new ArrayList<>()).add(part));
+    parts.forEach(part -> rings.computeIfAbsent(part.scope(), _ -> new ArrayList<>()).add(part));
     byte[] nonce = new byte[HEADER_BYTES - MAGIC.length];
     entropy.fill(nonce);
     Map<DocumentId, byte[]> markers = new HashMap<>();

@@ -80,7 +80,7 @@ public final class TransactionWorkspace {
     private static void run(Runnable part) {
       try {
         part.run();
-      } catch (RuntimeException e) {
+      } catch (RuntimeException _) {
         throw new SteppedEdits.ConflictException();
       }
     }
@@ -228,7 +228,7 @@ public final class TransactionWorkspace {
       long stored = storedSeqs.computeIfAbsent(name, TransactionWorkspace.this::ownSeq);
       parts.compute(
           name,
-          (key, part) ->
+          (_, part) ->
               new TransactionMarker.Part(
                   name.scope(),
                   name.documentId(),
@@ -252,7 +252,7 @@ public final class TransactionWorkspace {
             require(!isFirst || ownSeq(name) == storedSeqs.getOrDefault(name, 0L));
             return replay(recorded, document, marker, isFirst);
           },
-          (document, created) -> created.stream().map(Block::cid).toList());
+          (_, created) -> created.stream().map(Block::cid).toList());
     }
   }
 

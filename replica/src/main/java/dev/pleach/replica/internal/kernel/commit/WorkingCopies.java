@@ -40,7 +40,7 @@ final class WorkingCopies {
 
   /** Applies an edit. An edit that throws has no effect. */
   Result apply(DocumentName name, DocumentEdit.Edit edit) {
-    List<DocumentEdit.Edit> earlier = edits.computeIfAbsent(name, any -> new ArrayList<>(1));
+    List<DocumentEdit.Edit> earlier = edits.computeIfAbsent(name, _ -> new ArrayList<>(1));
     Copy copy = remove(name).orElseGet(() -> rebuild(name, earlier));
     List<Block> created = copy.document().edit(edit);
     earlier.add(edit);

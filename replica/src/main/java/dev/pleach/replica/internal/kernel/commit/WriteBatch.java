@@ -219,8 +219,7 @@ public final class WriteBatch {
   private final Map<Chain, Long> seqBounds = new HashMap<>();
   private final Set<BlockKey> addedSignatureBlocks = new HashSet<>();
   private final NewForks forks = new NewForks();
-  private SignatureChainFinder bufferedSignatures =
-      new SignatureChainFinder(block -> Stream.empty());
+  private SignatureChainFinder bufferedSignatures = new SignatureChainFinder(_ -> Stream.empty());
 
   /**
    * The blocks whose lookup in the store failed because of corruption, so that their presence is
@@ -264,7 +263,7 @@ public final class WriteBatch {
     BlockKey key = new BlockKey(document, cid);
     return blocks.containsKey(key)
         || (entry(document).isPresent()
-            && stored.contains(document, cid, failed -> failedLookups.add(key)));
+            && stored.contains(document, cid, _ -> failedLookups.add(key)));
   }
 
   /**

@@ -30,7 +30,7 @@ public final class OrphanFloodDetector {
   private final Map<PeerId, PeerState> byPeer = new HashMap<>();
 
   private PeerState stateOf(PeerId peer) {
-    return byPeer.computeIfAbsent(peer, any -> new PeerState());
+    return byPeer.computeIfAbsent(peer, _ -> new PeerState());
   }
 
   /**

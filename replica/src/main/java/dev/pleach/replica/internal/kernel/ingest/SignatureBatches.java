@@ -40,7 +40,7 @@ final class SignatureBatches {
     Optional<Block> block = record.block().value();
     if (block.isPresent() && record.signature().isPresent()) {
       batches
-          .computeIfAbsent(block.get().author(), any -> new LinkedHashMap<>())
+          .computeIfAbsent(block.get().author(), _ -> new LinkedHashMap<>())
           .put(block.get().cid(), record.signature().orElseThrow());
     }
   }
@@ -55,7 +55,7 @@ final class SignatureBatches {
                 .signature()
                 .filter(own -> own.equals(batch.get(signed.block().cid())))
                 .isPresent();
-    return (isInBatch && results.computeIfAbsent(author, any -> verify(author, batch)))
+    return (isInBatch && results.computeIfAbsent(author, _ -> verify(author, batch)))
         || signed.isVerified();
   }
 

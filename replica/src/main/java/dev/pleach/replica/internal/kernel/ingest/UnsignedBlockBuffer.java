@@ -73,7 +73,7 @@ public final class UnsignedBlockBuffer {
    */
   public List<SignedBlock> offer(
       PeerId peer, DocumentId document, List<SignedBlock> blocks, Set<Cid> authentic) {
-    return offer(peer, document, blocks, authentic, block -> true);
+    return offer(peer, document, blocks, authentic, _ -> true);
   }
 
   /** Adds blocks, and looks up only those blocks in the store that {@code mayBeStored} accepts. */
@@ -83,9 +83,9 @@ public final class UnsignedBlockBuffer {
       List<SignedBlock> blocks,
       Set<Cid> authentic,
       Predicate<Block> mayBeStored) {
-    PeerBuffer peerBuffer = byPeer.computeIfAbsent(peer, key -> new PeerBuffer());
+    PeerBuffer peerBuffer = byPeer.computeIfAbsent(peer, _ -> new PeerBuffer());
     UnsignedDocumentBuffer waiting =
-        peerBuffer.documents.computeIfAbsent(document, key -> new UnsignedDocumentBuffer());
+        peerBuffer.documents.computeIfAbsent(document, _ -> new UnsignedDocumentBuffer());
     long capacity = freeCapacityFor(peerBuffer, document, blocks);
     long before = waiting.bytes();
     List<SignedBlock> released =

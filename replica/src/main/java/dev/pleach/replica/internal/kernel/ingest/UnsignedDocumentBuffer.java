@@ -134,7 +134,7 @@ public final class UnsignedDocumentBuffer {
   }
 
   private static void link(Map<Cid, Set<Cid>> links, Cid predecessor, Cid cid) {
-    links.computeIfAbsent(predecessor, any -> new LinkedHashSet<>()).add(cid);
+    links.computeIfAbsent(predecessor, _ -> new LinkedHashSet<>()).add(cid);
   }
 
   private static void unlink(Map<Cid, Set<Cid>> links, Cid predecessor, Cid cid) {

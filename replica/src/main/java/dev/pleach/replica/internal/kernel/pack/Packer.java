@@ -270,7 +270,7 @@ final class Packer {
   private static List<SignedBlock> readIfIntact(DocumentId document, PackStore.Row row) {
     try {
       return BlockColumns.read(document, row.columns());
-    } catch (MalformedException e) {
+    } catch (MalformedException _) {
       return List.of();
     }
   }

@@ -27,7 +27,7 @@ final class DuplicatePeerDetector {
   private final Map<PeerId, History> histories = new LinkedHashMap<>();
 
   void onDisconnected(PeerId peer, long nowNanos) {
-    histories.computeIfAbsent(peer, any -> new History()).endedNanos = nowNanos;
+    histories.computeIfAbsent(peer, _ -> new History()).endedNanos = nowNanos;
     if (histories.size() > PEERS_MAX) {
       histories.remove(histories.keySet().iterator().next());
     }

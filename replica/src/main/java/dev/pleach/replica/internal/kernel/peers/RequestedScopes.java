@@ -75,7 +75,7 @@ final class RequestedScopes {
         .forEach(
             (tag, hint) -> {
               if (receivedTags.size() < TAGS_MAX && receivedTags.add(tag)) {
-                missing.computeIfAbsent(hint, any -> new HashSet<>()).add(tag);
+                missing.computeIfAbsent(hint, _ -> new HashSet<>()).add(tag);
                 hints.add(hint);
               }
             });

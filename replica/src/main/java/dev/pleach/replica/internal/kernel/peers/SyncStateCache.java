@@ -52,7 +52,7 @@ public final class SyncStateCache {
 
   /** Loads the names of the stored records. */
   void resume() {
-    store.states().forEach(RECORD, (name, value) -> names.add(name));
+    store.states().forEach(RECORD, (name, _) -> names.add(name));
   }
 
   /** Returns the object in which a session with this peer stores its sync state. */

@@ -33,7 +33,7 @@ final class UnfilteredLinks {
     }
     return cache.computeIfAbsent(
         scope,
-        any ->
+        _ ->
             advertiser.linksFor(List.of(scope)).stream()
                 .filter(link -> !link.subscriptions().hasSubset(scope))
                 .toList());

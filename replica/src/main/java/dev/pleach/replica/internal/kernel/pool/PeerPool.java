@@ -158,7 +158,7 @@ public final class PeerPool {
     void dial() {
       int now = round;
       Stages.onEnd(
-          DialAttempt.start(ports, List.of(address), (peer, where) -> {}),
+          DialAttempt.start(ports, List.of(address), (_, _) -> {}),
           (peer, failure) -> dialled(now, peer, failure));
     }
 
@@ -228,7 +228,7 @@ public final class PeerPool {
     member.foundBy.put(discoveryIndex, addresses);
     member.isByHint = isHint;
     member.redial.expedite();
-    links.link(peer).ifPresent(link -> member.markConnected());
+    links.link(peer).ifPresent(_ -> member.markConnected());
     member.awaitIncomingDial();
     member.notifyIfChanged();
     updateConnections();
@@ -605,7 +605,7 @@ public final class PeerPool {
           foundBy.values().stream().flatMap(List::stream).distinct().toList();
       Stages.onEnd(
           DialAttempt.start(ports, addresses, links::recordAddress),
-          (p, failure) -> dialled(startRound, failure));
+          (_, failure) -> dialled(startRound, failure));
     }
 
     private void dialled(int startRound, @Nullable Throwable failure) {

@@ -273,7 +273,7 @@ public final class PoolManager implements PoolLinks {
   }
 
   private List<Replicator> listReplicators() {
-    return replicators.list((peer, selection) -> 0);
+    return replicators.list((_, _) -> 0);
   }
 
   private boolean isReplicatorAddress(PeerAddress address) {
@@ -336,7 +336,7 @@ public final class PoolManager implements PoolLinks {
 
   private BroadcastDiscovery broadcastDiscovery(Transport transport, Broadcaster broadcaster) {
     return broadcastDiscoveries.computeIfAbsent(
-        transport, key -> new BroadcastDiscovery(ports, broadcaster, connected::contains));
+        transport, _ -> new BroadcastDiscovery(ports, broadcaster, connected::contains));
   }
 
   /**
@@ -399,7 +399,7 @@ public final class PoolManager implements PoolLinks {
 
   @Override
   public void abandonedDialEnded(PeerId peer) {
-    abandoned.compute(peer, (id, n) -> n == null || n == 1 ? null : n - 1);
+    abandoned.compute(peer, (_, n) -> n == null || n == 1 ? null : n - 1);
   }
 
   @Override

@@ -63,7 +63,7 @@ public final class ChangeLogReader implements CommitListener {
   public void await(ScopeId scope, Position after, int max, CompletableFuture<Changes> result) {
     Changes current = read(scope, after, max);
     if (current.documents().isEmpty()) {
-      List<Reader> readers = waiting.computeIfAbsent(scope, any -> new ArrayList<>());
+      List<Reader> readers = waiting.computeIfAbsent(scope, _ -> new ArrayList<>());
       // A caller stops waiting by completing its result.
       readers.removeIf(reader -> reader.result().isDone());
       readers.add(new Reader(current.next(), max, result));

@@ -75,7 +75,7 @@ public final class DocumentReader {
     return local
         .name(document)
         .filter(
-            any -> heads.heads().stream().allMatch(head -> local.blocks().contains(document, head)))
+            _ -> heads.heads().stream().allMatch(head -> local.blocks().contains(document, head)))
         .map(name -> gate.mergeUpTo(name, heads).snapshot());
   }
 

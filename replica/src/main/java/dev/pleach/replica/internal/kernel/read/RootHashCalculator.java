@@ -84,14 +84,14 @@ public final class RootHashCalculator implements CommitListener {
     Optional<Computation> running = last.filter(computation -> !computation.result.isDone());
     if (running.isPresent()) {
       // The running computation may have missed recent changes, so all callers share the next one.
-      return running.get().result.handle((roots, failure) -> compute()).thenCompose(next -> next);
+      return running.get().result.handle((_, _) -> compute()).thenCompose(next -> next);
     }
     long commitNumber = currentCommitNumber();
     List<ScopeId> joined = scopes();
     Run run = new Run(joined);
     CompletableFuture<ReplicaRoots> result =
         jobs.runNow(JobRunner.Policy.THROTTLED, jobs.timeSliced(run::step))
-            .thenApply(done -> run.finish());
+            .thenApply(_ -> run.finish());
     last = Optional.of(new Computation(commitNumber, joined, result));
     return result;
   }

@@ -45,7 +45,7 @@ public final class Workers {
       Scheduler scheduler, CompletableFuture<?> future, Duration timeout) {
     try {
       scheduler.await(future, timeout);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       try {
         awaitUninterruptibly(scheduler, future, timeout);
       } finally {

@@ -45,7 +45,7 @@ public final class HistoryReader {
   /** Returns a reader for one scope that applies earlier rights, for use in the current task. */
   public HistoryReader withRights(ScopeId scope, RightsSnapshot rights) {
     ScopeAccess earlier = access(scope).withRights(rights);
-    return new HistoryReader(local, any -> earlier);
+    return new HistoryReader(local, _ -> earlier);
   }
 
   public LocalStore local() {
@@ -137,7 +137,7 @@ public final class HistoryReader {
     Map<Cid, AuthorId> found = new HashMap<>();
     local
         .name(document)
-        .filter(any -> local.mayHaveStubs())
+        .filter(_ -> local.mayHaveStubs())
         .map(name -> opener(name.scope()))
         .ifPresent(
             opener ->

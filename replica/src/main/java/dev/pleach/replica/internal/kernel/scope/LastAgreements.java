@@ -137,7 +137,7 @@ public final class LastAgreements {
     put(name, after);
     hasUnwrittenProgress |= after.agreed != before.agreed || after.synced != before.synced;
     if (!after.equals(before)) {
-      long since = unchangedSince.computeIfAbsent(scope, any -> commitSequence.getAsLong());
+      long since = unchangedSince.computeIfAbsent(scope, _ -> commitSequence.getAsLong());
       boolean isRenewal =
           (after.agreed == before.agreed || before.agreed >= since)
               && (after.synced == before.synced || before.synced >= since)
@@ -148,7 +148,7 @@ public final class LastAgreements {
       String oldest = times.keySet().iterator().next();
       times.remove(oldest);
       byScope.computeIfPresent(
-          scopeOf(oldest), (any, all) -> all.remove(oldest) != null && all.isEmpty() ? null : all);
+          scopeOf(oldest), (_, all) -> all.remove(oldest) != null && all.isEmpty() ? null : all);
       unwritten.remove(oldest);
       renewed.remove(oldest);
       evicted.add(oldest);
@@ -157,7 +157,7 @@ public final class LastAgreements {
 
   private void put(String name, Entry time) {
     times.put(name, time);
-    byScope.computeIfAbsent(scopeOf(name), any -> new HashMap<>(2)).put(name, time);
+    byScope.computeIfAbsent(scopeOf(name), _ -> new HashMap<>(2)).put(name, time);
   }
 
   private static String scopeOf(String name) {

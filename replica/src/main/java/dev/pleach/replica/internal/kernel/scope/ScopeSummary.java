@@ -51,7 +51,7 @@ final class ScopeSummary {
   /** Returns the values that let the next start avoid scanning every document. */
   ScopeSummaryStore.SavedSummary toSaved() {
     return new ScopeSummaryStore.SavedSummary(
-        documents, digest, sketch.filter(any -> savesSketch()).map(Sketch::symbols));
+        documents, digest, sketch.filter(_ -> savesSketch()).map(Sketch::symbols));
   }
 
   boolean savesSketch() {

@@ -124,7 +124,7 @@ public final class StoredDocument implements DocumentView {
             .anyMatch(next -> next.block().back().equals(Optional.of(cid)));
     return hasSuccessor
         ? List.of()
-        : signedDescendants.finder((document, next) -> block(next)).findChain(block).stream()
+        : signedDescendants.finder((_, next) -> block(next)).findChain(block).stream()
             .map(one -> one.block().cid())
             .toList();
   }

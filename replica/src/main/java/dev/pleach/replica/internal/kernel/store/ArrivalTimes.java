@@ -95,7 +95,7 @@ public final class ArrivalTimes {
         TABLE,
         prefix,
         prefix,
-        (key, value) -> rows.add(IndexRow.delete(TABLE, key)) && rows.size() < max);
+        (key, _) -> rows.add(IndexRow.delete(TABLE, key)) && rows.size() < max);
     return rows;
   }
 

@@ -122,7 +122,7 @@ final class BatchTranslator {
   private Map<DocumentId, DocumentChanges> groupByDocument(Batch batch) {
     Map<DocumentId, DocumentChanges> all = new LinkedHashMap<>();
     Function<DocumentId, DocumentChanges> changesOf =
-        id -> all.computeIfAbsent(id, any -> new DocumentChanges());
+        id -> all.computeIfAbsent(id, _ -> new DocumentChanges());
     batch.headMoves().forEach(move -> changesOf.apply(move.document()).move = Optional.of(move));
     batch.blocks().forEach(signed -> changesOf.apply(signed.block().document()).blocks.add(signed));
     all.values().forEach(changes -> changes.needsBody = true);

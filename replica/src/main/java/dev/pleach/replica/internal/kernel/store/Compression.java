@@ -48,7 +48,7 @@ public final class Compression {
       inflater.setInput(all, start, all.length - start);
       byte[] bytes = new byte[length];
       return inflater.inflate(bytes) == length ? Optional.of(bytes) : Optional.empty();
-    } catch (DataFormatException e) {
+    } catch (DataFormatException _) {
       return Optional.empty();
     } finally {
       inflater.end();

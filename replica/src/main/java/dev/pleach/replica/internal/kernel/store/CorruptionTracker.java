@@ -100,7 +100,7 @@ public final class CorruptionTracker {
     store
         .states()
         .forEach(
-            RECORD, (name, value) -> before.add(DocumentId.parse(name.substring(RECORD.length()))));
+            RECORD, (name, _) -> before.add(DocumentId.parse(name.substring(RECORD.length()))));
     List<StateRecord> obsolete = new ArrayList<>();
     List<DocumentId> readable = new ArrayList<>();
     for (DocumentId document : before) {
@@ -260,7 +260,7 @@ public final class CorruptionTracker {
   private boolean isReadable(DocumentId document, Cid cid) {
     try {
       return rows.unpacked().get(document, cid).isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return false;
     }
   }

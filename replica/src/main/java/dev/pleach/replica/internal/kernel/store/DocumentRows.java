@@ -185,7 +185,7 @@ public final class DocumentRows {
     forEachOfScope(
         scope,
         from,
-        (document, value) -> {
+        (document, _) -> {
           page.add(document);
           return page.size() < limit;
         });
@@ -226,7 +226,7 @@ public final class DocumentRows {
         SCOPE,
         EMPTY,
         EMPTY,
-        (key, value) -> {
+        (key, _) -> {
           visitor.accept(
               ScopeId.of(slice(key, 0, ID_BYTES)), DocumentId.of(slice(key, ID_BYTES, ID_BYTES)));
           return true;
@@ -319,7 +319,7 @@ public final class DocumentRows {
         table,
         prefix,
         prefix,
-        (key, value) -> {
+        (key, _) -> {
           first.add(key);
           return false;
         });
@@ -367,7 +367,7 @@ public final class DocumentRows {
   public List<IndexRow> deleteForked(DocumentId document) {
     List<IndexRow> found = new ArrayList<>();
     byte[] prefix = document.bytes();
-    index.scan(FORKS, prefix, prefix, (key, value) -> found.add(IndexRow.delete(FORKS, key)));
+    index.scan(FORKS, prefix, prefix, (key, _) -> found.add(IndexRow.delete(FORKS, key)));
     return found;
   }
 
@@ -402,7 +402,7 @@ public final class DocumentRows {
         SIGNATURE_BLOCKS_BY_BACK,
         prefix,
         prefix,
-        (key, value) -> found.add(Cid.ofBlock(Digest.of(slice(key, ID_BYTES, ID_BYTES)))));
+        (key, _) -> found.add(Cid.ofBlock(Digest.of(slice(key, ID_BYTES, ID_BYTES)))));
     return found;
   }
 
@@ -468,7 +468,7 @@ public final class DocumentRows {
 
   private List<Tip> scanBlocks(String table, byte[] prefix) {
     List<Tip> found = new ArrayList<>();
-    index.scan(table, prefix, prefix, (key, value) -> found.add(readBlockKey(key)));
+    index.scan(table, prefix, prefix, (key, _) -> found.add(readBlockKey(key)));
     return found;
   }
 
@@ -539,7 +539,7 @@ public final class DocumentRows {
     }
     List<Tip> tips = new ArrayList<>(2);
     byte[] prefix = RowKeys.concat(document.bytes(), author.bytes());
-    index.scan(TIP, prefix, prefix, (key, value) -> tips.add(readBlockKey(key)) && tips.size() < 2);
+    index.scan(TIP, prefix, prefix, (key, _) -> tips.add(readBlockKey(key)) && tips.size() < 2);
     return switch (tips.size()) {
       case 0 -> 0;
       case 1 -> tips.get(0).seq();

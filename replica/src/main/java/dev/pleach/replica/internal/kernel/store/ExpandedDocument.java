@@ -93,7 +93,7 @@ public final class ExpandedDocument {
   }
 
   private NavigableMap<byte[], IndexRow> rowsToChange(DocumentTable table) {
-    return tables.computeIfAbsent(table, any -> new TreeMap<>(Backports::compareUnsigned));
+    return tables.computeIfAbsent(table, _ -> new TreeMap<>(Backports::compareUnsigned));
   }
 
   /** Returns the rows in a table, in ascending order. */

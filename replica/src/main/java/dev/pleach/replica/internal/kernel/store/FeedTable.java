@@ -138,7 +138,7 @@ public final class FeedTable {
         EXPIRY_TABLE,
         NOTHING,
         NOTHING,
-        (key, value) -> {
+        (key, _) -> {
           ByteBuffer in = ByteBuffer.wrap(key);
           found.add(new Removal(in.getLong(), ScopeId.of(take(in, ID_BYTES)), in.getLong()));
           return found.size() < ROWS_PER_PAGE;

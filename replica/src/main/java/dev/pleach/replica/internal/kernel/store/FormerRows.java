@@ -47,7 +47,7 @@ final class FormerRows {
       if (table == null) {
         continue;
       }
-      var rows = byTable.computeIfAbsent(table, any -> new TreeMap<>(Backports::compareUnsigned));
+      var rows = byTable.computeIfAbsent(table, _ -> new TreeMap<>(Backports::compareUnsigned));
       FormerValue former = isInsertion(writes, i) ? null : valueOf(table, key);
       boolean isFirst = rows.putIfAbsent(key, new UndoLog.Entry(table, key, former)) == null;
       if (isFirst && former != null && table.isSource && bytes < bytesMax) {
@@ -66,7 +66,7 @@ final class FormerRows {
   private FormerValue valueOf(Table table, byte[] key) {
     return byDocument.computeIfAbsent(
         DocumentId.of(Arrays.copyOfRange(key, key.length - ID_BYTES, key.length)),
-        any -> new FormerValue(table.log));
+        _ -> new FormerValue(table.log));
   }
 
   private void readValue(IndexStore stored, byte[] key, FormerValue former) {
@@ -78,7 +78,7 @@ final class FormerRows {
                 former.bytes = value;
                 bytes += UndoLog.ENTRY_BYTES + value.length;
               });
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       former.bytes = null; // A corrupt view must not block a write.
     }
   }
@@ -113,7 +113,7 @@ final class FormerRows {
   private static boolean isStored(IndexStore stored, IndexRow row) {
     try {
       return Arrays.equals(stored.get(TABLE, row.key()).orElse(null), row.value().orElse(null));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return false; // The commit would have replaced the corrupt row.
     }
   }

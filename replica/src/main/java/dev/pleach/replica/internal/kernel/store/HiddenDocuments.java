@@ -72,14 +72,14 @@ public final class HiddenDocuments {
 
   private void add(DocumentId document, ScopeId scope) {
     scopes.put(document, scope);
-    byScope.computeIfAbsent(scope, any -> new LinkedHashSet<>()).add(document);
+    byScope.computeIfAbsent(scope, _ -> new LinkedHashSet<>()).add(document);
   }
 
   public void remove(DocumentId document) {
     ScopeId scope = scopes.remove(document);
     if (scope != null) {
       byScope.computeIfPresent(
-          scope, (id, all) -> all.remove(document) && all.isEmpty() ? null : all);
+          scope, (_, all) -> all.remove(document) && all.isEmpty() ? null : all);
     }
   }
 

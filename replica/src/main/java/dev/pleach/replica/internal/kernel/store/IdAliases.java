@@ -92,7 +92,7 @@ final class IdAliases {
     try {
       Optional<byte[]> first = readRow(TABLE, alias);
       return first.isPresent() ? first : readCopyIfIntact(alias);
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return readRow(COPY, alias);
     }
   }
@@ -100,7 +100,7 @@ final class IdAliases {
   private Optional<byte[]> readCopyIfIntact(byte[] alias) {
     try {
       return readRow(COPY, alias);
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty();
     }
   }

@@ -24,7 +24,7 @@ final class LeftoverRows {
     byte[] prefix = SmallDocumentCodec.scopePrefix(scopeAlias).toBytes();
     List<IndexRow> rows = new ArrayList<>();
     for (String table : List.of(SmallDocumentCodec.HEADERS, SmallDocumentCodec.CHANGES)) {
-      stored.scan(table, prefix, prefix, (key, value) -> rows.add(IndexRow.delete(table, key)));
+      stored.scan(table, prefix, prefix, (key, _) -> rows.add(IndexRow.delete(table, key)));
     }
     Set<Long> idPrefixes = new TreeSet<>();
     rows.forEach(row -> idPrefixes.add(SmallDocumentCodec.idPrefixOf(row.key())));
@@ -38,7 +38,7 @@ final class LeftoverRows {
           SmallDocumentCodec.BODIES,
           ALL,
           ALL,
-          (key, value) -> {
+          (key, _) -> {
             if (idPrefixes.contains(SmallDocumentCodec.idPrefixOf(key))) {
               rows.add(IndexRow.delete(SmallDocumentCodec.BODIES, key));
               // The real CIDs are unknown, but a store compacts its files only after a drop.

@@ -120,7 +120,7 @@ public final class LocalStore {
   /** Returns all documents of a scope in the order of their ids. */
   public List<DocumentId> documentsOf(ScopeId scope) {
     List<DocumentId> found = new ArrayList<>();
-    rows.forEachOfScope(scope, new byte[0], (document, value) -> found.add(document));
+    rows.forEachOfScope(scope, new byte[0], (document, _) -> found.add(document));
     return found;
   }
 }

@@ -89,7 +89,7 @@ public final class OwnPurges {
         TABLE,
         prefix,
         prefix,
-        (key, value) -> found.add(Target.ofKey(Arrays.copyOfRange(key, 1, key.length))));
+        (key, _) -> found.add(Target.ofKey(Arrays.copyOfRange(key, 1, key.length))));
     return found;
   }
 }

@@ -70,7 +70,7 @@ final class Pack {
     if (bySeq.isEmpty()) {
       for (int i = 0; i < blocks.size(); i++) {
         BlockPosition position = position(i);
-        bySeq.computeIfAbsent(position.tip().author(), any -> new ArrayList<>()).add(position);
+        bySeq.computeIfAbsent(position.tip().author(), _ -> new ArrayList<>()).add(position);
       }
       bySeq.values().forEach(chain -> chain.sort(Comparator.comparing(BlockPosition::tip)));
     }

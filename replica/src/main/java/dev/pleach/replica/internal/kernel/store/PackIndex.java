@@ -96,7 +96,7 @@ public final class PackIndex {
   }
 
   PackLookup lookupOf(PackSummary summary) {
-    return lookups.computeIfAbsent(summary.firstOrdinal(), any -> loader.lookup(summary));
+    return lookups.computeIfAbsent(summary.firstOrdinal(), _ -> loader.lookup(summary));
   }
 
   /** Returns the ordinal that follows the last packed block. */
@@ -227,7 +227,7 @@ public final class PackIndex {
             return found;
           }
         }
-      } catch (CorruptDataException e) {
+      } catch (CorruptDataException _) {
         markUnreadable();
       }
     }
@@ -266,7 +266,7 @@ public final class PackIndex {
             .forEach(
                 (key, seqs) ->
                     ranges
-                        .computeIfAbsent(key, any -> new ArrayList<>())
+                        .computeIfAbsent(key, _ -> new ArrayList<>())
                         .add(new AuthorRange(seqs.lowest(), seqs.highest(), summary)));
       }
     }

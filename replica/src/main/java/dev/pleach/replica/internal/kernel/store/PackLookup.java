@@ -46,7 +46,7 @@ final class PackLookup {
       prefixes[i] = prefixOf(block.cid());
       int author = PackSummary.keyOf(block.author());
       if (block.seq() == Objects.requireNonNull(summary.authors().get(author)).highest()) {
-        lastByAuthor.computeIfAbsent(author, any -> new ArrayList<>()).add(i);
+        lastByAuthor.computeIfAbsent(author, _ -> new ArrayList<>()).add(i);
       }
     }
     Arrays.sort(prefixes);

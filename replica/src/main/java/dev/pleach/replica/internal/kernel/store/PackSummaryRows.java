@@ -58,7 +58,7 @@ final class PackSummaryRows {
           .get(row.index(), row.key())
           .filter(value -> Arrays.equals(value, row.value().orElseThrow()))
           .isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return false;
     }
   }
@@ -94,7 +94,7 @@ final class PackSummaryRows {
           table,
           document.bytes(),
           document.bytes(),
-          (key, value) -> rows.add(IndexRow.delete(table, key)));
+          (key, _) -> rows.add(IndexRow.delete(table, key)));
     }
     return rows;
   }

@@ -19,8 +19,7 @@ public final class PartialScopeRecord {
     Set<ScopeId> found = new HashSet<>();
     store
         .states()
-        .forEach(
-            PREFIX, (name, value) -> found.add(ScopeId.parse(name.substring(PREFIX.length()))));
+        .forEach(PREFIX, (name, _) -> found.add(ScopeId.parse(name.substring(PREFIX.length()))));
     return found;
   }
 }

@@ -94,7 +94,7 @@ public final class ScopeAuthors {
       }
       return current.map(
           one -> encode(key, new ScanResult(one.inputs(), one.sequence(), true, one.documents())));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.of(row);
     }
   }
@@ -135,11 +135,11 @@ public final class ScopeAuthors {
             }
             return true;
           });
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty();
     }
     return Optional.of(authors)
-        .filter(any -> scannedAt[0] >= CommitSequence.read(index).authorsStart());
+        .filter(_ -> scannedAt[0] >= CommitSequence.read(index).authorsStart());
   }
 
   /**
@@ -174,7 +174,7 @@ public final class ScopeAuthors {
         TABLE,
         scope.bytes(),
         scope.bytes(),
-        (key, value) -> rows.put(ByteBuffer.wrap(key), IndexRow.delete(TABLE, key)) == null);
+        (key, _) -> rows.put(ByteBuffer.wrap(key), IndexRow.delete(TABLE, key)) == null);
     for (DocumentId document : documents.pageOfScope(scope, EMPTY, Integer.MAX_VALUE)) {
       documents.tips(document).stream()
           .map(tip -> put(scope, tip.author()))

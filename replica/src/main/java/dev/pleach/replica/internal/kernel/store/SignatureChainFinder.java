@@ -51,7 +51,7 @@ public final class SignatureChainFinder {
       signed
           .block()
           .back()
-          .ifPresent(back -> successors.computeIfAbsent(back, a -> new ArrayList<>()).add(signed));
+          .ifPresent(back -> successors.computeIfAbsent(back, _ -> new ArrayList<>()).add(signed));
     }
     return new SignatureChainFinder(
         block -> successors.getOrDefault(block.cid(), List.of()).stream());

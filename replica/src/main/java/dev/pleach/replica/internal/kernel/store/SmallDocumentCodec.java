@@ -92,7 +92,7 @@ final class SmallDocumentCodec {
       rows.add(IndexRow.delete(BODIES, bodyKey(document)));
     }
     if (before.isPresent() != after.isPresent()) {
-      rows.add(new IndexRow(LOCATORS, locatorKey(idPrefix), after.map(any -> scope)));
+      rows.add(new IndexRow(LOCATORS, locatorKey(idPrefix), after.map(_ -> scope)));
     }
     long oldChange = before.map(one -> one.entry().lastChange()).orElse(0L);
     long newChange = after.map(one -> one.entry().lastChange()).orElse(0L);

@@ -55,7 +55,7 @@ final class StoredIdFilter {
     if (++misses % MISSES_PER_PAGE == 0 && !unread.isEmpty()) {
       try {
         readPage();
-      } catch (CorruptDataException e) {
+      } catch (CorruptDataException _) {
         // The filter stays incomplete, so all lookups read the store.
       }
     }
@@ -67,7 +67,7 @@ final class StoredIdFilter {
         unread.element(),
         new byte[0],
         nextKey,
-        (key, value) -> keys.add(key) && keys.size() < IDS_PER_PAGE);
+        (key, _) -> keys.add(key) && keys.size() < IDS_PER_PAGE);
     keys.forEach(key -> add(new RowReader(key).fixed(Long.BYTES)));
     if (keys.size() < IDS_PER_PAGE) {
       unread.remove();

@@ -154,7 +154,7 @@ public final class Tombstones {
               TABLE,
               prefix,
               prefix,
-              (key, value) -> {
+              (_, _) -> {
                 isFound[0] = true;
                 return false;
               });
@@ -171,7 +171,7 @@ public final class Tombstones {
             TABLE,
             new byte[0],
             new byte[0],
-            (key, value) -> {
+            (_, value) -> {
               isFound[0] = value[0] != 0;
               return !isFound[0];
             });

@@ -131,7 +131,7 @@ final class UndoLog {
         bytes += entry.value.size();
       }
     }
-    byVersion.computeIfAbsent(version, any -> new ArrayList<>()).addAll(rows.values());
+    byVersion.computeIfAbsent(version, _ -> new ArrayList<>()).addAll(rows.values());
     if (isFirst) {
       table.entries = rows;
     }
@@ -155,7 +155,7 @@ final class UndoLog {
     for (Entry entry : entries) {
       if (isNeeded && entry.older.version != earlier) {
         entry.version = earlier;
-        byVersion.computeIfAbsent(earlier, any -> new ArrayList<>()).add(entry);
+        byVersion.computeIfAbsent(earlier, _ -> new ArrayList<>()).add(entry);
       } else {
         remove(entry);
       }

@@ -69,7 +69,7 @@ public final class UnpackedBlocks {
   boolean contains(DocumentId document, Cid cid) {
     try {
       return original(document, cid).isPresent() || stubRow(document, cid).isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return store.inner().blocks().contains(cid);
     }
   }
@@ -130,10 +130,7 @@ public final class UnpackedBlocks {
       store
           .indexes()
           .scan(
-              TABLE,
-              new byte[0],
-              from,
-              (key, value) -> found.add(readKey(key)) && found.size() < max);
+              TABLE, new byte[0], from, (key, _) -> found.add(readKey(key)) && found.size() < max);
     }
     return found;
   }
@@ -210,7 +207,7 @@ public final class UnpackedBlocks {
   private boolean hasRecord(DocumentId document, Cid cid) {
     try {
       return original(document, cid).isPresent();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return stubRow(document, cid).isEmpty();
     }
   }

@@ -51,7 +51,7 @@ public final class VerifiedRows {
   }
 
   public void add(PurgeRecord record, StubKey stub) {
-    rows.computeIfAbsent(record.id(), any -> new BitSet()).set(record.rowOf(stub));
+    rows.computeIfAbsent(record.id(), _ -> new BitSet()).set(record.rowOf(stub));
   }
 
   /** Returns the index row for the stored records among the entries, as far as they fit. */

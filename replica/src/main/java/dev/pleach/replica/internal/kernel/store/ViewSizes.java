@@ -64,7 +64,7 @@ public final class ViewSizes {
       if (sizes.size() > VIEWS_MAX) {
         sizes.clear();
       }
-      size = sizes.computeIfAbsent(Value.of(prefix), any -> new Size());
+      size = sizes.computeIfAbsent(Value.of(prefix), _ -> new Size());
       if (size.initial.isPresent()) {
         Change running = size.running;
         return size.initial.getAsLong()
@@ -83,7 +83,7 @@ public final class ViewSizes {
         TABLE,
         prefix,
         prefix,
-        (key, value) -> {
+        (_, _) -> {
           if (count[0]++ == 0) {
             isStable[0] = isIdleSince(start);
           }
@@ -150,7 +150,7 @@ public final class ViewSizes {
               new Change(effect, row),
               (one, other) -> new Change(one.added + other.added, one.sample));
         }
-      } catch (CorruptDataException e) {
+      } catch (CorruptDataException _) {
         clear(); // A corrupt view must not block a write.
       }
     }

@@ -82,7 +82,7 @@ public final class ViewVersions {
    * @param omitsValues whether a changed row is read with an empty value
    */
   public void add(ScopeId scope, byte[] prefix, boolean isSource, boolean omitsValues) {
-    UndoLog log = logs.computeIfAbsent(scope, any -> new UndoLog());
+    UndoLog log = logs.computeIfAbsent(scope, _ -> new UndoLog());
     log.tableCount++;
     tables.put(Value.of(prefix), new Table(log, isSource, omitsValues, locked(() -> latest)));
   }

@@ -104,15 +104,15 @@ public final class GapFinder {
     }
     List<ScopeId> unconfirmed = sharedScopes(target).stream().filter(hasSent.negate()).toList();
     return logs.load(joinedScopes(target))
-        .thenCompose(loaded -> unsent.load(unconfirmed))
+        .thenCompose(_ -> unsent.load(unconfirmed))
         .thenApply(
-            loaded -> {
+            _ -> {
               Map<ScopeId, String> gaps = findMissingData(target, selections);
               boolean isDelivered = true;
               for (ScopeId scope : joinedScopes(target)) {
                 boolean isSent = isSelected(selections, scope, Direction.PULL);
                 Optional<SyncReason> exclusion =
-                    status.membershipReason(scope).filter(any -> !logs.hasSignedOut(scope));
+                    status.membershipReason(scope).filter(_ -> !logs.hasSignedOut(scope));
                 if (isSent
                     && attachments.awaitsAbsentHost(scope, reached)
                     && !logs.hasSignedOut(scope)) {
@@ -164,9 +164,9 @@ public final class GapFinder {
     }
     return status
         .membershipReason(scope)
-        .filter(any -> !logs.hasSignedOut(scope))
+        .filter(_ -> !logs.hasSignedOut(scope))
         .filter(
-            any ->
+            _ ->
                 hasSynced.test(scope)
                     || reached.stream().anyMatch(peer -> links.shares(peer, scope)))
         .map(SyncReason::remedy);

@@ -52,13 +52,13 @@ public final class SyncStateWatchers
 
   /** Adds a watcher of the database with a common scope, or of all databases. */
   public synchronized Subscription add(Optional<ScopeId> commonScope, Runnable watcher) {
-    watchers.computeIfAbsent(commonScope, any -> new ArrayList<>()).add(watcher);
+    watchers.computeIfAbsent(commonScope, _ -> new ArrayList<>()).add(watcher);
     return () -> remove(commonScope, watcher);
   }
 
   private synchronized void remove(Optional<ScopeId> commonScope, Runnable watcher) {
     watchers.computeIfPresent(
-        commonScope, (any, all) -> all.remove(watcher) && all.isEmpty() ? null : all);
+        commonScope, (_, all) -> all.remove(watcher) && all.isEmpty() ? null : all);
   }
 
   private synchronized boolean isEmpty() {

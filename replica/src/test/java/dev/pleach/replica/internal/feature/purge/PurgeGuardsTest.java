@@ -459,7 +459,7 @@ class PurgeGuardsTest {
                     new byte[1])),
             List.of()));
     detectCorruption(source);
-    var unused = SubscribedReplica.deliver(source.replica, NAME, history);
+    var _ = SubscribedReplica.deliver(source.replica, NAME, history);
     source.scheduler.runTasks(1);
     source.crash();
     assertThat(stubCount(source)).isEqualTo(2);
@@ -491,7 +491,7 @@ class PurgeGuardsTest {
     device.receive(source, "doc");
     purge(source);
     RecordDocument record = records(source).get(0);
-    var unused = SubscribedReplica.deliver(device.replica, record.name(), List.of(record.block()));
+    var _ = SubscribedReplica.deliver(device.replica, record.name(), List.of(record.block()));
     device.scheduler.runTasks(1);
     List<IndexRow> deletions =
         PurgeIndex.rowsFor(record.name(), record.block().block()).stream()

@@ -231,7 +231,7 @@ class ViewTest {
     DOCUMENTS.forEach(name -> device.set(name, "title", name));
     open(1);
 
-    var unused = device.replica().dropView(StandaloneReplica.ID, "titles");
+    var _ = device.replica().dropView(StandaloneReplica.ID, "titles");
     device.scheduler().runTasks(1);
     device.crash();
 

@@ -78,7 +78,7 @@ class ReleasedPayloadsTest {
     Cid old = large.first.storedBlocks(ID).get(1).block().cid();
     large.first.store.corrupt(old);
     List<SignedBlock> concurrent = large.second.storedBlocks(ID);
-    var unused = SubscribedReplica.deliver(large.first.replica, NAME, concurrent);
+    var _ = SubscribedReplica.deliver(large.first.replica, NAME, concurrent);
     large.first.scheduler.runTasks(1);
     assertThat(large.first.store.corruptReads()).as("reads of the released payload").isPositive();
 

@@ -22,7 +22,7 @@ class RelayInterruptionsTest {
 
   /** Returns the seconds until the next relayed connection is accepted. */
   private long interrupt(long bytesIn, boolean hasReceivedData) {
-    var unused =
+    var _ =
         interruptions.onConnectionLost(
             new PeerStatus(
                 PEER,

@@ -104,7 +104,7 @@ class LossyDiscoveryTest {
               scheduler.ports(InMemStore.create(), keys, random, transport),
               ReplicaOptions.defaults());
       scheduler.await(replica.join(ScopeMembership.open(secret)));
-      var unused = replica.discoverPeers(TOPIC);
+      var _ = replica.discoverPeers(TOPIC);
     }
 
     DocumentName name(int number) {

@@ -18,7 +18,7 @@ class EngineInitializationTest {
     executor.initialize(
         () -> {
           executor.run(() -> events.add("task"));
-          var unused = executor.runAfter(Duration.ofSeconds(1), () -> events.add("timer"));
+          var _ = executor.runAfter(Duration.ofSeconds(1), () -> events.add("timer"));
           scheduler.advance(Duration.ofSeconds(2));
           events.add("initialized");
         });

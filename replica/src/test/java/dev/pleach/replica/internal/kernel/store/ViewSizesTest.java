@@ -73,7 +73,7 @@ class ViewSizesTest {
                           : IndexRow.delete("view", key(i)))
               .toList();
       try {
-        var unused = sizes.commit(failing, batch(rows));
+        var _ = sizes.commit(failing, batch(rows));
       } catch (StoreException e) {
         assertThat(e).hasMessageContaining("lost");
       }
@@ -96,8 +96,7 @@ class ViewSizesTest {
                 });
     ViewSizes sizes = new ViewSizes(indexes);
     for (int count = 1; count <= 2; count++) {
-      var unused =
-          sizes.commit(store, batch(List.of(IndexRow.put("view", key(count), new byte[1]))));
+      var _ = sizes.commit(store, batch(List.of(IndexRow.put("view", key(count), new byte[1]))));
       calls.clear();
       assertThat(sizes.size(VIEW)).isEqualTo(count);
     }

@@ -63,7 +63,7 @@ class ViewVersionsTest {
     }
 
     void write() {
-      var unused = versions.commit(nextBatch(), store::commit);
+      var _ = versions.commit(nextBatch(), store::commit);
     }
 
     /** Also commits after each visited row. */
@@ -106,7 +106,7 @@ class ViewVersionsTest {
         };
     for (int i = 0; i < 10; i++) {
       TreeMap<Integer, Integer> before = new TreeMap<>(view.model);
-      var unused =
+      var _ =
           view.versions.commit(
               view.nextBatch(),
               batch -> {
@@ -146,7 +146,7 @@ class ViewVersionsTest {
         .isInstanceOf(StoreException.class);
 
     ViewVersions.Reader inDoubt = view.versions.open(Long.MAX_VALUE, view.processBytes);
-    var unused = view.store.commit(late);
+    var _ = view.store.commit(late);
     ViewVersions.Reader second = view.versions.open(Long.MAX_VALUE, view.processBytes);
 
     if (!before.equals(after)) {
@@ -162,7 +162,7 @@ class ViewVersionsTest {
     Fixture view = new Fixture(1);
     ViewVersions.Reader forgotten = view.versions.open(20_000, view.processBytes);
     for (int i = 0; i < 500; i++) {
-      var unused = view.versions.open(20_000, view.processBytes);
+      var _ = view.versions.open(20_000, view.processBytes);
       view.write();
       assertThat(view.versions.bytes()).isLessThanOrEqualTo(20_000);
     }

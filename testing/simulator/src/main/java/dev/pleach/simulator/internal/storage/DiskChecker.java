@@ -102,8 +102,8 @@ public final class DiskChecker {
   private void trackBlock(Block block) {
     if (seen.add(block.cid())) {
       heads.merge(
-          block.document(), Frontier.EMPTY.with(block), (current, initial) -> current.with(block));
-      blocks.computeIfAbsent(block.document(), any -> new ArrayList<>()).add(block);
+          block.document(), Frontier.EMPTY.with(block), (current, _) -> current.with(block));
+      blocks.computeIfAbsent(block.document(), _ -> new ArrayList<>()).add(block);
       if (detached.contains(block.cid())) {
         documentsWithDetached.add(block.document());
       }

@@ -69,7 +69,7 @@ public final class DiskContents {
   }
 
   ConcurrentSkipListMap<byte[], byte[]> rows(String index) {
-    return indexes.computeIfAbsent(index, name -> newRows());
+    return indexes.computeIfAbsent(index, _ -> newRows());
   }
 
   public boolean isAsExpected(HeadMove move) {
@@ -113,7 +113,7 @@ public final class DiskContents {
     nextHeads.forEach(
         (document, next) -> {
           moves.add(new HeadMove(document, allHeads.getOrDefault(document, Frontier.EMPTY), next));
-          allHeads.compute(document, (id, old) -> next.isEmpty() ? null : next);
+          allHeads.compute(document, (_, _) -> next.isEmpty() ? null : next);
         });
     return moves;
   }
@@ -152,7 +152,7 @@ public final class DiskContents {
   private void trackStub(IndexRow row) {
     StoredMarks.stubCid(row)
         .filter(cid -> !blocks.containsKey(cid))
-        .ifPresent(cid -> allBlocks.compute(cid, (key, old) -> StoredMarks.stub(row).orElse(null)));
+        .ifPresent(cid -> allBlocks.compute(cid, (_, _) -> StoredMarks.stub(row).orElse(null)));
   }
 
   private void write(HeadMove move) {

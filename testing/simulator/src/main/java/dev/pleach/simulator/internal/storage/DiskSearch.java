@@ -60,7 +60,7 @@ public final class DiskSearch {
         (key, part) ->
             values
                 .computeIfAbsent(
-                    Arrays.copyOf(key, key.length - 1), any -> new ByteArrayOutputStream())
+                    Arrays.copyOf(key, key.length - 1), _ -> new ByteArrayOutputStream())
                 .writeBytes(part));
     return values.values().stream()
         .filter(value -> value.size() > headerBytes)
@@ -77,7 +77,7 @@ public final class DiskSearch {
       for (int count = inflater.inflate(buffer); count > 0; count = inflater.inflate(buffer)) {
         inflated.write(buffer, 0, count);
       }
-    } catch (DataFormatException e) {
+    } catch (DataFormatException _) {
       inflated.write(buffer, 0, (int) inflater.getBytesWritten() - inflated.size());
     } finally {
       inflater.end();

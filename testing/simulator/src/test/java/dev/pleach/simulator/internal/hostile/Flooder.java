@@ -56,7 +56,7 @@ public final class Flooder {
   }
 
   private void dial() {
-    var unused = transport.dial(SimulatedNetwork.addressOf(victim));
+    var _ = transport.dial(SimulatedNetwork.addressOf(victim));
   }
 
   private ConnectionListener connected(Connection connection) {

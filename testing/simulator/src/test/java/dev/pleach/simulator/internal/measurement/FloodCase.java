@@ -94,7 +94,7 @@ public final class FloodCase {
     }
 
     void poll() {
-      var unused =
+      var _ =
           receiver
               .engine()
               .replica()

@@ -125,7 +125,7 @@ public final class ChunkTable {
         .scanDown(
             ORDER,
             orderKey(-1, new byte[0]), // unsigned, so greater than all other keys
-            (key, value) -> {
+            (key, _) -> {
               last[0] = ByteBuffer.wrap(key).getLong();
               return false;
             });
@@ -146,7 +146,7 @@ public final class ChunkTable {
             ORDER,
             new byte[0],
             orderKey(after + 1, new byte[0]),
-            (key, value) -> {
+            (key, _) -> {
               ByteBuffer in = ByteBuffer.wrap(key);
               long number = in.getLong();
               byte[] hash = new byte[in.remaining()];
@@ -168,7 +168,7 @@ public final class ChunkTable {
   /** Counts the chunks by scanning all of them. */
   public long count() {
     AtomicLong count = new AtomicLong();
-    forEach((hash, bytes) -> count.incrementAndGet() > 0);
+    forEach((_, _) -> count.incrementAndGet() > 0);
     return count.get();
   }
 
@@ -182,7 +182,7 @@ public final class ChunkTable {
           .indexes()
           .get(CHUNK, hash.bytes())
           .filter(bytes -> Digest.sha256(bytes).equals(hash));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty();
     }
   }

@@ -60,7 +60,7 @@ public final class AttachmentReleaser {
                   && inventory.knowsAllReferences(all);
           return stored
               .hashOfDatabase(database)
-              .filter(hash -> isKnown)
+              .filter(_ -> isKnown)
               .map(
                   hash ->
                       HostingMessage.request(
@@ -79,8 +79,7 @@ public final class AttachmentReleaser {
         .thenCompose(
             isEqual ->
                 isEqual
-                    ? rescan(database, inventory)
-                        .thenCompose(done -> send.apply(MessageType.RELEASE))
+                    ? rescan(database, inventory).thenCompose(_ -> send.apply(MessageType.RELEASE))
                     : onRefused(database));
   }
 

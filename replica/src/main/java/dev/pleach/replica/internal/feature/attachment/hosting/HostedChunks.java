@@ -105,8 +105,8 @@ public final class HostedChunks {
   /** Creates the tables of a store without a replica, which serve no peer. */
   public HostedChunks(Store store) {
     this.store = store;
-    this.logs = any -> Optional.empty();
-    this.isBlocked = any -> false;
+    this.logs = _ -> Optional.empty();
+    this.isBlocked = _ -> false;
   }
 
   /** Returns a peer's current role, or empty unless the scope is a joined member log. */
@@ -153,7 +153,7 @@ public final class HostedChunks {
         }
       }
       return Optional.empty();
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty();
     }
   }
@@ -171,7 +171,7 @@ public final class HostedChunks {
             SETS,
             log.bytes(),
             START,
-            (key, value) -> {
+            (_, value) -> {
               sum[0] += Entry.read(value).chargedBytes();
               return true;
             });
@@ -226,7 +226,7 @@ public final class HostedChunks {
             INDEX,
             prefix,
             after.map(hash -> RowKeys.concat(prefix, hash.bytes(), new byte[1])).orElse(START),
-            (key, value) -> page.add(Digest.of(idAt(key, 2))) && page.size() < max);
+            (key, _) -> page.add(Digest.of(idAt(key, 2))) && page.size() < max);
     return page;
   }
 
@@ -318,7 +318,7 @@ public final class HostedChunks {
           .indexes()
           .get(CHUNKS, RowKeys.concat(hash.bytes(), upload.log.bytes(), upload.id.bytes()))
           .filter(chunk -> Digest.sha256(chunk).equals(hash));
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       return Optional.empty();
     }
   }
@@ -388,7 +388,7 @@ public final class HostedChunks {
 
   private Optional<byte[]> firstKey(String table, byte[] prefix, byte[] from) {
     List<byte[]> keys = new ArrayList<>(1);
-    store.indexes().scan(table, prefix, from, (key, value) -> !keys.add(key));
+    store.indexes().scan(table, prefix, from, (key, _) -> !keys.add(key));
     return keys.stream().findFirst();
   }
 

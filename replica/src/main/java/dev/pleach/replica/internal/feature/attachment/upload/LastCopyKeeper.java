@@ -70,10 +70,10 @@ final class LastCopyKeeper {
           && (peer.equals(host)
               || new Hosts(scopes.logOf(commonScope).orElseThrow().state())
                   .isNewer(peer.key(), host.key()))) {
-        work = work.thenCompose(previous -> compare(peer, commonScope, peer.equals(host)));
+        work = work.thenCompose(_ -> compare(peer, commonScope, peer.equals(host)));
       }
     }
-    return work.thenCompose(compared -> keepAll(host))
+    return work.thenCompose(_ -> keepAll(host))
         .thenApply(isKept -> isKept && hasAllKeys(commonScope, all))
         .thenCompose(
             isKept ->
@@ -124,7 +124,7 @@ final class LastCopyKeeper {
         .thenCompose(
             answer -> {
               if (!answer.has(Flag.HOSTS_ATTACHMENTS)) {
-                remaining.removeIf(any -> isLeaving && answer.has(Flag.SHARES));
+                remaining.removeIf(_ -> isLeaving && answer.has(Flag.SHARES));
                 return CompletableFuture.completedFuture(null);
               }
               return comparison
@@ -145,7 +145,7 @@ final class LastCopyKeeper {
           all.thenCompose(
               isKept ->
                   isKept
-                      ? inventory.download(reference).thenCompose(ended -> keep(host, reference))
+                      ? inventory.download(reference).thenCompose(_ -> keep(host, reference))
                       : CompletableFuture.completedFuture(false));
     }
     return all;

@@ -195,9 +195,9 @@ public final class GenerationApplier implements GenerationHandler {
         waiting.forEach(one -> batch.removal().put(PendingPurges.delete(one)));
         return Optional.of(id);
       }
-    } catch (NotAllowedException e) {
+    } catch (NotAllowedException _) {
       LOG.warn("{} keeps its history and its local edits until this device may write again", id);
-    } catch (CorruptDataException e) {
+    } catch (CorruptDataException _) {
       LOG.warn("{} keeps its history until it is repaired", id);
     } catch (StoreException e) {
       throw e;

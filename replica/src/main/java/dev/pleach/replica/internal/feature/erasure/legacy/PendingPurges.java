@@ -80,7 +80,7 @@ final class PendingPurges {
         TABLE,
         new byte[0],
         new byte[0],
-        (key, value) -> all.add(DocumentId.of(Arrays.copyOf(key, ID_BYTES))));
+        (key, _) -> all.add(DocumentId.of(Arrays.copyOf(key, ID_BYTES))));
     awaited.addAll(all);
     return all;
   }
@@ -98,7 +98,7 @@ final class PendingPurges {
     List<PendingPurge> found = new ArrayList<>();
     if (isAwaited(generation)) {
       index.scan(
-          TABLE, generation.bytes(), generation.bytes(), (key, value) -> found.add(read(value)));
+          TABLE, generation.bytes(), generation.bytes(), (_, value) -> found.add(read(value)));
     }
     return found;
   }

@@ -180,7 +180,7 @@ final class ReplacementValidator {
     for (Erasure.Entry entry : erasure.entries()) {
       if (entry.nextGenerationBlock().isPresent()) {
         PendingPurge purge = PendingPurge.of(entry.name(scope), entry, isAuthorized);
-        found.computeIfAbsent(purge.next(), any -> new ArrayList<>()).add(purge);
+        found.computeIfAbsent(purge.next(), _ -> new ArrayList<>()).add(purge);
       }
     }
   }

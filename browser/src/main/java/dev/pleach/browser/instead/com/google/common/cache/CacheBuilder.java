@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentMap;
  */
 public final class CacheBuilder<K, V> {
   private long max = Long.MAX_VALUE;
-  private Weigher<Object, Object> weigher = (k, v) -> 1;
+  private Weigher<Object, Object> weigher = (_, _) -> 1;
 
   private CacheBuilder() {}
 

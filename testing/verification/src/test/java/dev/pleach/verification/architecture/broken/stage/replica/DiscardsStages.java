@@ -5,13 +5,13 @@ import java.util.concurrent.CompletionStage;
 /** Violates the rule that no stage is discarded. */
 final class DiscardsStages {
   void inTheMiddle(CompletionStage<?> stage, Runnable action) {
-    var unused = stage.thenRun(action);
+    var _ = stage.thenRun(action);
     action.run();
   }
 
   void atTheEndOfABlock(CompletionStage<?> stage, Runnable action, boolean isWanted) {
     if (isWanted) {
-      var unused = stage.thenRun(action);
+      var _ = stage.thenRun(action);
     }
     Runnable inTheSameSlot = action;
     inTheSameSlot.run();

@@ -16,7 +16,7 @@ public final class SerializedString implements SerializableString {
   @Override
   public byte[] asUnquotedUTF8() {
     if (bytes == null) {
-      int unused = Utf8.encodedLength(value); // rejects an unpaired surrogate
+      int _ = Utf8.encodedLength(value); // rejects an unpaired surrogate
       bytes = value.getBytes(StandardCharsets.UTF_8);
     }
     return bytes;

@@ -164,7 +164,7 @@ public final class CBORParser {
         yield JsonToken.VALUE_NUMBER_FLOAT;
       }
       default -> {
-        long unused = argument(info);
+        long _ = argument(info);
         isNothing = true; // undefined, or a simple value
         yield JsonToken.VALUE_EMBEDDED_OBJECT;
       }
