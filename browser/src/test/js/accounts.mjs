@@ -310,7 +310,7 @@ test('reads and writes continue while a sign-out waits for an absent peer', OPTI
 test('a collection and an attachment are erased once, despite a takeover', OPTIONS, async t => {
   const site = await connect(t)
   const { pleach } = site
-  assert.equal(await (await pleach.databases())[0].name(), null)
+  assert.equal(await (await pleach.room(crypto.randomUUID())).name(), null)
   const database = await pleach.publicDatabase('garden')
   assert.deepEqual([await database.name(), await database.isRecoverable()], ['garden', false])
   const people = database.collection('people')
