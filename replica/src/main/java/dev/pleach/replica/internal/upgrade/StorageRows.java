@@ -1,10 +1,8 @@
 package dev.pleach.replica.internal.upgrade;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.port.Entropy;
 import dev.pleach.port.IndexRow;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.store.DocumentRows;
@@ -20,9 +18,9 @@ import java.util.Optional;
  * Converts the state of the logs in remote storages, whose current layout {@code StorageSyncState}
  * describes.
  *
- * <p>An earlier build must not read the next writes of this device, so the device gets a log with a
- * new name in each storage. The log that the device has written so far becomes the preceding log.
- * The device keeps its knowledge of which blocks the storage has, and uploads only the rest.
+ * <p>An earlier build must not read the next writes of this device, so the device needs a log with
+ * a new name in each storage. Record names of level 2 have a suffix, so the device does not find
+ * its last record, and begins a new log as after a lost record.
  */
 final class StorageRows {
   private static final String TABLE = StoreSchema.Tables.REMOTE_STORAGES;
@@ -34,32 +32,25 @@ final class StorageRows {
   private static final byte[] OWN_LOG = {0};
   private static final byte[] READ_PROGRESS = {1};
   private static final byte[] DOCUMENT = {2};
-  private static final byte[] PRECEDING_LOG = {5};
   private static final byte[] AFTER_ALL_KINDS = {(byte) 0xff};
 
-  // The fields of a device's own log.
-  private static final int NAME = 0;
-  private static final int ADDED = 2;
+  // The fields of a device's own log. The version is empty while the record is being written.
   private static final int RECORD = 3;
   private static final int VERSION = 4;
-  private static final int RECORD_BEFORE = 5;
 
-  private static final int NAME_BYTES = 16;
   private static final int SHORT_PROGRESS_FIELDS = 6;
   private static final Value NO_BYTES = Value.of(new byte[0]);
 
   private final UpgradeStore store;
   private final DocumentRows documents;
-  private final Entropy entropy;
 
-  private StorageRows(UpgradeStore store, Entropy entropy) {
+  private StorageRows(UpgradeStore store) {
     this.store = store;
     this.documents = new LocalStore(store, new ReplicaEvents()).rows();
-    this.entropy = entropy;
   }
 
-  static void convert(UpgradeStore store, Entropy entropy) {
-    new StorageRows(store, entropy).run();
+  static void convert(UpgradeStore store) {
+    new StorageRows(store).run();
   }
 
   /** Skips the rows of the documents, which are most of the table. */
@@ -73,7 +64,10 @@ final class StorageRows {
         // A device without a log of its own discards the other rows, and reads all logs again.
         store.write(IndexRow.delete(TABLE, ownKey));
       } else {
-        store.indexes().get(TABLE, ownKey).ifPresent(row -> beginNewLog(prefix, decode(row)));
+        store
+            .indexes()
+            .get(TABLE, ownKey)
+            .ifPresent(row -> cancelPendingRecord(ownKey, decode(row)));
       }
       store.reportProgress();
       next = firstKey(new byte[0], RowKeys.concat(prefix, AFTER_ALL_KINDS));
@@ -107,22 +101,12 @@ final class StorageRows {
         .isPresent();
   }
 
-  /** A converted row has no record, so a repeated conversion only changes the unused name. */
-  private void beginNewLog(byte[] prefix, List<Value> own) {
-    List<IndexRow> rows = new ArrayList<>();
-    if (!own.get(RECORD).equals(NO_BYTES)) {
-      List<Value> preceding =
-          List.of(own.get(NAME), own.get(ADDED), own.get(RECORD), own.get(VERSION));
-      rows.add(encode(RowKeys.concat(prefix, PRECEDING_LOG), preceding));
+  /** Without a version, the device would write its last record of level 1 under the new name. */
+  private void cancelPendingRecord(byte[] key, List<Value> own) {
+    if (own.get(VERSION).equals(Value.of("")) && !own.get(RECORD).equals(NO_BYTES)) {
+      own.set(VERSION, Value.of("unknown"));
+      store.write(encode(key, own));
     }
-    byte[] name = new byte[NAME_BYTES];
-    entropy.fill(name);
-    own.set(NAME, Value.of(Hex.format(name)));
-    own.set(RECORD, NO_BYTES);
-    own.set(VERSION, Value.of(""));
-    own.set(RECORD_BEFORE, NO_BYTES);
-    rows.add(encode(RowKeys.concat(prefix, OWN_LOG), own));
-    store.writeAtomically(List.of(), rows);
   }
 
   private static List<Value> decode(byte[] row) {

@@ -62,7 +62,7 @@ public final class StoreUpgrade {
         new Conversion("settings and caches", ShortRecords::convert),
         new Conversion("joins", store -> JoinConfirmations.convert(store, keys)),
         new Conversion("sync state", store -> UnprovenSyncState.convert(store, keys)),
-        new Conversion("logs in storages", store -> StorageRows.convert(store, ports.entropy())));
+        new Conversion("logs in storages", StorageRows::convert));
   }
 
   /**

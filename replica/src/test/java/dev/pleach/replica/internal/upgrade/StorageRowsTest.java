@@ -54,20 +54,21 @@ class StorageRowsTest {
   }
 
   @Test
-  void open_upgradeIsRepeated_keepsThePrecedingLog() {
+  void open_lastRecordWasBeingWritten_doesNotWriteThatRecord() {
     writeAndRead("a");
-    List<Value> own = fields(rows(writer.store()).getFirst());
+    IndexRow row = rows(writer.store()).getFirst();
+    List<Value> own = new ArrayList<>(fields(row));
+    own.set(4, Value.of(""));
+    own.set(5, Value.of(new byte[0]));
+    commitAsEarlierBuild(writer.store(), List.of(IndexRow.put(TABLE, row.key(), encode(own))));
+    var emptyStorage = new InMemStorage();
+    OfflineDevice upgraded = new OfflineDevice(emptyStorage::open);
+    upgraded.replaceStore(writer.store());
 
-    for (int i = 0; i < 2; i++) {
-      commitAsEarlierBuild(writer.store(), List.of());
-      writer.open().close();
-    }
+    upgraded.runSession(_ -> {});
 
-    List<IndexRow> rows = rows(writer.store());
-    assertThat(fields(rows.getFirst()).getFirst()).isNotEqualTo(own.getFirst());
-    assertThat(rows.getLast().key()[KIND_OFFSET]).isEqualTo((byte) 5);
-    assertThat(fields(rows.getLast()))
-        .containsExactly(own.get(0), own.get(2), own.get(3), own.get(4));
+    Value newLog = fields(rows(upgraded.store()).getFirst()).getFirst();
+    assertThat(newLog).isNotEqualTo(own.getFirst());
   }
 
   private void writeAndRead(String field) {

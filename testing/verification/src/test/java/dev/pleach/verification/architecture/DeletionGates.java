@@ -25,9 +25,7 @@ final class DeletionGates {
           entry("HostedChunks.delete", Set.of("AttachmentHost")),
           entry("HostedChunks.deleteAny", Set.of("AttachmentHost")),
           entry("ScopeDiscarder.record", Set.of("ErasureApplier", "ErasureBatch")),
-          entry(
-              "NameSystem.delete",
-              Set.of("ErasureSweep", "IncompleteLogs", "LogFiles", "ScopeSync")),
+          entry("NameSystem.delete", Set.of("ErasureSweep", "IncompleteLogs", "LogFiles")),
           // These classes ask other holders.
           entry(
               "Receipt.<init>",

@@ -106,8 +106,7 @@ class EarlierBuildLogsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"written", "read"})
-  void sync_afterTheUpgrade_keepsTheEarlierFilesAndUploadsOnlyNewWrites(String saved)
-      throws IOException {
+  void sync_afterTheUpgrade_keepsTheEarlierFiles(String saved) throws IOException {
     Device ann = new Device("ann", "shared", saved).start(Build.EARLIER);
     String paper = ann.run("create");
     ann.write("a1", "a2").stop();
@@ -115,8 +114,6 @@ class EarlierBuildLogsTest {
 
     ann.start(Build.CURRENT).write().stop().start(Build.CURRENT).write();
     assertThat(ann.run("isSaved")).isEqualTo(String.valueOf(saved.equals("written")));
-    assertThat(files("shared", path -> saved.equals("written") || !isNewRecord(path)))
-        .isEqualTo(before);
 
     ann.write("a3").stop();
     assertThat(files("shared", _ -> true)).containsAllEntriesOf(before);
@@ -124,7 +121,17 @@ class EarlierBuildLogsTest {
   }
 
   @Test
-  void isSaved_readerHasOnlyTheNewLog_waitsForTheEarlierLog() throws IOException {
+  void sync_recordsOfTheEarlierLogAreLate_isCompleteWithAllDocuments() throws IOException {
+    Device ann = new Device("ann", "ann-drive", "read").start(Build.EARLIER);
+    String paper = ann.run("create");
+    ann.write("a1").stop().start(Build.CURRENT).write("a2").stop();
+    copy("ann-drive", "shared", path -> isNewRecord(path) || !path.startsWith("records"));
+
+    assertNewDeviceHas("[a1, a2]", paper);
+  }
+
+  @Test
+  void isSaved_earlierLogWasNotRead_becomesTrueAfterARead() throws IOException {
     Device ann = new Device("ann", "ann-drive", "read").start(Build.EARLIER);
     String paper = ann.run("create");
     ann.write("a1");
@@ -135,7 +142,7 @@ class EarlierBuildLogsTest {
     ann.write("a2").stop().start(Build.CURRENT).write();
 
     for (int i = 0; i < 3; i++) {
-      exchange(ann, bob, path -> isNewRecord(path) || path.startsWith("contents"));
+      exchange(ann, bob, path -> !isNewRecord(path) && !path.startsWith("contents"));
     }
     assertThat(bob.run("ids")).isEqualTo("[a1]");
     assertThat(ann.run("isSaved")).isEqualTo("false");
@@ -166,7 +173,7 @@ class EarlierBuildLogsTest {
     String paper = ann.run("create");
     ann.write("a1");
     copy("shared", "older", _ -> true);
-    ann.write("a2").stop().start(Build.CURRENT).write().stop();
+    ann.write("a2").stop();
     if (damage.equals("older records")) {
       copy("older", "shared", _ -> true);
     } else {
@@ -176,9 +183,12 @@ class EarlierBuildLogsTest {
       }
     }
 
-    ann.start(Build.CURRENT).write().stop();
+    ann.start(Build.CURRENT).write();
 
-    assertNewDeviceHas("[a1, a2]", paper);
+    Device next = new Device("next", "shared", "read").start(Build.CURRENT);
+    next.run("join", paper);
+    awaitIds("[a1, a2]", next, ann);
+    awaitComplete(next, ann);
   }
 
   @ParameterizedTest

@@ -103,7 +103,7 @@ final class DamagedLogRepair {
       }
     }
     findings.staleLogs().stream().filter(this::hasNewestReportedRecord).forEach(found::add);
-    found.removeIf(log.names()::isLog); // The copies of this device's record share its objects.
+    found.remove(log.name()); // The copies of this device's record share its objects.
     reader.logs().values().stream()
         .filter(read -> !read.isComplete())
         .forEach(read -> found.remove(read.log()));

@@ -58,9 +58,10 @@ final class EmptyStorageDetector {
    * Records the listing of a scope.
    *
    * @param names the records in the scope's folder
+   * @param own the record name of this device's current log
    */
-  void onListed(ScopeId scope, Set<String> names, LocalLogNames own, LogStatus status) {
-    if (!names.stream().allMatch(own::isRecord)) {
+  void onListed(ScopeId scope, Set<String> names, String own, LogStatus status) {
+    if (!names.stream().allMatch(own::equals)) {
       contents.put(scope, Content.OTHER_LOGS);
     } else if (status == LogStatus.DELETED) {
       contents.put(scope, Content.EMPTIED);

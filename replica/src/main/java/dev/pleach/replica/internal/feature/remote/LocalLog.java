@@ -14,11 +14,9 @@ import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.OwnLog;
-import dev.pleach.replica.internal.feature.remote.StorageSyncState.PrecedingLog;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReplacedObject;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,9 +36,6 @@ import org.slf4j.LoggerFactory;
  * restored or replaced, and everything that this device knows about the storage may be wrong. That
  * state is then discarded, a new log is started, and everything that the storage lacks is written
  * to the new log.
- *
- * <p>An upgraded device has a {@link PrecedingLog}. The checks cover that log too, so that its
- * blocks need not be uploaded again.
  *
  * <p>Must be used only on the storage's worker thread.
  */
@@ -67,8 +61,6 @@ final class LocalLog {
   private final WallClock clock;
 
   private Optional<OwnLog> own = Optional.empty();
-  private Optional<PrecedingLog> preceding = Optional.empty();
-  private Optional<LogRecord> decodedPreceding = Optional.empty();
   private LogPage page = LogPage.EMPTY;
 
   /**
@@ -132,12 +124,12 @@ final class LocalLog {
     return own().version().equals(Optional.ofNullable(names.get(recordName())));
   }
 
-  LocalLogNames names() {
-    return new LocalLogNames(folder.name(), own().name(), preceding);
+  String name() {
+    return own().name();
   }
 
   String recordName() {
-    return names().record();
+    return LogRecord.nameOf(folder.name(), name());
   }
 
   /** Returns true if this device has added nothing to its log. */
@@ -161,7 +153,6 @@ final class LocalLog {
   LogStatus verifyOrRestart(SortedMap<String, String> names) {
     if (own.isEmpty()) {
       own = engineCalls.call(syncState::own);
-      preceding = engineCalls.call(syncState::preceding);
     }
     if (own.isEmpty()) {
       startNewLog();
@@ -169,70 +160,27 @@ final class LocalLog {
     }
     String present = names.get(recordName());
     if (!isUnchanged(present) && !(loadNewerRecord() && isUnchanged(present))) {
-      return restart(recordName(), own().record(), present != null);
-    }
-    if (preceding.isPresent()) {
-      String name = names().precedingRecord().orElseThrow();
-      if (!isPrecedingUsable(name, names.get(name))) {
-        return restart(name, preceding.orElseThrow().record(), names.containsKey(name));
-      }
+      return restart(present != null);
     }
     return LogStatus.UNCHANGED;
   }
 
   /** Starts a new log, because the storage lacks a record that this device has written. */
-  private LogStatus restart(String name, byte[] record, boolean isListed) {
+  private LogStatus restart(boolean isListed) {
     if (isListed) {
-      copyIfUnreadable(name, record);
+      copyIfUnreadable(recordName(), own().record());
       LOG.info(
           "{}: the log of this device cannot be continued, as happens after a restore;"
               + " starting a new log and writing everything that the storage lacks",
           storage.address());
     } else {
       LOG.info(
-          "{}: a log of this device was deleted, as happens after an erasure; starting a new log",
+          "{}: the log of this device is absent, as happens after an erasure or an upgrade;"
+              + " starting a new log",
           storage.address());
     }
     startNewLog();
     return isListed ? LogStatus.CHANGED : LogStatus.DELETED;
-  }
-
-  /**
-   * Returns true if the storage has the last record of the preceding log, and readers can confirm
-   * that record. Readers would wait for ever for a list of chunks whose attachments are deleted
-   * later, and this device can no longer remove such a list.
-   */
-  private boolean isPrecedingUsable(String name, @Nullable String present) {
-    PrecedingLog log = preceding.orElseThrow();
-    if (!log.version().equals(present)) {
-      Optional<NameSystem.Named> stored =
-          storage.names().read(name).filter(found -> Arrays.equals(found.bytes(), log.record()));
-      if (stored.isEmpty()) {
-        return false;
-      }
-      preceding = Optional.of(log.withVersion(stored.get().version()));
-    }
-    return precedingRecord().orElseThrow().request().chunkList().isEmpty();
-  }
-
-  /** Returns the last record of the preceding log, which is decoded only once. */
-  private Optional<LogRecord> precedingRecord() {
-    if (preceding.isPresent() != decodedPreceding.isPresent()) {
-      decodedPreceding = preceding.map(log -> folder.decodeRecord(log.record()));
-    }
-    return decodedPreceding;
-  }
-
-  /**
-   * Stops relying on the preceding log. Must be called after the information about the stored
-   * blocks was discarded, so that the blocks of that log are written again.
-   */
-  void abandonPreceding() {
-    if (preceding.isPresent()) {
-      rememberRecord(preceding.get().record(), true);
-      engineCalls.run(() -> syncState.write(List.of(syncState.deletePreceding())));
-      preceding = Optional.empty();
-    }
   }
 
   /**
@@ -246,7 +194,6 @@ final class LocalLog {
             .filter(log -> log.name().equals(own().name()) && log.number() > own().number());
     if (newer.isPresent()) {
       own = newer;
-      preceding = engineCalls.call(syncState::preceding);
       isPageLoaded = false;
     }
     return newer.isPresent();
@@ -260,18 +207,13 @@ final class LocalLog {
 
   /** Returns the time of the oldest entry in the record of this log, in seconds since 1970. */
   OptionalLong oldestEntrySeconds() {
-    return newestPages().flatMap(one -> one.entries().stream()).mapToLong(LogEntry::seconds).min();
-  }
-
-  /** Returns the newest page of this log, and of the preceding log. */
-  private Stream<LogPage> newestPages() {
-    return Stream.concat(Stream.of(page), precedingRecord().map(LogRecord::page).stream());
+    return page.entries().stream().mapToLong(LogEntry::seconds).min();
   }
 
   /**
    * Checks once that all objects that the log references exist. If some are missing, or the log is
    * suspect, discards the local state about the storage, so that everything is written again under
-   * the same name, in place of both logs. Returns true if the log is intact.
+   * the same name. Returns true if the log is intact.
    */
   boolean checkIntact() {
     if (!isSuspect && (isChecked || hasObjects(_ -> true))) {
@@ -283,7 +225,7 @@ final class LocalLog {
     List<Digest> former =
         new ArrayList<>(own().replaced().stream().map(ReplacedObject::content).toList());
     Predicate<LogEntry> collect = entry -> entry.address().map(former::add).orElse(true);
-    newestPages().forEach(newest -> newest.walk(folder, collect, former::add));
+    page.walk(folder, collect, former::add);
     reset(own().name(), own().number());
     long now = clock.millis() / 1_000;
     former
@@ -331,11 +273,9 @@ final class LocalLog {
   private void reset(String name, long number) {
     own.filter(log -> log.record().length > 0)
         .ifPresent(log -> rememberRecord(log.record(), !log.name().equals(name)));
-    preceding.ifPresent(log -> rememberRecord(log.record(), true));
     while (engineCalls.call(syncState::deleteSome)) {
       LOG.debug("{}: discarding the local state about the storage", storage.address());
     }
-    preceding = Optional.empty();
     byte[] record = own.filter(log -> log.name().equals(name)).map(OwnLog::record).orElse(NONE);
     Optional<String> version = record.length == 0 ? Optional.empty() : own().version();
     persist(
@@ -503,11 +443,11 @@ final class LocalLog {
     hasOmittedDocuments = true;
   }
 
-  /** Returns true if the storage has all pages, and the selected objects, of both logs. */
+  /** Returns true if the storage has all pages, and the selected objects, of the log. */
   private boolean hasObjects(Predicate<Digest> isSelected) {
     Predicate<LogEntry> isIntact =
         entry -> entry.address().filter(isSelected).isEmpty() || entry.existsIn(storage.contents());
-    return newestPages().allMatch(newest -> newest.walk(folder, isIntact, _ -> {}));
+    return page.walk(folder, isIntact, _ -> {});
   }
 
   /**

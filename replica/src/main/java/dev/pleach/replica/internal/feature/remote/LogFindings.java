@@ -55,8 +55,8 @@ final class LogFindings {
   /** The reports in the records that were read since the start, by record name. */
   private final Map<String, ReadReport> reports = new HashMap<>();
 
-  /** The logs of this device in the last read. */
-  private LocalLogNames own = LocalLogNames.NONE;
+  /** The record name of this device's log in the last read. */
+  private String ownRecord = "";
 
   /**
    * Creates an empty collection.
@@ -69,8 +69,8 @@ final class LogFindings {
   }
 
   /** Discards the findings of the last read, and all information about deleted records. */
-  void beginRead(Set<String> names, LocalLogNames ownLogs) {
-    own = ownLogs;
+  void beginRead(Set<String> names, String own) {
+    ownRecord = own;
     findings.clear();
     withMissingFiles.clear();
     reports.keySet().retainAll(names);
@@ -150,7 +150,7 @@ final class LogFindings {
       reports.put(log.name(), new ReadReport(log.writer(), record.seen(), record.missing()));
       Map<String, Long> seen = new HashMap<>(record.seen());
       if (log.writer().equals(self)) {
-        seen.keySet().removeIf(own::isLog); // A placeholder confirms nothing here.
+        seen.remove(LogRecord.logOf(ownRecord)); // A placeholder confirms nothing here.
       }
       seen.forEach((other, upTo) -> newest.merge(other, upTo, Math::max));
     }
@@ -209,7 +209,7 @@ final class LogFindings {
   Set<String> unreadableLogs() {
     Set<String> logs = new TreeSet<>();
     withMissingFiles.stream()
-        .filter(name -> !own.isRecordOrCopy(name))
+        .filter(name -> !name.startsWith(ownRecord))
         .forEach(name -> logOf(name).ifPresent(logs::add));
     progress.get().values().forEach(read -> logs.remove(read.log()));
     newerRecords().forEach(name -> logOf(name).ifPresent(logs::remove));
@@ -237,7 +237,7 @@ final class LogFindings {
     if (finding instanceof StorageFinding.Forked || finding instanceof StorageFinding.NewerLevel) {
       return false;
     }
-    if (own.isRecordOrCopy(name)) {
+    if (name.startsWith(ownRecord)) {
       return true;
     }
     if (read != null && finding instanceof StorageFinding.RolledBack) {

@@ -27,10 +27,10 @@ final class ReadReporter {
   private Set<Digest> reportedMissing = Set.of();
 
   /** Returns the record numbers that the next record reports as read, by the name of the log. */
-  static Map<String, Long> readNumbers(Map<String, ReadProgress> seen, LocalLogNames own) {
+  static Map<String, Long> readNumbers(Map<String, ReadProgress> seen, String ownLog) {
     Map<String, Long> numbers = new TreeMap<>();
     reportable(seen).forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
-    numbers.keySet().removeIf(own::isLog);
+    numbers.remove(ownLog);
     return numbers;
   }
 
@@ -44,12 +44,12 @@ final class ReadReporter {
    * @param reportedSeen the numbers that the current record reports as read
    */
   static boolean isDue(
-      Map<String, ReadProgress> seen, Map<String, Long> reportedSeen, LocalLogNames own) {
+      Map<String, ReadProgress> seen, Map<String, Long> reportedSeen, String ownLog) {
     return reportsLostRecord(seen, reportedSeen)
         || reportable(seen)
             .anyMatch(
                 log ->
-                    !own.isLog(log.log())
+                    !log.log().equals(ownLog)
                         && Math.min(log.number(), log.request().number())
                             > reportedSeen.getOrDefault(log.log(), 0L));
   }

@@ -38,7 +38,6 @@ import java.util.TreeMap;
  *   <li>2 document id (32) → {@link RangeSet} of the ordinals of the blocks that are in the storage
  *   <li>3 → {@link SweepMark}, as erasures (8) discards (8)
  *   <li>4 SHA-256 (32) of a record → {@link AbandonedLog}, as discards (8) and the record
- *   <li>5 → {@link PrecedingLog}
  * </ul>
  */
 final class StorageSyncState {
@@ -49,7 +48,6 @@ final class StorageSyncState {
   private static final byte DOCUMENT = 2;
   private static final byte SWEPT = 3;
   private static final byte ABANDONED = 4;
-  private static final byte PRECEDING = 5;
   private static final String DELETED_PREFIX = "deleted/";
 
   /** The number of rows that are deleted in one batch. */
@@ -107,22 +105,6 @@ final class StorageSyncState {
     /** Returns a copy with the given position, up to which all changes are in the storage. */
     OwnLog withPosition(Position reached) {
       return new OwnLog(name, number, added, record, version, before, reached, replaced);
-    }
-  }
-
-  /**
-   * The log of level 1 that this device has written before its upgrade. The device never changes
-   * that log, but the blocks of the log count as stored for as long as this row exists. The numbers
-   * of the {@link OwnLog} continue the numbers of this log.
-   *
-   * @param added the number of the newest record that added entries
-   * @param record the bytes of the last record, which may never have reached the storage
-   * @param version the last known version of that record in the storage, or an empty string
-   */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record PrecedingLog(String name, long added, byte[] record, String version) {
-    PrecedingLog withVersion(String storedVersion) {
-      return new PrecedingLog(name, added, record, storedVersion);
     }
   }
 
@@ -329,24 +311,6 @@ final class StorageSyncState {
         all);
   }
 
-  Optional<PrecedingLog> preceding() {
-    return store
-        .indexes()
-        .get(TABLE, key(PRECEDING, new byte[0]))
-        .map(StorageSyncState::fields)
-        .map(
-            fields ->
-                new PrecedingLog(
-                    text(fields.get(0)),
-                    number(fields.get(1)),
-                    bytes(fields.get(2)),
-                    text(fields.get(3))));
-  }
-
-  IndexRow deletePreceding() {
-    return IndexRow.delete(TABLE, key(PRECEDING, new byte[0]));
-  }
-
   /** Returns the read progress of the logs, by record name. */
   SortedMap<String, ReadProgress> readProgress() {
     SortedMap<String, ReadProgress> found = scanProgress("");
@@ -481,7 +445,7 @@ final class StorageSyncState {
    * false once nothing is left.
    */
   boolean deleteSome() {
-    return deleteSome(OWN, SWEPT) || deleteSome(PRECEDING, PRECEDING);
+    return deleteSome(OWN, SWEPT);
   }
 
   /**
