@@ -48,16 +48,19 @@ class UpgradeTest {
     team.network.meet(team.ann, cat);
     cat.crash();
     try (Store store = NetworkInspector.disk(cat).open()) {
-      List<StateRecord> withoutVersion = new ArrayList<>();
+      List<StateRecord> outdated = new ArrayList<>();
       store
           .states()
           .forEach(
               "counted/",
-              (name, value) ->
-                  withoutVersion.add(
-                      StateRecord.put(name, Arrays.copyOf(value, value.length / 32 * 32))));
-      store.commit(new Batch(List.of(), List.of(), tombstones, withoutVersion));
+              (name, value) -> outdated.add(StateRecord.put(name, withVersionZero(value))));
+      store.commit(new Batch(List.of(), List.of(), tombstones, outdated));
     }
+  }
+
+  /** Returns the record as the upgrade leaves it: the digests, and the semantics version 0. */
+  private static byte[] withVersionZero(byte[] record) {
+    return Arrays.copyOf(Arrays.copyOf(record, record.length / 32 * 32), record.length);
   }
 
   @AfterEach
