@@ -13,9 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the store that {@code --store} selects for a data directory. */
 public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec) {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
   private static final String POSTGRES = "postgres";
 
   /**
@@ -58,7 +61,20 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
   public Opened openSnapshot() {
     requireExisting();
     KeyStore keys = directory.copyOfKeys();
-    return new Opened(provider().openSnapshot(settings()), keys);
+    return forReplica(provider().openSnapshot(settings()), keys);
+  }
+
+  /** The replica logs the upgrade of a snapshot like the upgrade of the data directory. */
+  private static Opened forReplica(Store snapshot, KeyStore keys) {
+    if (!hasCurrentFormat(snapshot)) {
+      LOG.info(
+          "only a temporary copy of the store is upgraded; the data directory keeps its format");
+    }
+    return new Opened(snapshot, keys);
+  }
+
+  private static boolean hasCurrentFormat(Store store) {
+    return store.states().get(StoredMarks.formatRecord().name()).isPresent();
   }
 
   private void requireExisting() {
@@ -89,16 +105,16 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
     try {
       Store store = openExisting();
       if (needsSnapshot()) {
-        return new Opened(store, directory.snapshotKeys());
+        return forReplica(store, directory.snapshotKeys());
       }
-      if (store.states().get(StoredMarks.formatRecord().name()).isPresent()) {
+      if (hasCurrentFormat(store)) {
         return new Opened(store, directory.keys());
       }
       store.close();
     } catch (StoreInUseException _) {
       // The snapshot reads the store of the running node.
     }
-    return new Opened(provider().openSnapshot(settings()), directory.snapshotKeys());
+    return forReplica(provider().openSnapshot(settings()), directory.snapshotKeys());
   }
 
   /**
