@@ -85,6 +85,22 @@ final class AndroidTools {
         List.of(TOOLS.resolve("desugar-library.jar"), TOOLS.resolve("desugar.jar")));
   }
 
+  /** Writes the rules that keep the parts of the desugaring library which an app calls. */
+  Path traceDesugaringLibrary(Path app) throws Exception {
+    Path rules = folder.resolve("desugared.pro");
+    List<Object> arguments = new ArrayList<>(List.of("--keep-rules", "--output", rules));
+    arguments.addAll(List.of("--lib", folder.resolve("platform.jar"), "--source", app));
+    arguments.addAll(List.of("--target", compileDesugaringLibrary(List.of("--classfile"))));
+    // R8 has already checked the missing classes against the rules of the libraries.
+    arguments.addAll(List.of("--map-diagnostics:MissingDefinitionsDiagnostic", "error", "info"));
+    runJava(
+        CURRENT_JDK,
+        List.of(TOOLS.resolve("r8.jar")),
+        "com.android.tools.r8.tracereferences.TraceReferences",
+        arguments);
+    return rules;
+  }
+
   /**
    * Compiles a Kotlin file or folder with the options that the guide prescribes, and returns a jar.
    */

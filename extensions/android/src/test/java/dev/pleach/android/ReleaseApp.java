@@ -41,7 +41,6 @@ record ReleaseApp(Path dex, Path profile, List<String> classPath) {
             .toString());
 
     BaselineProfile profile = new BaselineProfile(folder);
-    Path libraryRules = folder.resolve("desugared.pro");
     Path app =
         tools.compile(
             "R8",
@@ -50,9 +49,9 @@ record ReleaseApp(Path dex, Path profile, List<String> classPath) {
             List.of(
                 "--pg-conf", ROOT.resolve("extensions/android/src/test/resources/sample-app.pro")),
             List.of("--pg-map-output", folder.resolve("mapping.txt")),
-            List.of("--desugared-lib-pg-conf-output", libraryRules),
             profile.expandFor(inputs),
             inputs);
+    Path libraryRules = tools.traceDesugaringLibrary(app);
     Path library = tools.compileDesugaringLibrary(List.of("--release", "--pg-conf", libraryRules));
     // The Android guide excludes SQLite's libraries for desktops.
     Path dex =
