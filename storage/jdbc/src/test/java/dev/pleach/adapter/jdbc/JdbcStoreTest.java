@@ -2,6 +2,7 @@ package dev.pleach.adapter.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
@@ -73,8 +74,13 @@ class JdbcStoreTest {
       List<IndexRow> deleted = keys.stream().map(key -> IndexRow.delete("x", key)).toList();
       store.commit(new Batch(List.of(), List.of(), deleted, List.of()));
       long before = store.bytes().orElseThrow();
-      store.compact();
-      assertThat(store.bytes().orElseThrow()).isPositive().isLessThan(before);
+      // VACUUM keeps the rows while an older snapshot exists, such as that of the server's ANALYZE.
+      await()
+          .untilAsserted(
+              () -> {
+                store.compact();
+                assertThat(store.bytes().orElseThrow()).isPositive().isLessThan(before);
+              });
     }
   }
 
