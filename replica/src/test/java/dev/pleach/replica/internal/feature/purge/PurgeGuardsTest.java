@@ -19,6 +19,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.InstrumentedDevice;
 import dev.pleach.replica.ManualScheduler;
@@ -33,6 +34,7 @@ import dev.pleach.replica.internal.StoredMarks;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.PurgeIndex;
 import dev.pleach.replica.internal.kernel.store.PurgeRecord;
+import dev.pleach.replica.internal.kernel.store.StoreFormat;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import dev.pleach.replica.internal.kernel.store.UnpackedBlocks;
 import java.nio.ByteBuffer;
@@ -486,7 +488,7 @@ class PurgeGuardsTest {
   }
 
   @Test
-  void record_storedWithoutIndexRows_isAppliedAtNextStart() {
+  void record_storedByAnEarlierFormatWithoutIndexRows_isAppliedAfterTheUpgrade() {
     writeHistory(source);
     device.receive(source, "doc");
     purge(source);
@@ -497,7 +499,9 @@ class PurgeGuardsTest {
         PurgeIndex.rowsFor(record.name(), record.block().block()).stream()
             .map(row -> IndexRow.delete(row.index(), row.key()))
             .toList();
-    device.store.commit(new Batch(List.of(), List.of(), deletions, List.of()));
+    device.store.commit(
+        new Batch(
+            List.of(), List.of(), deletions, List.of(StateRecord.delete(StoreFormat.RECORD))));
     assertThat(stubCount(device)).isZero();
 
     device.crash();
