@@ -99,7 +99,7 @@ class ClientStreamTest {
 
   @Test
   void watchSyncState_heartbeats_areNotPrinted() throws IOException {
-    String state = "{\"saved\":true,\"complete\":true}\n";
+    String state = "{\"saved\":true,\"complete\":true,\"current\":true}\n";
     String response = state + "{}\n";
     assertThat(run("database sync-state --watch", response, response.length()).output())
         .isEqualTo(state);
