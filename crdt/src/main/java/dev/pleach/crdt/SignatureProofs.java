@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.SignedBlock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +76,6 @@ final class SignatureProofs {
   }
 
   /** Returns the proofs that continue the chains of some blocks, in causal order. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   List<SignedBlock> after(List<SignedBlock> blocks) {
     if (proofs.isEmpty()) {
       return List.of();
@@ -89,7 +89,7 @@ final class SignatureProofs {
         selected.add(proof);
       }
     }
-    return selected;
+    return Collections.unmodifiableList(selected);
   }
 
   /** Returns all proofs, each after the earlier proofs of its chain. */

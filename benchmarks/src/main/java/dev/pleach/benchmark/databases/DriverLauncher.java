@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -82,14 +83,13 @@ final class DriverLauncher {
   }
 
   /** Returns the class path of this JVM. {@code java -jar} takes the entries from the manifest. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<Path> ownClassPath() throws IOException {
     List<Path> entries = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       entries.add(Path.of(entry).toAbsolutePath().normalize());
     }
     if (entries.size() > 1) {
-      return entries;
+      return Collections.unmodifiableList(entries);
     }
     Path jar = entries.get(0);
     try (JarFile file = new JarFile(jar.toFile())) {

@@ -4,6 +4,7 @@ import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
 import dev.pleach.dag.block.Block;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -65,7 +66,6 @@ final class TransactionSplitter {
     return new ArrayList<>(List.of(splitTransactions.size() - 1));
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<Patch> pieces(Patch patch) {
     String text = patch.inserted();
     if (patch.deleted() <= PART_MAX && text.length() <= PART_MAX) {
@@ -79,6 +79,6 @@ final class TransactionSplitter {
       int to = Math.min(text.length(), from + PART_MAX);
       pieces.add(new Patch(patch.position() + from, 0, text.substring(from, to)));
     }
-    return pieces;
+    return Collections.unmodifiableList(pieces);
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.benchmark.support;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,7 +23,6 @@ public final class NodeLauncher {
    * Returns a Java command with the given JVM options if the node is on the class path. Otherwise
    * returns {@code ./pleach}, which reads {@code PLEACH_OPTS}.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   public static List<String> command(List<String> jvm) {
     if (ClassLoader.getSystemResource(MAIN.replace('.', '/') + ".class") == null) {
       return List.of("./pleach");
@@ -36,7 +36,7 @@ public final class NodeLauncher {
     }
     command.addAll(jvm);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
-    return command;
+    return Collections.unmodifiableList(command);
   }
 
   /** Returns the path of a program of the running JDK. */

@@ -9,6 +9,7 @@ import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -113,7 +114,6 @@ public final class DecimalIncrements extends Container {
    * @param ranked the visible containers of the slot, including this container, with the winner
    *     first
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   List<Node> addTo(List<Container> ranked) {
     List<Container> others =
         ranked.stream().filter(one -> !(one instanceof DecimalIncrements)).toList();
@@ -141,7 +141,7 @@ public final class DecimalIncrements extends Container {
           .map(this::withoutBase)
           .ifPresent(sum -> nodes.add(ranked.indexOf(this), sum));
     }
-    return nodes;
+    return Collections.unmodifiableList(nodes);
   }
 
   /**

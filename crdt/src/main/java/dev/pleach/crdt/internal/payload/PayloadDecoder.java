@@ -12,6 +12,7 @@ import dev.pleach.dag.history.internal.bytes.Column;
 import dev.pleach.dag.history.internal.bytes.OpKindFlags;
 import dev.pleach.dag.history.internal.bytes.RunLengthCodec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,6 @@ public final class PayloadDecoder {
     return checked;
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private List<OpRef> references(int kind, Column column) {
     int count = OpKindFlags.references(kind);
     if (count == 0) {
@@ -164,7 +164,7 @@ public final class PayloadDecoder {
       long block = column.number(Long.MAX_VALUE);
       references.add(reference(block, column.number(Long.MAX_VALUE)));
     }
-    return references;
+    return Collections.unmodifiableList(references);
   }
 
   private OpRef reference(long block, long number) {

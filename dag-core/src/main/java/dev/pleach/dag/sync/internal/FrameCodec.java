@@ -4,6 +4,7 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -55,7 +56,6 @@ public final class FrameCodec {
    *     connection
    * @param frameBytesMax the maximum frame length, including the length prefix of the transport
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   public static List<byte[]> cut(byte[] message, long number, int frameBytesMax) {
     int capacity = frameBytesMax - PREFIX_BYTES;
     if (message.length + 1 <= capacity) {
@@ -77,7 +77,7 @@ public final class FrameCodec {
       out.put(new Column(message, from, from + length));
       frames.add(out.toBytes());
     }
-    return frames;
+    return Collections.unmodifiableList(frames);
   }
 
   /**

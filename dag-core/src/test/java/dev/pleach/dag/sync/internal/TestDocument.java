@@ -11,6 +11,7 @@ import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -85,7 +86,6 @@ public final class TestDocument implements DocumentView {
   }
 
   @Override
-  @SuppressWarnings("MixedMutabilityReturnType")
   public List<Cid> vouchers(Cid cid) {
     List<Cid> descendants = new ArrayList<>();
     Optional<SignedBlock> at = Optional.ofNullable(blocks.get(cid));
@@ -100,7 +100,7 @@ public final class TestDocument implements DocumentView {
               .findFirst();
       at.ifPresent(next -> descendants.add(next.block().cid()));
     }
-    return descendants;
+    return Collections.unmodifiableList(descendants);
   }
 
   public Set<Cid> cids() {

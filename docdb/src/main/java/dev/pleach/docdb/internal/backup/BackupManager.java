@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -240,7 +241,6 @@ public final class BackupManager {
    * Returns the databases of each archive. The last of several archives has no databases, and gets
    * the node's own attachments and the documents of all other scopes.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   private List<List<Summary>> distribute(List<Summary> all) {
     if (options.databasesPerArchive().isEmpty()
         && listing(all, Map.of(), List.of()).fitsOneArchive()) {
@@ -253,7 +253,7 @@ public final class BackupManager {
       groups.add(all.subList(i, Math.min(all.size(), i + size)));
     }
     groups.add(List.of());
-    return groups;
+    return Collections.unmodifiableList(groups);
   }
 
   private static ArchiveSeries.Plan plan(List<List<Summary>> groups, Entropy entropy) {

@@ -15,6 +15,7 @@ import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +53,6 @@ final class BackupWarnings {
    *
    * @param candidates the documents whose history references a missing attachment
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   List<String> missingAttachments(Database database, List<DocumentName> candidates) {
     if (candidates.isEmpty()) {
       return List.of();
@@ -75,7 +75,7 @@ final class BackupWarnings {
                 + "; fetch the attachments, and repeat the backup");
       }
     }
-    return warnings;
+    return Collections.unmodifiableList(warnings);
   }
 
   private Optional<String> idIfIncomplete(DocumentName name) {

@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +137,6 @@ public final class PositionalResolver {
         "at '" + path + "': '" + String.join(".", list) + "' must be a list, found " + actual);
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private List<Integer> matchingIndexes(
       FieldPath path, String part, List<String> list, List<Value> elements) {
     if (part.equals(MATCHED)) {
@@ -149,7 +149,7 @@ public final class PositionalResolver {
         indexes.add(i);
       }
     }
-    return indexes;
+    return Collections.unmodifiableList(indexes);
   }
 
   private boolean matches(String name, Value element) {

@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,6 @@ final class DemoRunner implements AutoCloseable {
   }
 
   /** Returns the matching documents, or an empty list if the collection has not arrived yet. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   static List<JsonNode> find(NodeProcess node, String collection, ObjectNode filter) {
     List<JsonNode> found = new ArrayList<>();
     try {
@@ -83,7 +83,7 @@ final class DemoRunner implements AutoCloseable {
     } catch (Failures.BadInputException _) {
       return List.of();
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   static void require(boolean condition, String description) {

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.replay;
 
 import dev.pleach.dag.block.Block;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -63,7 +64,6 @@ final class TransactionSplitter {
     return List.of(splitTransactions.size() - 1);
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<Trace.Patch> splitPatch(Trace.Patch patch) {
     if (patch.opCount() <= PART_MAX) {
       return List.of(patch);
@@ -80,6 +80,6 @@ final class TransactionSplitter {
       pieces.add(new Trace.Patch(patch.position() + done, 0, text.substring(from, to)));
       from = to;
     }
-    return pieces;
+    return Collections.unmodifiableList(pieces);
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.ipfs;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -39,7 +40,6 @@ final class FollowedDevice {
    * returns an empty map and does not query the device again for a while, because each query would
    * wait for a timeout.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   synchronized Map<String, String> files(String folder) {
     if (!hasResolved || System.nanoTime() - resolvedAtNanos >= refreshIntervalNanos) {
       resolve();
@@ -62,7 +62,7 @@ final class FollowedDevice {
         files.put(link.getOrDefault("Name", ""), link.getOrDefault("Hash", ""));
       }
     }
-    return files;
+    return Collections.unmodifiableMap(files);
   }
 
   private void resolve() {

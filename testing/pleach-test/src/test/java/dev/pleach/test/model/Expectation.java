@@ -133,7 +133,6 @@ final class Expectation {
    * background edit extends the delete to the earlier writes of that device and their past. Returns
    * those writes.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   static Set<Edit> deletedWhileEvicted(Edit edit) {
     if (edit.kind != Edit.Kind.BACKGROUND) {
       return Set.of();
@@ -150,7 +149,7 @@ final class Expectation {
       written.add(own);
       written.addAll(own.past);
     }
-    return deleted;
+    return Collections.unmodifiableSet(deleted);
   }
 
   private Set<Edit> contentOf(Set<Edit> version) {

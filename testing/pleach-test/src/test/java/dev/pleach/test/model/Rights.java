@@ -6,6 +6,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.test.TestDevice;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -485,7 +486,6 @@ final class Rights {
   /**
    * Returns the roles that a device may believe to have, according to the decisions on its disk.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Role> possibleRoles(Peer peer) {
     if (!run.isPrivate()) {
       return Set.of(Role.OWNER);
@@ -495,7 +495,8 @@ final class Rights {
       return Set.of(Role.RELAY);
     }
     if (mayLoseInvite(signIn) && run.signIns.ofDevice(peer.name()).size() > 1) {
-      return EnumSet.allOf(Role.class); // The device may return to an earlier member.
+      return Collections.unmodifiableSet(
+          EnumSet.allOf(Role.class)); // The device may return to an earlier member.
     }
     // An added device keeps the role of its invite until an admin has received a concurrent change.
     boolean isAdded = signIn.kind() == SignIn.Kind.ADDED_DEVICE;
@@ -508,7 +509,7 @@ final class Rights {
     if (peer.hasJoinedLate || hasSignedOut(peer)) {
       roles.add(Role.RELAY); // The device cannot write until a member has accepted the device.
     }
-    return roles;
+    return Collections.unmodifiableSet(roles);
   }
 
   /**

@@ -13,6 +13,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -55,7 +56,6 @@ final class SignatureTypesCondition extends ArchCondition<JavaClass> {
     return isVisible && !member.getModifiers().contains(JavaModifier.SYNTHETIC);
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<JavaType> signature(JavaMember member) {
     if (member instanceof JavaField field) {
       return List.of(field.getType());
@@ -65,7 +65,7 @@ final class SignatureTypesCondition extends ArchCondition<JavaClass> {
     types.add(code.getReturnType());
     types.addAll(code.getExceptionTypes());
     types.addAll(bounds(code.getTypeParameters()));
-    return types;
+    return Collections.unmodifiableList(types);
   }
 
   private static List<JavaType> bounds(Collection<? extends JavaTypeVariable<?>> variables) {

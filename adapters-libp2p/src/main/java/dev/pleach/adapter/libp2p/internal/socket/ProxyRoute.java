@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,12 +34,11 @@ record ProxyRoute(
   /**
    * Returns the proxies that the default selector prefers to a direct HTTPS connection. May block.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   static List<ProxyRoute> select(TcpTarget target) {
     ProxySelector selector = ProxySelector.getDefault();
     List<ProxyRoute> routes = new ArrayList<>();
     if (selector == null) {
-      return routes;
+      return Collections.unmodifiableList(routes);
     }
     try {
       for (Proxy proxy :
@@ -55,7 +55,7 @@ record ProxyRoute(
     } catch (URISyntaxException _) {
       return List.of(); // Such a host cannot be named in a request to a proxy.
     }
-    return routes;
+    return Collections.unmodifiableList(routes);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.pleach.dag.sync.internal.ErrorCode;
 import dev.pleach.dag.sync.internal.exchange.ExchangeEffect;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -42,7 +43,6 @@ final class DocumentBackoff {
   }
 
   /** Ends the backoff of the matching documents that one side has refused, and returns them. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   List<DocumentId> removeRefused(Predicate<DocumentId> filter) {
     if (failures.isEmpty()) {
       return List.of();
@@ -55,7 +55,7 @@ final class DocumentBackoff {
           }
         });
     refused.forEach(failures::remove);
-    return refused;
+    return Collections.unmodifiableList(refused);
   }
 
   void recordSuccess(DocumentId document) {

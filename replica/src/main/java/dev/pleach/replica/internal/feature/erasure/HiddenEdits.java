@@ -21,6 +21,7 @@ import dev.pleach.replica.internal.kernel.access.ScopeAccess;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -132,7 +133,6 @@ final class HiddenEdits {
    * @param isDue true if this device has postponed its rebase, so that its writes to the restored
    *     document are no evidence of a rebase
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   private List<Block> findPending(RestoredDocument document, LocalMemberLog log, boolean isDue) {
     DocumentId hidden = document.hidden().documentId();
     if (local.name(hidden).isEmpty()) {
@@ -155,7 +155,7 @@ final class HiddenEdits {
       markersOf(document)
           .forEach(marker -> pending.removeIf(block -> marker.blocks().contains(block.tip())));
     }
-    return pending;
+    return Collections.unmodifiableList(pending);
   }
 
   boolean isRebasedByOwner(RestoredDocument document) {

@@ -156,7 +156,6 @@ final class DamagedLogRepair {
    * Returns the records of a log by name, or an empty map if one of them has changed since this
    * device has read it. The records of one log share their objects, so they are deleted together.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   private Map<String, LogFiles> unchangedRecordsOf(String name) {
     Map<String, LogFiles> records = new TreeMap<>();
     for (Map.Entry<String, ReadProgress> read : reader.logs().entrySet()) {
@@ -173,7 +172,7 @@ final class DamagedLogRepair {
         records.put(read.getKey(), LogFiles.of(stored.get(), folder, fetcher));
       }
     }
-    return records;
+    return Collections.unmodifiableMap(records);
   }
 
   /**

@@ -25,6 +25,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.ReadAccess;
 import dev.pleach.replica.internal.kernel.store.BlockReader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -528,7 +529,6 @@ public final class LocalMemberLog {
    * Returns and clears the documents that could not be decrypted, with the ids of the missing keys.
    * Returns an empty map until a key has arrived, which never happens on a relay.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   public Map<DocumentId, Set<Integer>> drainUndecrypted() {
     if (keys().keyCount() <= keyCountAtFailure) {
       return Map.of();
@@ -536,6 +536,6 @@ public final class LocalMemberLog {
     keyCountAtFailure = Integer.MAX_VALUE;
     Map<DocumentId, Set<Integer>> documents = new TreeMap<>(undecrypted);
     undecrypted.clear();
-    return documents;
+    return Collections.unmodifiableMap(documents);
   }
 }

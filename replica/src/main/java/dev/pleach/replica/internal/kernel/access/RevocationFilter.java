@@ -8,6 +8,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.AuthorRights;
 import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.dag.member.internal.Seen;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,6 @@ final class RevocationFilter {
   }
 
   /** Returns the blocks whose author has lost write access, and that no admin has listed. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Cid> revokedWrites(List<Block> blocks, Predicate<AuthorId> authorFilter) {
     if (blocks.stream().allMatch(block -> rights(block.author()).writes().isAll())) {
       return Set.of();
@@ -60,7 +60,7 @@ final class RevocationFilter {
         revoked.add(block.cid());
       }
     }
-    return revoked;
+    return Collections.unmodifiableSet(revoked);
   }
 
   /**

@@ -15,6 +15,7 @@ import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.MemberRule;
 import dev.pleach.replica.internal.RulesHandle;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -124,7 +125,6 @@ final class RuleFilter {
   }
 
   /** Returns the forbidden blocks among blocks of one document. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Cid> violations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
     if (!hasRules()) {
       return Set.of();
@@ -143,11 +143,10 @@ final class RuleFilter {
         violations.add(block.cid());
       }
     }
-    return violations;
+    return Collections.unmodifiableSet(violations);
   }
 
   /** Returns the blocks for {@link ScopeAccess#violatesWriteRule}, including revoked blocks. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   Set<Cid> writeRuleViolations(List<Block> blocks, boolean onlyEarlier) {
     if (!hasRules() || writeRule.isEmpty()) {
       return Set.of();
@@ -166,7 +165,7 @@ final class RuleFilter {
         violations.add(block.cid());
       }
     }
-    return violations;
+    return Collections.unmodifiableSet(violations);
   }
 
   /**

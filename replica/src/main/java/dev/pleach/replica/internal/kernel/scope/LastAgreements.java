@@ -11,6 +11,7 @@ import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -241,7 +242,6 @@ public final class LastAgreements {
   }
 
   /** Returns and clears the records that have not been written yet, except for most renewals. */
-  @SuppressWarnings("MixedMutabilityReturnType")
   List<StateRecord> drainUnwritten() {
     hasUnwrittenProgress = false;
     unwritten.forEach(renewed::remove);
@@ -259,7 +259,7 @@ public final class LastAgreements {
     evicted.stream().sorted().forEach(name -> records.add(StateRecord.delete(name)));
     unwritten.clear();
     evicted.clear();
-    return records;
+    return Collections.unmodifiableList(records);
   }
 
   /** Takes back the records of a commit that has failed. */

@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.kernel.store.PurgeIndex.Target;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -51,7 +52,6 @@ public final class ArrivalTimes {
   /**
    * Returns the writes that add a checkpoint for changed heads, and delete needless checkpoints.
    */
-  @SuppressWarnings("MixedMutabilityReturnType")
   public List<IndexRow> record(
       Target target, Frontier heads, long arrivalMillis, long periodMillis) {
     NavigableMap<Long, byte[]> checkpoints = read(target);
@@ -73,7 +73,7 @@ public final class ArrivalTimes {
         next = time;
       }
     }
-    return rows;
+    return Collections.unmodifiableList(rows);
   }
 
   /** Returns the deletions of all checkpoints of a document. */

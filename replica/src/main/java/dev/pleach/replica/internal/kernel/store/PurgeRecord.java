@@ -16,6 +16,7 @@ import dev.pleach.dag.internal.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -343,7 +344,6 @@ public final class PurgeRecord {
         : Optional.of(stub.opened(stub.fields().withPayload(Block.TYPE_STUB, payload)));
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private static List<byte[]> readOps(Block decrypted) {
     List<byte[]> all = new ArrayList<>();
     Optional<byte[]> inflated =
@@ -360,7 +360,7 @@ public final class PurgeRecord {
       in.get(bytes);
       all.add(bytes);
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   /** Returns the estimated memory use in bytes. The length of encrypted ops is unknown. */

@@ -8,6 +8,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -126,7 +127,6 @@ public final class ViewSizes {
     }
   }
 
-  @SuppressWarnings("MixedMutabilityReturnType")
   private Map<Size, Change> begin(Batch batch) {
     lock.lock();
     try {
@@ -160,7 +160,7 @@ public final class ViewSizes {
     } finally {
       lock.unlock();
     }
-    return changes;
+    return Collections.unmodifiableMap(changes);
   }
 
   private void end(Map<Size, Change> changes, boolean isCommitted) {
