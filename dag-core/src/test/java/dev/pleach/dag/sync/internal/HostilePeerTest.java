@@ -8,8 +8,6 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.FaultCause;
-import dev.pleach.dag.Value;
-import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.sync.internal.TestReplica.TestScope;
 import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
 import dev.pleach.dag.sync.internal.session.FrameReassembler;
@@ -108,7 +106,6 @@ class HostilePeerTest {
   }
 
   private static Message.DocOpen open(long xid, DocumentId document, Heads heads) {
-    PackedItems none = PackedItems.none(8);
     return new Message.DocOpen(
         xid, document, heads, 1, new OpenBody.Listed(true, MessageSamples.tips(1)));
   }
@@ -161,24 +158,6 @@ class HostilePeerTest {
     sent.clear();
     receive(open(2, doc.documentId(), someHeads(1)));
     assertThat(sent).containsExactly(new Message.Reset(2, ErrorCode.NO_DOC.number()));
-  }
-
-  /**
-   * Returns the expected answer to a DOC_OPEN of an unknown form, with which the sides swap roles.
-   */
-  private Message swappedOpen(long xid) {
-    TestDocument document = scope.document(doc);
-    Heads heads = Heads.of(document.heads());
-    OpenBody list = new OpenBody.Listed(true, ownTips());
-    return new Message.DocOpen(xid, doc.documentId(), heads, 1, list);
-  }
-
-  private static byte[] openWithUnknownForm(long xid, DocumentId document, Heads heads) {
-    byte[] list = MessageCodec.encode(open(xid, document, heads));
-    Value.ListValue fields = (Value.ListValue) DagCbor.decode(list, list.length).orThrow();
-    List<Value> changed = new ArrayList<>(fields.values());
-    changed.set(7, Value.of(9));
-    return DagCbor.encode(Value.of(changed));
   }
 
   @Test
@@ -377,7 +356,6 @@ class HostilePeerTest {
 
   private Message plausible(Random any) {
     long xid = any.nextInt(6);
-    PackedItems none = PackedItems.none(8);
     PackedItems tips = any.nextBoolean() ? MessageSamples.tips(3) : ownTips();
     Heads heads = any.nextBoolean() ? someHeads(2) : Heads.of(scope.document(doc).heads());
     PackedItems digests = heads.digests();
