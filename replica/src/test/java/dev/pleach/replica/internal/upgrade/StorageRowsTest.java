@@ -8,12 +8,19 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.NameSystem;
+import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StorageException;
 import dev.pleach.port.Store;
 import dev.pleach.replica.OfflineDevice;
+import dev.pleach.replica.StandaloneReplica;
 import dev.pleach.replica.internal.kernel.store.StoreFormat;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rows of early builds. {@code EarlierBuildLogsTest} upgrades real logs. */
@@ -69,6 +76,41 @@ class StorageRowsTest {
 
     Value newLog = fields(rows(upgraded.store()).getFirst()).getFirst();
     assertThat(newLog).isNotEqualTo(own.getFirst());
+  }
+
+  @Test
+  void sync_onlySourceIsTheOwnLogOfLevel1_marksTheNewLogUntilTheUploadEnds() {
+    writeAndRead("a");
+    String folder = StandaloneReplica.SCOPE.secret().storageFolder();
+    NameSystem names = storage.open().names();
+    for (String name : names.list(folder).keySet()) {
+      byte[] record = names.read(name).orElseThrow().bytes();
+      names.delete(name);
+      var _ = names.write(name.replace("-needs-a-newer-pleach", ""), record, Optional.empty());
+    }
+    OfflineDevice interrupted = new OfflineDevice(() -> refusingRecordsIn(folder));
+    interrupted.replaceStore(writer.store());
+
+    interrupted.runSessionIgnoringSyncFailures(_ -> {});
+    assertThat(names.list(folder + "-incomplete")).hasSize(1);
+
+    writer.runSession(_ -> {});
+    assertThat(names.list(folder + "-incomplete")).isEmpty();
+  }
+
+  private RemoteStorage refusingRecordsIn(String folder) {
+    RemoteStorage opened = storage.open();
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          if (method.getName().equals("write")
+              && arguments[0].toString().startsWith(folder + "/")) {
+            throw new StorageException("the upload was interrupted");
+          }
+          return method.invoke(opened.names(), arguments);
+        };
+    Class<?>[] types = {NameSystem.class};
+    var names = (NameSystem) Proxy.newProxyInstance(getClass().getClassLoader(), types, handler);
+    return new RemoteStorage(opened.address(), opened.contents(), names);
   }
 
   private void writeAndRead(String field) {

@@ -106,10 +106,11 @@ class EarlierBuildLogsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"written", "read"})
-  void sync_afterTheUpgrade_keepsTheEarlierFiles(String saved) throws IOException {
+  void sync_upgradeAfterAnErasure_keepsTheEarlierFiles(String saved) throws IOException {
     Device ann = new Device("ann", "shared", saved).start(Build.EARLIER);
     String paper = ann.run("create");
-    ann.write("a1", "a2").stop();
+    ann.write("a1", "a2", "erased").run("erase", "erased");
+    ann.write().stop();
     Map<Path, Digest> before = files("shared", _ -> true);
 
     ann.start(Build.CURRENT).write().stop().start(Build.CURRENT).write();

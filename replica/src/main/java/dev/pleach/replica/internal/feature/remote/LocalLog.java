@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.feature.remote.StorageSyncState.OwnLog;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReadProgress;
 import dev.pleach.replica.internal.feature.remote.StorageSyncState.ReplacedObject;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -197,6 +198,16 @@ final class LocalLog {
       isPageLoaded = false;
     }
     return newer.isPresent();
+  }
+
+  /** Returns the record names that do not belong to a former log of this device. */
+  Set<String> withoutFormerLogs(Set<String> records) {
+    Set<String> others = new HashSet<>(records);
+    for (StorageSyncState.AbandonedLog log : engineCalls.call(syncState::abandoned)) {
+      String prefix = folder.name() + "/" + folder.decodeRecord(log.record()).log();
+      others.removeIf(name -> name.startsWith(prefix));
+    }
+    return others;
   }
 
   /** Returns true if a former log of this device has reported that it has read other logs. */
