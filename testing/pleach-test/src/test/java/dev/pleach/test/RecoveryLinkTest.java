@@ -179,10 +179,10 @@ class RecoveryLinkTest extends MemberFixture {
   }
 
   @Test
-  void link_recoverableDatabase_hasFormatThatEarlierReleasesReject() {
+  void link_recoverableDatabase_hasVersion2AndItsOwnFormats() {
     assertThat(List.of(invite("bob", Role.READ), recovery))
         .extracting(one -> (int) Multibase.parseBase32(one.link().substring("pleach:".length()))[0])
-        .containsExactly(4, 5);
+        .containsExactly(0x24, 0x25);
   }
 
   @Test
