@@ -262,7 +262,7 @@ class ExpensesTest implements BookPanel.Dialogs {
     awaitText(bob.error, "the treasurer's recovery link");
     join(club().invite().link());
     awaitText(bob.error, "no invite to a club");
-    join(club().members().invite(InviteTerms.of(Role.WRITE)).link().replace(":a", ":0"));
+    join(club().members().invite(InviteTerms.of(Role.WRITE)).link().replaceFirst(":.", ":0"));
     awaitText(bob.error, "the digits 2 to 7");
     join(devices.alice().publicDatabase("public").invite().link());
     awaitText(bob.error, "no invite to a club");
