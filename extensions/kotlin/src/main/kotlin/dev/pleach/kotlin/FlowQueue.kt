@@ -1,8 +1,8 @@
 package dev.pleach.kotlin
 
+import dev.pleach.docdb.Watch
 import dev.pleach.docdb.internal.EventQueue
 import dev.pleach.docdb.internal.QueueBudget
-import dev.pleach.docdb.Watch
 import java.util.concurrent.atomic.AtomicReference
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.channels.SendChannel

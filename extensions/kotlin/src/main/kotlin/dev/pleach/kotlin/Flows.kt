@@ -5,12 +5,10 @@ import dev.pleach.docdb.ChangeListener
 import dev.pleach.docdb.Collection
 import dev.pleach.docdb.Database
 import dev.pleach.docdb.Document
-import dev.pleach.docdb.internal.EventQueue
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.FilterLike
 import dev.pleach.docdb.Find
 import dev.pleach.docdb.Pleach
-import dev.pleach.docdb.internal.PullListener
 import dev.pleach.docdb.ResultChange
 import dev.pleach.docdb.ResultListener
 import dev.pleach.docdb.SyncState
@@ -19,6 +17,8 @@ import dev.pleach.docdb.TypedCollection
 import dev.pleach.docdb.TypedFind
 import dev.pleach.docdb.Watch
 import dev.pleach.docdb.WatchStart
+import dev.pleach.docdb.internal.EventQueue
+import dev.pleach.docdb.internal.PullListener
 import dev.pleach.replica.Problem
 import dev.pleach.replica.ReplicaClosedException
 import dev.pleach.replica.ReplicaStatus

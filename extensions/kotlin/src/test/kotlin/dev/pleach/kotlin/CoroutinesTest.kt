@@ -4,15 +4,15 @@ import dev.pleach.adapter.inmem.InMemKeyStore
 import dev.pleach.adapter.inmem.InMemStore
 import dev.pleach.docdb.Document
 import dev.pleach.docdb.DuplicateIdException
-import dev.pleach.docdb.internal.EventQueue
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.PleachOptions
 import dev.pleach.docdb.QueryMemoryException
-import dev.pleach.docdb.internal.QueueBudget
 import dev.pleach.docdb.Stage
 import dev.pleach.docdb.UnknownCollectionException
 import dev.pleach.docdb.Watch
+import dev.pleach.docdb.internal.EventQueue
+import dev.pleach.docdb.internal.QueueBudget
 import kotlin.time.Duration.Companion.days
 import kotlin.time.Duration.Companion.milliseconds
 import kotlinx.coroutines.CompletableDeferred

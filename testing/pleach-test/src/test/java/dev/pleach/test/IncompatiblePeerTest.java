@@ -260,11 +260,11 @@ class IncompatiblePeerTest {
   }
 
   @Test
-  void status_strangerOfAnotherLevel_isUnaffected() {
-    LevelChanger ofStranger = new LevelChanger();
-    ofStranger.offset = 1;
-    TestDevice stranger = network.device("stranger", ofStranger::install);
-    network.await(stranger.pleach().replica().connect(phone.address()));
+  void status_outsiderOfAnotherLevel_isUnaffected() {
+    LevelChanger ofOutsider = new LevelChanger();
+    ofOutsider.offset = 1;
+    TestDevice outsider = network.device("outsider", ofOutsider::install);
+    network.await(outsider.pleach().replica().connect(phone.address()));
 
     assertThat(database.sync(WAIT).outcome()).isEqualTo(SyncResult.Outcome.COMPLETE);
     host.stop();

@@ -121,7 +121,7 @@ final class UpdateOperators {
 
   private static boolean exceeds(
       Comparator<Value> order, Value operand, Optional<Value> current, int direction) {
-    return current.isEmpty() || order.compare(operand, current.get()) * direction > 0;
+    return current.isEmpty() || Integer.signum(order.compare(operand, current.get())) == direction;
   }
 
   static UpdateAction rename(Value operand) {

@@ -125,7 +125,8 @@ class ScenarioStoresTest {
           %s
           The features and steps of the scenario:
           %s
-          To repeat this failure: ./mvnw -pl testing/verification -am test -Dtest=ScenarioStoresTest -D%s=%d
+          To repeat this failure:
+          ./mvnw -pl testing/verification -am test -Dtest=ScenarioStoresTest -D%s=%d
           """
               .formatted(e, Files.readString(folder.resolve("steps.txt")), SEED_PROPERTY, seed),
           e);

@@ -1,6 +1,7 @@
 package dev.pleach.inspector.internal.http;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -15,8 +16,7 @@ final class StreamThrottle {
   private static final long INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
   private static final Duration PAUSE = Duration.ofMillis(1);
   private static final ReentrantLock LOCK = new ReentrantLock();
-
-  private static volatile long lastPauseNanos = System.nanoTime();
+  private static final AtomicLong LAST_PAUSE_NANOS = new AtomicLong(System.nanoTime());
 
   private StreamThrottle() {}
 
@@ -32,7 +32,7 @@ final class StreamThrottle {
     try {
       if (isDue()) {
         Thread.sleep(PAUSE);
-        lastPauseNanos = System.nanoTime();
+        LAST_PAUSE_NANOS.set(System.nanoTime());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The next wait or write ends the stream.
@@ -42,6 +42,6 @@ final class StreamThrottle {
   }
 
   private static boolean isDue() {
-    return System.nanoTime() - lastPauseNanos >= INTERVAL_NANOS;
+    return System.nanoTime() - LAST_PAUSE_NANOS.get() >= INTERVAL_NANOS;
   }
 }
