@@ -3,7 +3,7 @@ package dev.pleach.dag.car.internal;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.NewerVersionException;
 
 /**
  * The version of Pleach's archives (docs/spec/archives.md#versions), which the readers of backups

@@ -10,7 +10,7 @@ import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.NewerVersionException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.backup;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.NewerVersionException;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;

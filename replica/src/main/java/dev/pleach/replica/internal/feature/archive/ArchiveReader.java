@@ -11,7 +11,7 @@ import dev.pleach.dag.car.internal.CarReader;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.NewerVersionException;
 import dev.pleach.replica.TransferProgress;
 import dev.pleach.replica.internal.ArchiveSeries;
 import dev.pleach.replica.internal.feature.attachment.chunk.ChunkTable;

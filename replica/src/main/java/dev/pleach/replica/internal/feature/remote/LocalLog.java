@@ -4,7 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.NewerVersionException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.NameSystem;

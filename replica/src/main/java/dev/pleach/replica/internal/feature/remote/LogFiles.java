@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.codec.NewerVersionException;
+import dev.pleach.dag.internal.NewerVersionException;
 import dev.pleach.port.NameSystem;
 import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import java.util.ArrayList;

@@ -1,14 +1,9 @@
-package dev.pleach.dag.codec;
-
-import dev.pleach.dag.InternalApi;
+package dev.pleach.dag.internal;
 
 /**
  * Signals that a later release of Pleach has written some bytes. Unlike malformed bytes, such bytes
  * may be intact, so a caller must neither call them corrupt nor replace them.
- *
- * @hidden
  */
-@InternalApi
 public final class NewerVersionException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
