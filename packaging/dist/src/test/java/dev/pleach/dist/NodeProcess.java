@@ -42,7 +42,7 @@ final class NodeProcess implements AutoCloseable {
   /** Returns a launcher whose environment has neither Java nor a locale. */
   static Launcher withoutJava(Path launcher, Path scratch) throws IOException {
     Path tools = Files.createDirectories(scratch.resolve("tools"));
-    for (String name : List.of("readlink", "locale", "find", "rm", "mv", "sync")) {
+    for (String name : "cksum env find locale mkdir mv readlink rm touch wc".split(" ")) {
       Optional<Path> tool = BuildOutput.program(name);
       if (tool.isPresent()) {
         String script = "#!/bin/sh\nexec '" + tool.get() + "' \"$@\"\n";
