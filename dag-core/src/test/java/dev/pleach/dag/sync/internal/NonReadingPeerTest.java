@@ -313,7 +313,7 @@ class NonReadingPeerTest {
     ManyDocumentsReplica replica = new ManyDocumentsReplica(10);
     replica.write(2, 100, 4);
     PeerSession session = connect(replica, 1L << 31);
-    receiveClaim(session, new Message.ScopeClaim(claimTag(replica), 20, Sum128.ZERO));
+    receiveClaim(session, replica, 20);
     long xid =
         sentMessages.stream()
             .filter(Message.ScopeList.class::isInstance)
@@ -341,7 +341,7 @@ class NonReadingPeerTest {
     ManyDocumentsReplica replica = new ManyDocumentsReplica(500);
     replica.write(1, 1, 4);
     PeerSession session = connect(replica, 0);
-    receiveClaim(session, new Message.ScopeClaim(claimTag(replica), 550, Sum128.ZERO));
+    receiveClaim(session, replica, 550);
     receive(session, new Message.Credit(0, 100_000));
     Message.ScopeSketch sketch =
         sentMessages.stream()
@@ -349,13 +349,16 @@ class NonReadingPeerTest {
             .map(Message.ScopeSketch.class::cast)
             .findFirst()
             .orElseThrow();
-    receiveClaim(session, new Message.ScopeClaim(claimTag(replica), 1L << 40, Sum128.ZERO));
+    receiveClaim(session, replica, 1L << 40);
     receive(session, new Message.ScopeMore(sketch.xid(), 64, 500_000));
     assertThat(RetainedSize.bytes(session)).isLessThan(9 * MIB);
   }
 
-  private void receiveClaim(PeerSession session, Message.ScopeClaim claim) {
-    receive(session, new Message.ScopeDigests(0, List.of(claim)));
+  private void receiveClaim(PeerSession session, ManyDocumentsReplica replica, long documents) {
+    var claim = new Message.ScopeClaim(claimTag(replica), documents, Sum128.ZERO);
+    receive(
+        session,
+        new Message.ScopeDigests(0, List.of(MessageSamples.masked(replica.secret(), claim))));
   }
 
   private Sum128 claimTag(ManyDocumentsReplica replica) {
