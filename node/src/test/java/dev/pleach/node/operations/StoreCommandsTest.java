@@ -117,7 +117,12 @@ class StoreCommandsTest {
 
     assertThat(target.resolve("store")).doesNotExist();
     try (NodeRuntime node = open(target, store(name, "target"))) {
-      assertThat(node.pleach().publicDatabase("shop").collection("orders").countDocuments())
+      assertThat(
+              node.pleach()
+                  .findDatabase("shop")
+                  .orElseThrow()
+                  .collection("orders")
+                  .countDocuments())
           .isOne();
     }
   }

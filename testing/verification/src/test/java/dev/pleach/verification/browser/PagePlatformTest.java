@@ -65,7 +65,7 @@ class PagePlatformTest {
         second.await(TestSite.TITLES, "eggs,milk");
 
         assertThat(open(first, "memory: true")).isEqualTo("opened");
-        first.run("await ApiBridge.createDatabase(pleach)");
+        first.run("await pleach.publicDatabase('garden')");
         assertThat(first.run("return (await pleach.databases()).length")).isEqualTo("1");
         second.run("pleach.close()");
         assertThat(open(second, OTHER_KEY)).startsWith("WrongKey: ").contains("another key");

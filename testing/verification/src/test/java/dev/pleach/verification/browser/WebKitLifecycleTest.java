@@ -56,7 +56,7 @@ class WebKitLifecycleTest {
       site.replaceFile(
           "storage.js", Files.readString(TestSite.PACKAGE.resolve("storage.js")) + MEMORY_FILES);
       String write =
-          "return (await (await ApiBridge.createDatabase(pleach)).collection('a').insertOne({ _id: 1 })).insertedId";
+          "return (await (await pleach.publicDatabase('garden')).collection('a').insertOne({ _id: 1 })).insertedId";
       for (String page : new String[] {"first", "second"}) {
         tab.navigate(site.origin() + "/" + page);
         tab.run("window.page = '" + page + "'; " + TestSite.OPEN);
