@@ -26,7 +26,12 @@ public final class FolderReader {
     SealingKey key = SealingKey.of(scope.secret().storageKey());
     int nonceEnd = 1 + SealingKey.NONCE_BYTES;
     List<Block> blocks = new ArrayList<>();
-    for (byte[] file : files) {
+    for (byte[] stored : files) {
+      // A record has the byte 01 before the format of a content object.
+      byte[] file =
+          stored.length > 0 && stored[0] == 1
+              ? Arrays.copyOfRange(stored, 1, stored.length)
+              : stored;
       if (file.length < nonceEnd) {
         continue; // The file marks an incomplete log.
       }
