@@ -100,7 +100,7 @@ abstract class TabLifecycleContract<T extends ScriptRunner> {
         """
         window.pleach = await %s
         const [known] = await pleach.databases()
-        window.todos = (known ?? await pleach.publicDatabase('garden')).collection('todos')
+        window.todos = (known ?? await pleach.publicDatabase('home')).collection('todos')
         if (!known) await todos.insertOne({ _id: 1, n: 0 })
         """
             .formatted(openExpression()));
