@@ -49,13 +49,12 @@ public interface ContentStore extends AutoCloseable {
   void drop(Digest name);
 
   /**
-   * Returns true if written content stays on this device until another program copies the content,
-   * as in the folder of a cloud drive. Such a storage is a second copy only after another device
-   * has read the content. The default is false.
+   * Returns false only if the adapter has evidence that written content would survive the loss of
+   * this device. Returns true for the folder of a cloud drive, for a server on this computer, and
+   * in case of doubt. Such a storage is a second copy only after another device has read the
+   * content. The result may change from true to false, for example once a drive is mounted.
    */
-  default boolean isOnThisDevice() {
-    return false;
-  }
+  boolean isOnThisDevice();
 
   @Override
   void close();

@@ -13,7 +13,7 @@ public non-sealed interface RemoteStorageProvider extends Provider {
    * Opens a storage. The call may block on the network, but an unreachable storage may also be
    * detected only later.
    *
-   * @param address the complete address, as users write it
+   * @param address the address as users write it, without the option {@code saved}
    * @throws IllegalArgumentException if the address is invalid; the message contains the address
    *     and a valid example
    * @throws StorageException if the storage rejects the request
@@ -32,8 +32,12 @@ public non-sealed interface RemoteStorageProvider extends Provider {
   /**
    * Opens a storage with the provider that the prefix of the address selects.
    *
-   * @throws IllegalArgumentException if there is no such provider; the message lists the available
-   *     providers
+   * <p>Every address may have the option {@code saved}, which this method removes and applies.
+   * {@code ?saved=written} declares that the storage is a second copy as soon as the data is
+   * written, and {@code ?saved=read} declares that the storage is {@linkplain
+   * ContentStore#isOnThisDevice on this device}.
+   *
+   * @throws IllegalArgumentException if there is no such provider, or the address is invalid
    */
   static RemoteStorage openAny(String address) {
     return openAny(address, RemoteStorageProvider::open);
@@ -55,7 +59,8 @@ public non-sealed interface RemoteStorageProvider extends Provider {
               + address);
     }
     String kind = address.substring(0, colon).toLowerCase(Locale.ROOT);
-    return opener.apply(
-        Provider.named(RemoteStorageProvider.class, kind), kind + address.substring(colon));
+    RemoteStorageProvider provider = Provider.named(RemoteStorageProvider.class, kind);
+    return SavedOption.open(
+        kind + address.substring(colon), plain -> opener.apply(provider, plain));
   }
 }

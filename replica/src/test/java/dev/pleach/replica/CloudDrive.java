@@ -107,6 +107,11 @@ public final class CloudDrive {
 
   private record FolderContentStore(Folder folder) implements ContentStore {
     @Override
+    public boolean isOnThisDevice() {
+      return false; // The tests check the exchange of logs, not the saved state.
+    }
+
+    @Override
     public synchronized Digest put(byte[] content) {
       Digest name = Digest.sha256(content);
       folder.files.put("contents/" + name, content.clone());

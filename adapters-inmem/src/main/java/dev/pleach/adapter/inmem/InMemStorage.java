@@ -43,6 +43,11 @@ public final class InMemStorage {
 
   private final class Contents extends Closeable implements ContentStore {
     @Override
+    public boolean isOnThisDevice() {
+      return false; // The storage stands for a server.
+    }
+
+    @Override
     public Digest put(byte[] content) {
       requireOpen();
       if (content.length > BYTES_MAX) {

@@ -27,6 +27,11 @@ final class StorageTrafficCounter {
   private record CountingContentStore(StorageTrafficCounter traffic, ContentStore delegate)
       implements ContentStore {
     @Override
+    public boolean isOnThisDevice() {
+      return delegate.isOnThisDevice();
+    }
+
+    @Override
     public Digest put(byte[] content) {
       return traffic.countBytes(delegate.put(content), content.length);
     }

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.file;
 
+import dev.pleach.port.support.internal.ServerLocator.Location;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -9,11 +10,16 @@ import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Looks for evidence that a drive is a server or a removable drive. A drive without such evidence
  * counts as a part of this device. Thread-safe.
+ *
+ * <p>Only Linux gives evidence for a removable drive. On Windows, the cached drive of a cloud tool
+ * may claim to be removable, and on macOS a disk image looks like a USB stick.
  */
 final class DriveClassifier {
   /**
@@ -25,46 +31,51 @@ final class DriveClassifier {
       Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "afpfs", "afs", "ceph", "lustre");
 
   /**
-   * The types that indicate a removable drive at a mount point for removable media, if the system
-   * has no information about the disk. Built-in disks rarely have these types.
+   * The file systems that an SMB server reports to Windows. The shared folder of a virtual machine
+   * and the drive of a cloud tool also have a network path, but usually report another type.
    */
-  private static final Set<String> MEDIA_TYPES = Set.of("vfat", "exfat", "msdos", "msdosfs");
+  private static final Set<String> SMB_TYPES = Set.of("ntfs", "refs");
 
-  /** Matches a server on this computer, as {@code rclone nfsmount}, FUSE-T and WSL provide. */
+  /** Finds the server in {@code nas:/export}, {@code //ann@nas/share} and a Windows share. */
+  private static final Pattern SERVER =
+      Pattern.compile("[/\\\\]*(?:[^/\\\\]*@)?(\\[[^\\]]*\\]|[^:/\\\\]+)[:/\\\\]");
+
+  /** Matches the servers through which FUSE-T, WSL and virtual machines share a local disk. */
   private static final Pattern LOCAL_SERVER =
-      Pattern.compile(
-          "(?i)[/\\\\]*([^/\\\\]*@)?(localhost|127\\.[\\d.]+|\\[::1]|fuse-t|wsl\\$|wsl\\.localhost)[:/\\\\]");
+      Pattern.compile("(?i)fuse-t|wsl\\$|vboxs(vr|rv)|vmware-host|\\.host|\\.?psf|mac|tsclient");
 
   private static final Pattern USB_BUS = Pattern.compile("/usb\\d+/");
 
   private final Path blockDevices;
+  private final Function<String, Location> locator;
 
   /**
    * Creates the classifier.
    *
    * @param blockDevices the folder {@code /sys/class/block} of Linux, which may be absent
+   * @param locator locates a server by its host name
    */
-  DriveClassifier(Path blockDevices) {
+  DriveClassifier(Path blockDevices, Function<String, Location> locator) {
     this.blockDevices = blockDevices;
+    this.locator = locator;
   }
 
   /**
    * Returns true if the drive is a server or a removable drive.
    *
    * @param root the root of the folder's real path, which names the server of a Windows share
-   * @param isMediaMount whether the drive is mounted where the system mounts removable media
    */
-  boolean isExternal(FileStore drive, String root, boolean isMediaMount) throws IOException {
+  boolean isExternal(FileStore drive, String root) throws IOException {
     String type = drive.type().toLowerCase(Locale.ROOT);
     // The type "fuseblk" is a driver for a real disk, such as NTFS-3G.
     if (type.contains("fuse") && !type.equals("fuseblk")) {
       return false;
     }
     if (root.startsWith("\\\\")) {
-      return !LOCAL_SERVER.matcher(root).lookingAt();
+      return SMB_TYPES.contains(type) && !isLocalShare(root);
     }
     if (NETWORK_TYPES.contains(type)) {
-      return !LOCAL_SERVER.matcher(drive.name()).lookingAt();
+      return !isLocalShare(drive.name());
     }
     if (drive.name().startsWith("/dev/")) {
       Path node = Paths.get(drive.name());
@@ -74,7 +85,18 @@ final class DriveClassifier {
         return isRemovable(device.toRealPath());
       }
     }
-    return (isMediaMount && MEDIA_TYPES.contains(type)) || isRemovableOnWindows(drive);
+    return false;
+  }
+
+  /**
+   * A mounted server whose name cannot be resolved is not local, because the system also finds
+   * servers by other means, such as Bonjour.
+   */
+  private boolean isLocalShare(String share) {
+    Matcher server = SERVER.matcher(share);
+    return server.lookingAt()
+        && (LOCAL_SERVER.matcher(server.group(1)).matches()
+            || locator.apply(server.group(1)) == Location.THIS_COMPUTER);
   }
 
   /** USB hard disks report that they are not removable, so the bus counts too. */
@@ -101,13 +123,5 @@ final class DriveClassifier {
       }
     }
     return hasDisks;
-  }
-
-  private static boolean isRemovableOnWindows(FileStore drive) throws IOException {
-    try {
-      return Boolean.TRUE.equals(drive.getAttribute("volume:isRemovable"));
-    } catch (UnsupportedOperationException _) {
-      return false;
-    }
   }
 }

@@ -5,7 +5,6 @@ import dev.pleach.port.RemoteStorageProvider;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -15,9 +14,8 @@ import java.util.function.BooleanSupplier;
  * or is relative to the working directory.
  *
  * <p>A folder is {@linkplain dev.pleach.port.ContentStore#isOnThisDevice on this device}, unless
- * the folder is on a network file system or a removable drive that contains neither the data folder
- * nor the home directory. The suffix {@code ?saved=read} of an address declares a folder to be on
- * this device, and {@code ?saved=written} declares the opposite.
+ * the folder is on another computer, or on a drive that Linux reports as removable and that
+ * contains neither the data folder nor the home directory.
  *
  * <p>The first call to the storage creates a missing folder if its parent exists. While the folder
  * cannot be created, and whenever it has disappeared, calls throw {@link
@@ -43,14 +41,11 @@ public final class FolderStorageProvider implements RemoteStorageProvider {
 
   @Override
   public RemoteStorage open(String address, Path dataFolder) {
-    Optional<Boolean> needsReader = FolderAddress.needsReader(address);
     Path root = FolderAddress.parse(address);
     Folder folder = new Folder(root, MOUNT_ROOTS);
     BooleanSupplier isOnThisDevice =
-        needsReader.isPresent()
-            ? needsReader::get
-            : new OwnVolumeCheck(
-                root, List.of(dataFolder, Paths.get(System.getProperty("user.home", ""))));
+        new OwnVolumeCheck(
+            root, List.of(dataFolder, Paths.get(System.getProperty("user.home", ""))));
     return new RemoteStorage(
         "folder:" + folder,
         new FolderContentStore(folder, isOnThisDevice),

@@ -2,6 +2,7 @@ package dev.pleach.adapter.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.port.support.internal.ServerLocator.Location;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -19,49 +20,65 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DriveClassifierTest {
   @TempDir Path sys;
 
-  private boolean isExternal(Drive drive, String root, boolean isMediaMount) throws IOException {
-    return new DriveClassifier(sys.resolve("block")).isExternal(drive, root, isMediaMount);
+  private boolean isExternal(Drive drive, String root) throws IOException {
+    return new DriveClassifier(sys.resolve("block"), DriveClassifierTest::locate)
+        .isExternal(drive, root);
+  }
+
+  private static Location locate(String host) {
+    return switch (host) {
+      case "localhost", "127.0.0.1", "[::1]", "laptop" -> Location.THIS_COMPUTER;
+      case "nas" -> Location.ELSEWHERE;
+      default -> Location.UNKNOWN;
+    };
   }
 
   @ParameterizedTest
   @CsvSource({
-    "nfs4, nas:/export, false, true",
-    "cifs, //nas/share, false, true",
-    "smbfs, //ann@nas._smb._tcp.local/share, true, true",
-    "nfs, localhost-backup:/export, false, true",
-    "nfs, localhost:/, false, false",
-    "nfs, fuse-t:/cloud, true, false",
-    "smbfs, //guest@127.0.0.1:4450/cloud, true, false",
-    "fuse.rclone, dav:, true, false",
-    "macfuse, cloud, true, false",
-    "fuse, /dev/fuse, false, false",
-    "sdcardfs, /data/media, false, false",
-    "9p, C:\\, false, false",
-    "vboxsf, shared, true, false",
-    "zfs, tank/media, true, false",
-    "apfs, /dev/disk3s5, true, false",
-    "exfat, /dev/disk4s1, true, true",
-    "exfat, /dev/disk4s1, false, false"
+    "nfs4, nas:/export, true",
+    "cifs, //nas/share, true",
+    "smbfs, //ann@nas._smb._tcp.local/share, true",
+    "nfs, localhost-backup:/export, true",
+    "nfs, localhost:/, false",
+    "nfs, [::1]:/, false",
+    "nfs, laptop:/export, false",
+    "nfs, fuse-t:/cloud, false",
+    "smbfs, //guest@127.0.0.1:4450/cloud, false",
+    "fuse.rclone, dav:, false",
+    "macfuse, cloud, false",
+    "fuse, /dev/fuse, false",
+    "sdcardfs, /data/media, false",
+    "9p, C:\\, false",
+    "vboxsf, shared, false",
+    "zfs, tank/media, false",
+    "apfs, /dev/disk3s5, false",
+    "exfat, /dev/disk4s1, false"
   })
-  void isExternal_noBlockDevice_needsAServerOrAMediaFormat(
-      String type, String source, boolean isMediaMount, boolean expected) throws IOException {
-    assertThat(isExternal(new Drive(type, source, Optional.empty()), "/", isMediaMount))
-        .isEqualTo(expected);
+  void isExternal_noBlockDevice_needsAnotherComputer(String type, String source, boolean expected)
+      throws IOException {
+    assertThat(isExternal(new Drive(type, source, Optional.empty()), "/")).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @CsvSource({
     "NTFS, D:\\, false, false",
     "FAT32, G:\\, false, false",
-    "exFAT, E:\\, true, true",
+    "exFAT, P:\\, true, false",
     "NTFS, \\\\nas\\share\\, false, true",
+    "ReFS, \\\\nas\\share\\, false, true",
     "FUSE-rclone, \\\\server\\cloud\\, false, false",
     "9P, \\\\wsl$\\Debian\\, false, false",
-    "NTFS, \\\\localhost\\d$\\, false, false"
+    "NTFS, \\\\localhost\\d$\\, false, false",
+    "NTFS, \\\\laptop\\share\\, false, false",
+    "VBoxSharedFolderFS, \\\\host\\shared\\, false, false",
+    "NTFS, \\\\VBOXSVR\\shared\\, false, false",
+    "NTFS, \\\\vmware-host\\Shared Folders\\, false, false",
+    "NTFS, \\\\Mac\\Home\\, false, false",
+    "FAT, \\\\nas\\DavWWWRoot\\, false, false"
   })
-  void isExternal_windows_needsAShareOrARemovableVolume(
+  void isExternal_windows_needsAShareOfAnotherComputer(
       String type, String root, boolean isRemovable, boolean expected) throws IOException {
-    assertThat(isExternal(new Drive(type, "label", Optional.of(isRemovable)), root, false))
+    assertThat(isExternal(new Drive(type, "label", Optional.of(isRemovable)), root))
         .isEqualTo(expected);
   }
 
@@ -79,8 +96,8 @@ class DriveClassifierTest {
     "vfat, image, false"
   })
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "sysfs consists of symbolic links")
-  void isExternal_linuxDisk_followsSysfsWhereverTheDiskIsMounted(
-      String type, String device, boolean expected) throws IOException {
+  void isExternal_linuxDisk_followsSysfs(String type, String device, boolean expected)
+      throws IOException {
     addDisk("pci0/ata1/builtin", 0);
     addDisk("pci0/usb2/2-1/portable", 0);
     addDisk("pci0/reader/card", 1);
@@ -89,8 +106,7 @@ class DriveClassifierTest {
     addDisk("virtual/spanned", 0, "portable1", "builtin1");
     Drive drive = new Drive(type, "/dev/" + device, Optional.empty());
 
-    assertThat(isExternal(drive, "/", true)).isEqualTo(expected);
-    assertThat(isExternal(drive, "/", false)).isEqualTo(expected);
+    assertThat(isExternal(drive, "/")).isEqualTo(expected);
   }
 
   /** Creates the entries that Linux has for a disk and its first partition. */

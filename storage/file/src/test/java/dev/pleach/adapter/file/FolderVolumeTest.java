@@ -49,6 +49,20 @@ class FolderVolumeTest {
   }
 
   @Test
+  void open_nameResemblesTheOption_usesTheWholeName() {
+    Path folder = tempDir.resolve("sent&saved=2");
+    try (RemoteStorage storage = open(folder, "")) {
+      assertThat(storage.address()).isEqualTo("folder:" + folder);
+    }
+  }
+
+  @Test
+  void open_optionGivenToTheProvider_namesTheMethodThatAcceptsIt() {
+    assertThatThrownBy(() -> new FolderStorageProvider().open("folder:notes?saved=read"))
+        .hasMessageContaining("RemoteStorageProvider.openAny");
+  }
+
+  @Test
   void check_secondLocalVolume_isOnThisDevice() {
     Path otherVolume = Path.of("/dev");
     assumeTrue(Files.isDirectory(otherVolume), "needs a Unix system");

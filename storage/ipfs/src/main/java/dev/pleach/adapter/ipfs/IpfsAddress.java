@@ -54,7 +54,7 @@ record IpfsAddress(List<String> followed, URI api, String key) {
             address,
             "has the option '"
                 + option
-                + "', but the known options are api=http://… and key= with a word in lower case");
+                + "', but the known options are api=http://…, key= with a word in lower case, and saved=");
       }
     }
     return new IpfsAddress(List.copyOf(followed), api, key);

@@ -3,12 +3,14 @@ package dev.pleach.adapter.ipfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parsing of {@code ipfs:} addresses. */
@@ -42,5 +44,23 @@ class IpfsAddressTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + address + "'")
         .hasMessageContaining("ipfs:k51…");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ipfs:, ipfs:, true",
+    "ipfs:?api=http://203.0.113.7:5001, ipfs:?api=http://203.0.113.7:5001, false",
+    "ipfs:?api=http://203.0.113.7:5001&saved=read, ipfs:?api=http://203.0.113.7:5001, true",
+    "ipfs:?saved=written, ipfs:, false",
+    "ipfs:k51a?saved=written&key=a, ipfs:?key=a, false",
+    "ipfs:k51a?key=a?saved=written, ipfs:?key=a, false",
+    "ipfs:?key=a&saved=written&api=http://[::1]:1, ipfs:?api=http://[::1]:1&key=a, false"
+  })
+  void openAny_nodeOnThisComputer_isOnThisDeviceUnlessOverridden(
+      String address, String normalized, boolean expected) {
+    try (RemoteStorage storage = RemoteStorageProvider.openAny(address)) {
+      assertThat(storage.contents().isOnThisDevice()).isEqualTo(expected);
+      assertThat(storage.address()).isEqualTo(normalized);
+    }
   }
 }

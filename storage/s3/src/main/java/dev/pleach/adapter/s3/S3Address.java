@@ -37,7 +37,9 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
       } else if (!option.isEmpty()) {
         throw invalidAddress(
             address,
-            "has the option '" + option + "', but the known options are region and endpoint");
+            "has the option '"
+                + option
+                + "', but the known options are region, endpoint and saved");
       }
     }
     String prefix = Optional.ofNullable(parts.group(2)).orElse("").replaceAll("^/+|/+$", "");
@@ -60,6 +62,13 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
           "'" + text + "' is not an endpoint, such as http://127.0.0.1:9000");
     }
     URI server = URI.create(text.replaceAll("/+$", ""));
+    if (server.getHost() == null) {
+      throw new IllegalArgumentException(
+          "'"
+              + text
+              + "' has an invalid host name or port: use a name of letters, digits, hyphens and"
+              + " dots, or the IP address");
+    }
     boolean isDefaultPort = server.getPort() == (server.getScheme().equals("https") ? 443 : 80);
     return isDefaultPort
         ? URI.create(server.getScheme() + "://" + server.getHost() + server.getRawPath())

@@ -3,10 +3,15 @@ package dev.pleach.adapter.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.port.RemoteStorage;
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parsing of {@code s3://} addresses. */
@@ -71,5 +76,28 @@ class S3AddressTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'localhost:9000'")
         .hasMessageContaining("http://127.0.0.1:9000");
+  }
+
+  @Test
+  void parse_underscoreInHostName_throwsWithRemedy() {
+    assertThatThrownBy(() -> S3Address.parse("s3://hedge?endpoint=http://minio_1:9000"))
+        .hasMessageContainingAll("'http://minio_1:9000'", "IP address");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', '', false",
+    "?endpoint=http://203.0.113.7:9000, '', false",
+    "?endpoint=http://127.0.0.1:9000, '', true",
+    "'', http://localhost:9000, true"
+  })
+  void isOnThisDevice_endpointOfAddressOrEnvironment_isTrueOnThisComputer(
+      String options, String variable, boolean expected) {
+    Map<String, String> environment = new HashMap<>(S3ServerFixture.CREDENTIALS);
+    environment.put("AWS_ENDPOINT_URL", variable);
+    try (RemoteStorage storage =
+        S3StorageProvider.open("s3://hedge" + options, environment, Path.of("no", "home"))) {
+      assertThat(storage.contents().isOnThisDevice()).isEqualTo(expected);
+    }
   }
 }

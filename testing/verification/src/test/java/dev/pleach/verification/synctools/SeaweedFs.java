@@ -30,9 +30,10 @@ final class SeaweedFs implements SyncTool {
     return S3_PORT + COMPUTERS.indexOf(computer);
   }
 
+  /** The server stands for another computer, although the gateway listens on loopback. */
   @Override
   public String address(String computer) {
-    return address.replace(":" + S3_PORT, ":" + port(computer));
+    return address.replace(":" + S3_PORT, ":" + port(computer)) + "&saved=written";
   }
 
   @Override

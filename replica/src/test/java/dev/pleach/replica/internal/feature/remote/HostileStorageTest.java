@@ -93,6 +93,11 @@ class HostileStorageTest {
     }
 
     @Override
+    public boolean isOnThisDevice() {
+      return delegate.isOnThisDevice();
+    }
+
+    @Override
     public boolean has(Digest name, int length) {
       return delegate.has(name, length);
     }
