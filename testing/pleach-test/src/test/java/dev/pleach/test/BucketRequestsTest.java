@@ -83,6 +83,9 @@ class BucketRequestsTest {
             (proxy, method, arguments) -> {
               Optional.ofNullable(REQUESTS.get(method.getName()))
                   .ifPresent(kind -> requests.merge(kind, 1, Integer::sum));
+              if (method.getName().equals("write")) { // The adapter compares the version first.
+                requests.merge("GET", 1, Integer::sum);
+              }
               return method.invoke(target, arguments);
             }));
   }
@@ -118,7 +121,7 @@ class BucketRequestsTest {
       network.pass(Duration.ofSeconds(3));
     }
 
-    assertThat(requests).isEqualTo(Map.of("PUT", 1_383, "GET", 579, "LIST", 468, "DELETE", 52));
+    assertThat(requests).isEqualTo(Map.of("PUT", 1_383, "GET", 1_776, "LIST", 468, "DELETE", 52));
   }
 
   @Test

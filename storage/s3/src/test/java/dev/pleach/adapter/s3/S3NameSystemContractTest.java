@@ -29,13 +29,10 @@ class S3NameSystemContractTest extends NameSystemTck {
   @Override
   protected NameSystem open(Path place) {
     NameSystem names = server.open(place.getFileName().toString()).names();
-    return S3ServerFixture.EXTERNAL_BUCKET.isEmpty() ? new SerializedWrites(names, server) : names;
+    return new SerializedWrites(names, server);
   }
 
-  /**
-   * Serializes writes. Unlike a real S3 server, the in-memory server does not compare and write
-   * atomically.
-   */
+  /** Serializes the writes of all devices, because the adapter sends no conditional writes. */
   private record SerializedWrites(NameSystem names, Object lock) implements NameSystem {
     @Override
     public SortedMap<String, String> list(String folder) {

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 class S3StorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
   private static final Reply NO_RESPONSE = new Reply(0, Map.of(), "");
+  private static final Reply NO_SUCH_KEY = error(404, "NoSuchKey");
+  private static final Reply EMPTY_BUCKET = new Reply(200, Map.of(), "<ListBucketResult/>");
 
   private static BucketClient bucket(String endpoint, Duration timeout) {
     return bucket(endpoint, timeout, Clock.systemUTC());
@@ -53,7 +55,7 @@ class S3StorageTest {
         RemoteStorage storage = server.open("a")) {
       Digest name = Digest.sha256(BYTES);
       String key = "contents/" + name.hex().substring(0, 2) + "/" + name.hex();
-      bucket(server).put(key, new byte[3], Map.of());
+      bucket(server).put(key, new byte[3]);
 
       assertThat(storage.contents().get(name)).isEmpty();
       storage.contents().put(BYTES);
@@ -67,9 +69,9 @@ class S3StorageTest {
     try (S3ServerFixture server = new S3ServerFixture();
         RemoteStorage storage = server.open("a")) {
       String copy = "b (Ann's conflicted copy) é+%2F&<1>";
-      bucket(server).put("records/f/" + copy, BYTES, Map.of());
-      bucket(server).put("records/f/long", new byte[NameSystem.RECORD_BYTES_MAX + 1], Map.of());
-      bucket(server).put("records/f/folder/below", BYTES, Map.of());
+      bucket(server).put("records/f/" + copy, BYTES);
+      bucket(server).put("records/f/long", new byte[NameSystem.RECORD_BYTES_MAX + 1]);
+      bucket(server).put("records/f/folder/below", BYTES);
 
       assertThat(storage.names().list("f")).containsOnlyKeys("f/" + copy);
       NameSystem.Named read = storage.names().read("f/" + copy).orElseThrow();
@@ -206,7 +208,7 @@ class S3StorageTest {
         Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofDays(days));
         BucketClient bucket = bucket(server.endpoint(), Duration.ofMinutes(1), clock);
         assertThat(bucket.head("f").status()).isEqualTo(404);
-        assertThat(bucket.put("f" + days, BYTES, Map.of()).isSuccess()).isTrue();
+        assertThat(bucket.put("f" + days, BYTES).isSuccess()).isTrue();
       }
     }
   }
@@ -219,7 +221,7 @@ class S3StorageTest {
         new ScriptedServer(busy, busy, wrongTime, busy, etag("1", "hornbeam"))) {
       Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
       BucketClient bucket = bucket(server.endpoint(), Duration.ofSeconds(10), clock);
-      assertThat(bucket.put("f", BYTES, Map.of()).status()).isEqualTo(503);
+      assertThat(bucket.put("f", BYTES).status()).isEqualTo(503);
       assertThat(server.requests).hasSize(4);
     }
   }
@@ -237,8 +239,54 @@ class S3StorageTest {
         assertThat(bucket.base()).hasToString(endpoint.replace("//", "//hedge."));
       }
     }
-    String virtualHostUrl = "https://hedge.oss-cn-hangzhou.aliyuncs.com";
-    assertThat(bucket(virtualHostUrl, Duration.ofSeconds(10)).base()).hasToString(virtualHostUrl);
+  }
+
+  /** The address 127.0.0.1 begins with the name of the bucket, as backup.example.org can. */
+  private static RemoteStorage openBucket127(ScriptedServer server) {
+    return S3StorageProvider.open(
+        "s3://127/a?endpoint=" + server.endpoint(),
+        S3ServerFixture.CREDENTIALS,
+        Path.of("no", "home"));
+  }
+
+  @Test
+  void request_hostNameSelectsTheBucket_omitsTheBucketFromThePath() throws Exception {
+    try (ScriptedServer server = new ScriptedServer(EMPTY_BUCKET, NO_SUCH_KEY, NO_SUCH_KEY);
+        RemoteStorage storage = openBucket127(server)) {
+      assertThat(storage.names().read("f/a")).isEmpty();
+      assertThat(storage.names().read("f/b")).isEmpty();
+      assertThat(server.requests).hasSize(3).endsWith("GET /a/records/f/a", "GET /a/records/f/b");
+    }
+  }
+
+  @Test
+  void request_hostNameBeginsWithTheBucketByChance_putsTheBucketInThePath() throws Exception {
+    Reply buckets =
+        new Reply(
+            200,
+            Map.of(),
+            "<ListAllMyBucketsResult><Bucket><Name>127</Name></Bucket></ListAllMyBucketsResult>");
+    for (Reply first : List.of(buckets, error(403, "AccessDenied"))) {
+      try (ScriptedServer server = new ScriptedServer(first, EMPTY_BUCKET, NO_SUCH_KEY);
+          RemoteStorage storage = openBucket127(server)) {
+        assertThat(storage.names().read("f/a")).isEmpty();
+        assertThat(server.requests).endsWith("GET /127/a/records/f/a");
+      }
+    }
+  }
+
+  @Test
+  void put_serverRefusesBothKindsOfAddressing_writesNothingAndAsksAgain() throws Exception {
+    Reply denied = error(403, "AccessDenied");
+    try (ScriptedServer server = new ScriptedServer(denied, denied, EMPTY_BUCKET, NO_SUCH_KEY);
+        RemoteStorage storage = openBucket127(server)) {
+      assertThatThrownBy(() -> storage.contents().put(BYTES))
+          .hasMessageContaining("check the credentials");
+      assertThat(storage.names().read("f/a")).isEmpty();
+      assertThat(server.requests)
+          .allMatch(request -> request.startsWith("GET"))
+          .endsWith("GET /a/records/f/a");
+    }
   }
 
   @Test
@@ -275,56 +323,28 @@ class S3StorageTest {
     }
   }
 
-  /**
-   * The first attempt wrote the record but got no response. The retry then conflicts with that
-   * record.
-   */
   @Test
-  void write_responseLost_detectsOwnEarlierWrite() throws Exception {
-    try (ScriptedServer server =
-            new ScriptedServer(
-                NO_RESPONSE, error(412, "PreconditionFailed"), etag("2", "hornbeam"));
+  void write_responseLost_repeatsTheWrite() throws Exception {
+    try (ScriptedServer server = new ScriptedServer(etag("1", "old"), NO_RESPONSE, etag("2", ""));
         RemoteStorage storage = server.open()) {
       assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).contains("2");
     }
-    try (ScriptedServer server =
-            new ScriptedServer(
-                NO_RESPONSE, error(412, "PreconditionFailed"), etag("2", "of another"));
-        RemoteStorage storage = server.open()) {
-      assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).isEmpty();
-    }
   }
 
-  /** Status 409 means that nothing was written, whatever the record now contains. */
   @Test
-  void write_concurrentWriteByAnotherClient_returnsEmpty() throws Exception {
+  void write_anyServer_comparesTheVersionAndSendsNoCondition() throws Exception {
+    Reply current = etag("2", "hornbeam");
     try (ScriptedServer server =
-            new ScriptedServer(
-                error(409, "ConditionalRequestConflict"), error(412, "PreconditionFailed"));
+            new ScriptedServer(etag("1", "old"), etag("2", ""), current, current);
         RemoteStorage storage = server.open()) {
+      assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).contains("2");
+      assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).isEmpty();
       assertThat(storage.names().write("f/a", BYTES, Optional.empty())).isEmpty();
-    }
-  }
-
-  @Test
-  void write_serverWithoutConditionalWrites_readsVersionFirst() throws Exception {
-    Reply notImplemented = error(501, "NotImplemented");
-    try (ScriptedServer server =
-            new ScriptedServer(
-                notImplemented,
-                etag("1", "old"),
-                etag("2", ""),
-                notImplemented,
-                etag("2", "hornbeam"));
-        RemoteStorage storage = server.open()) {
-      assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).contains("2");
-      assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).isEmpty();
       assertThat(server.requests)
           .containsExactly(
-              "PUT /hedge/a/records/f/a If-match",
               "GET /hedge/a/records/f/a",
               "PUT /hedge/a/records/f/a",
-              "PUT /hedge/a/records/f/a If-match",
+              "GET /hedge/a/records/f/a",
               "GET /hedge/a/records/f/a");
     }
   }

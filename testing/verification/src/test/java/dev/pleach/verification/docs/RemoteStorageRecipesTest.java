@@ -8,6 +8,8 @@ import dev.pleach.build.manual.Shell;
 import dev.pleach.build.manual.ShellJob;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,6 +58,37 @@ class RemoteStorageRecipesTest {
       assertJoiningNodeReads(shell, link, address);
     } finally {
       server.stop();
+    }
+  }
+
+  /** The server's address begins with the name of the bucket, as backup.example.org can. */
+  @Test
+  @Tag("interop")
+  void minio_hostNameBeginsWithTheBucket_syncs() throws IOException {
+    try (Shell shell = new Shell(folder)) {
+      shell.prependToPath(Repository.root().resolve("target/interop/sync-tools/bin"));
+      assumeTrue(shell.has("minio"), "MinIO is missing: run .ci/interop-setup --all");
+      shell.export("AWS_ACCESS_KEY_ID", "example");
+      shell.export("AWS_SECRET_ACCESS_KEY", "example-secret");
+      shell.run("mkdir -p minio/127");
+      int port;
+      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        port = free.getLocalPort();
+      }
+      // CI=true lets MinIO use the system's disk.
+      ShellJob minio =
+          shell.start(
+              "env MINIO_ROOT_USER=example MINIO_ROOT_PASSWORD=example-secret MINIO_BROWSER=off"
+                  + " MINIO_UPDATE=off CI=true minio server --certs-dir certs minio"
+                  + " --address 127.0.0.1:"
+                  + port);
+      String address = "s3://127/notes?endpoint=" + minio.awaitMatch("API: (http\\S+)");
+
+      ShellJob alice = shell.start("pleach start --data alice --via '" + address + "'" + HTTP);
+      String link = writeAndStop(shell, alice);
+
+      assertJoiningNodeReads(shell, link, address);
+      assertThat(folder.resolve("minio/127/notes/records")).isNotEmptyDirectory();
     }
   }
 
