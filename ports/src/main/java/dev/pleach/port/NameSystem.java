@@ -72,6 +72,17 @@ public interface NameSystem extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * Returns the devices whose records may be missing from the last listing of a folder, or from the
+   * reads since that listing. Only a storage in which each device publishes its own records has
+   * such devices. The method does not access the storage.
+   *
+   * @return the reason with its remedy, by the name under which users know the device
+   */
+  default Map<String, String> unreachableWriters(String folder) {
+    return Map.of();
+  }
+
   /** Returns the record with the given name, or an empty optional if there is none. */
   Optional<Named> read(String name);
 

@@ -4,6 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,6 +65,11 @@ final class StorageTrafficCounter {
     public SortedMap<String, String> list(String folder) {
       SortedMap<String, String> names = delegate.list(folder);
       return traffic.countBytes(names, names.keySet().stream().mapToInt(String::length).sum());
+    }
+
+    @Override
+    public Map<String, String> unreachableWriters(String folder) {
+      return delegate.unreachableWriters(folder);
     }
 
     @Override

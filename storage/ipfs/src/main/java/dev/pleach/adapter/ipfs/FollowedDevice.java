@@ -2,8 +2,10 @@ package dev.pleach.adapter.ipfs;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,9 @@ final class FollowedDevice {
   private boolean hasResolved;
   private boolean isUnreachable;
 
+  /** The folders that were not read completely since their last listing began. */
+  private final Set<String> unreadFolders = new HashSet<>();
+
   FollowedDevice(KuboClient node, String name, Duration refreshInterval) {
     this.node = node;
     this.name = name;
@@ -44,7 +49,9 @@ final class FollowedDevice {
     if (!hasResolved || System.nanoTime() - resolvedAtNanos >= refreshIntervalNanos) {
       resolve();
     }
+    unreadFolders.remove(folder);
     if (isUnreachable || root.isEmpty()) {
+      unreadFolders.add(folder);
       return Map.of();
     }
     KuboClient.Response response =
@@ -53,7 +60,7 @@ final class FollowedDevice {
       return Map.of();
     }
     if (response.isMissing()) {
-      markUnreachable(response);
+      onReadFailed(folder, response);
       return Map.of();
     }
     Map<String, String> files = new TreeMap<>();
@@ -63,6 +70,17 @@ final class FollowedDevice {
       }
     }
     return Collections.unmodifiableMap(files);
+  }
+
+  /** Records that the node could not get a folder of this device, or a file in the folder. */
+  synchronized void onReadFailed(String folder, KuboClient.Response response) {
+    unreadFolders.add(folder);
+    markUnreachable(response);
+  }
+
+  /** Returns true if the device is unreachable now, or was during the last read of a folder. */
+  synchronized boolean isUnread(String folder) {
+    return isUnreachable || unreadFolders.contains(folder);
   }
 
   private void resolve() {

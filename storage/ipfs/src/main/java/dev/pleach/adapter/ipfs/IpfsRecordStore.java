@@ -33,8 +33,10 @@ final class IpfsRecordStore implements NameSystem {
   private final IpnsPublisher publisher;
   private final List<FollowedDevice> followed;
 
-  /** The CIDs of the records of other devices, as of the most recent listing. */
-  private final Map<String, String> remoteCids = new ConcurrentHashMap<>();
+  private record RemoteRecord(FollowedDevice writer, String cid) {}
+
+  /** The records of other devices by name, as of the most recent listing. */
+  private final Map<String, RemoteRecord> remoteRecords = new ConcurrentHashMap<>();
 
   private Optional<String> ownName = Optional.empty();
   private volatile boolean isClosed;
@@ -75,7 +77,12 @@ final class IpfsRecordStore implements NameSystem {
   }
 
   private Optional<String> findKey() {
-    return node.callOrThrow("key/list", "ipns-base", "base36").objects().stream()
+    // Kubo 0.40 has added "key/ls", and has deprecated "key/list".
+    KuboClient.Response keys = node.call("key/ls", "ipns-base", "base36");
+    if (!keys.isSuccess()) {
+      keys = node.callOrThrow("key/list", "ipns-base", "base36");
+    }
+    return keys.objects().stream()
         .filter(keyInfo -> key.equals(keyInfo.get("Name")))
         .flatMap(keyInfo -> Optional.ofNullable(keyInfo.get("Id")).stream())
         .findFirst();
@@ -100,7 +107,11 @@ final class IpfsRecordStore implements NameSystem {
   }
 
   private Optional<String> ownVersion(String name) {
-    return Optional.ofNullable(listOwn(name.replaceFirst("/.*", "")).get(name));
+    return Optional.ofNullable(listOwn(folderOf(name)).get(name));
+  }
+
+  private static String folderOf(String name) {
+    return name.replaceFirst("/.*", "");
   }
 
   @Override
@@ -121,7 +132,7 @@ final class IpfsRecordStore implements NameSystem {
                   boolean isTaken = !cid.equals(found.getOrDefault(name, cid));
                   String uniqueName = isTaken ? name + " (" + other.name() + ")" : name;
                   found.put(uniqueName, cid);
-                  remoteCids.put(uniqueName, cid);
+                  remoteRecords.put(uniqueName, new RemoteRecord(other, cid));
                 });
       }
     }
@@ -129,9 +140,24 @@ final class IpfsRecordStore implements NameSystem {
   }
 
   @Override
+  public Map<String, String> unreachableWriters(String folder) {
+    Map<String, String> writers = new TreeMap<>();
+    for (FollowedDevice other : followed) {
+      if (other.isUnread(folder)) {
+        writers.put(
+            other.name(),
+            "the device cannot be found in IPFS; start Pleach and Kubo on that device, or remove"
+                + " its name from the address");
+      }
+    }
+    return writers;
+  }
+
+  @Override
   public Optional<Named> read(String name) {
     ensureStarted();
-    Optional<String> cid = ownVersion(name).or(() -> Optional.ofNullable(remoteCids.get(name)));
+    Optional<RemoteRecord> remote = Optional.ofNullable(remoteRecords.get(name));
+    Optional<String> cid = ownVersion(name).or(() -> remote.map(RemoteRecord::cid));
     if (cid.isEmpty()) {
       return Optional.empty();
     }
@@ -139,6 +165,7 @@ final class IpfsRecordStore implements NameSystem {
     KuboClient.Response response =
         node.call("cat", "arg", "/ipfs/" + cid.get(), "length", length, "timeout", TIMEOUT);
     if (response.isMissing()) {
+      remote.ifPresent(one -> one.writer().onReadFailed(folderOf(name), response));
       return Optional.empty();
     }
     byte[] bytes = node.requireSuccess("cat", response).body();
@@ -157,8 +184,19 @@ final class IpfsRecordStore implements NameSystem {
       }
       String cid = Cid.ofRaw(bytes).toString();
       node.putBlock(bytes, "cid-codec", "raw", "mhtype", "sha2-256");
+      // The timeout ends the search for a block that the garbage collector has just deleted.
       node.callOrThrow(
-          "files/cp", "arg", "/ipfs/" + cid, "arg", path(name), "parents", "true", "force", "true");
+          "files/cp",
+          "arg",
+          "/ipfs/" + cid,
+          "arg",
+          path(name),
+          "parents",
+          "true",
+          "force",
+          "true",
+          "timeout",
+          TIMEOUT);
     }
     publisher.publish();
     return Optional.of(Cid.ofRaw(bytes).toString());

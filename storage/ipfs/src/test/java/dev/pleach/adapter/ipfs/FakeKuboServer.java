@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,6 +65,7 @@ final class FakeKuboServer implements AutoCloseable {
           Map.entry("block/stat", this::statBlock),
           Map.entry("pin/rm", this::unpin),
           Map.entry("cat", this::cat),
+          Map.entry("key/ls", command -> json("{\"Keys\":[" + listKeys() + "]}")),
           Map.entry("key/list", command -> json("{\"Keys\":[" + listKeys() + "]}")),
           Map.entry("key/gen", this::generateKey),
           Map.entry("files/mkdir", command -> json("")),
@@ -77,7 +79,11 @@ final class FakeKuboServer implements AutoCloseable {
           Map.entry("name/resolve", this::resolve),
           Map.entry("ls", this::listFolder));
 
-  FakeKuboServer() throws IOException {
+  private final Set<String> unknownCommands;
+
+  /** Starts a server that lacks the given commands, as another version of Kubo may. */
+  FakeKuboServer(String... unknownCommands) throws IOException {
+    this.unknownCommands = Set.of(unknownCommands);
     System.setProperty(
         "sun.net.httpserver.nodelay", "true"); // Without this setting, each response takes 40 ms.
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -87,6 +93,11 @@ final class FakeKuboServer implements AutoCloseable {
 
   String api() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Makes a block unavailable, as if the only node that has the block were offline. */
+  void loseBlock(String cid) {
+    blocks.remove(cid);
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -107,7 +118,12 @@ final class FakeKuboServer implements AutoCloseable {
     int status = 200;
     byte[] response;
     try {
-      response = handlers.get(name).apply(new Command(args, options, form));
+      if (unknownCommands.contains(name)) {
+        status = 404;
+        response = json("404 page not found");
+      } else {
+        response = handlers.get(name).apply(new Command(args, options, form));
+      }
     } catch (CommandException e) {
       status = 500;
       response = json("{\"Message\":\"" + e.getMessage() + "\",\"Code\":0,\"Type\":\"error\"}");

@@ -35,9 +35,19 @@ final class IpfsNodeFixture implements AutoCloseable {
 
   /** Returns the IPNS name under which a device publishes. */
   String nameOf(String key) {
-    return new KuboClient(URI.create(api()))
-        .callOrThrow("key/list", "ipns-base", "base36").objects().stream()
-            .filter(keyInfo -> (keyPrefix + key).equals(keyInfo.get("Name")))
+    return nameOf(api(), keyPrefix + key);
+  }
+
+  /** Creates the key of a device that has published nothing, and returns its IPNS name. */
+  String createKey(String key) {
+    new KuboClient(URI.create(api())).callOrThrow("key/gen", "arg", keyPrefix + key);
+    return nameOf(key);
+  }
+
+  static String nameOf(String api, String key) {
+    return new KuboClient(URI.create(api))
+        .callOrThrow("key/ls", "ipns-base", "base36").objects().stream()
+            .filter(keyInfo -> key.equals(keyInfo.get("Name")))
             .map(keyInfo -> keyInfo.getOrDefault("Id", ""))
             .findFirst()
             .orElseThrow();

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests IPFS storage with devices that read each other's records through IPNS names. */
 @Tag("integration")
@@ -69,16 +71,49 @@ class IpfsStorageTest {
   }
 
   @Test
-  void list_followingOwnOrUnknownName_ignoresThoseNames() {
+  void list_followingOwnAndUnpublishedName_reportsTheOtherDeviceUntilItIsRead() {
     node.open("erin").names().list("f");
-    RemoteStorage erin =
-        node.open(
-            "erin",
-            node.nameOf("erin"),
-            "k51qzi5uqu5dgkuvyk4o7dcgnk27nkpr79ixgubzg5s71fasv7cq2xtrgglijp");
-    erin.names().write("f/a", BYTES, Optional.empty());
+    String other = node.createKey("gina");
+    NameSystem erin = node.open("erin", node.nameOf("erin"), other).names();
+    erin.write("f/own", BYTES, Optional.empty());
 
-    assertThat(erin.names().list("f")).containsOnlyKeys("f/a");
+    assertThat(erin.list("f")).containsOnlyKeys("f/own");
+    assertThat(erin.unreachableWriters("f")).containsOnlyKeys(other);
+
+    write("gina", BYTES, Optional.empty());
+    assertThat(erin.list("g")).isEmpty();
+    assertThat(erin.unreachableWriters("g")).isEmpty();
+    assertThat(erin.unreachableWriters("f")).containsOnlyKeys(other);
+    assertThat(erin.list("f")).containsOnlyKeys("f/own", "f/a");
+    assertThat(erin.unreachableWriters("f")).isEmpty();
+  }
+
+  @Test
+  void read_listedRecordCannotBeFetched_reportsItsWriter() throws Exception {
+    try (FakeKuboServer kubo = new FakeKuboServer()) {
+      String options = "?api=" + kubo.api();
+      try (RemoteStorage writer = IpfsStorageProvider.open("ipfs:" + options, Duration.ZERO)) {
+        kubo.loseBlock(writer.names().write("f/a", BYTES, Optional.empty()).orElseThrow());
+      }
+      String name = IpfsNodeFixture.nameOf(kubo.api(), "pleach");
+      try (RemoteStorage reader =
+          IpfsStorageProvider.open("ipfs:" + name + options + "&key=reader", Duration.ZERO)) {
+        assertThat(reader.names().list("f")).containsOnlyKeys("f/a");
+
+        assertThat(reader.names().read("f/a")).isEmpty();
+        assertThat(reader.names().unreachableWriters("f")).containsOnlyKeys(name);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key/ls", "key/list"})
+  void write_nodeLacksOneCommandForListingKeys_succeeds(String command) throws Exception {
+    try (FakeKuboServer kubo = new FakeKuboServer(command);
+        RemoteStorage storage =
+            IpfsStorageProvider.open("ipfs:?api=" + kubo.api(), Duration.ZERO)) {
+      assertThat(storage.names().write("f/a", BYTES, Optional.empty())).isPresent();
+    }
   }
 
   @Test

@@ -37,6 +37,9 @@ final class LogFindings {
   /** The findings of the last read. */
   private final List<StorageFinding> findings = new ArrayList<>();
 
+  /** The devices whose logs the storage could not provide in the last read. */
+  private final List<StorageFinding> unreachableWriters = new ArrayList<>();
+
   /** The rollbacks and forks by record name. Each remains until its log advances or is deleted. */
   private final SortedMap<String, StorageFinding> rollbacks = new TreeMap<>();
 
@@ -87,6 +90,15 @@ final class LogFindings {
 
   void add(StorageFinding finding) {
     findings.add(finding);
+  }
+
+  /** Completes a read with the result of {@code NameSystem.unreachableWriters}. */
+  void setUnreachableWriters(Map<String, String> reasons) {
+    unreachableWriters.clear();
+    reasons.forEach(
+        (writer, reason) ->
+            unreachableWriters.add(
+                new StorageFinding.Incomplete(writer, Optional.empty(), 1, reason)));
   }
 
   void addUnreadable(String name, String reason) {
@@ -172,8 +184,11 @@ final class LogFindings {
 
   /** Returns the anomalies of the last read that no other record has made irrelevant. */
   List<StorageFinding> all() {
-    return Stream.concat(rollbacks.values().stream(), findings.stream())
-        .filter(one -> !isObsolete(one))
+    return relevant(Stream.concat(rollbacks.values().stream(), findings.stream()));
+  }
+
+  private List<StorageFinding> relevant(Stream<StorageFinding> found) {
+    return Stream.concat(found.filter(one -> !isObsolete(one)), unreachableWriters.stream())
         .toList();
   }
 
@@ -187,14 +202,13 @@ final class LogFindings {
    * log with rejected blocks is not late, because further files would not change the result.
    */
   List<StorageFinding> unreadLogs() {
-    return findings.stream()
-        .filter(
-            one ->
-                one instanceof StorageFinding.Stale
-                    || one instanceof StorageFinding.NewerLevel
-                    || withMissingFiles.contains(one.name()))
-        .filter(one -> !isObsolete(one))
-        .toList();
+    return relevant(
+        findings.stream()
+            .filter(
+                one ->
+                    one instanceof StorageFinding.Stale
+                        || one instanceof StorageFinding.NewerLevel
+                        || withMissingFiles.contains(one.name())));
   }
 
   /** Returns the names of the records that have a higher level. */
