@@ -10,6 +10,7 @@ import dev.pleach.replica.ReplicaStatus;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /**
  * Two test nodes, Alice and Bob, that share one collection and sync only on request. Not
@@ -62,6 +63,9 @@ public final class NodePair implements AutoCloseable {
     connect();
     RootPair roots = awaitEqualHistories();
     disconnect();
+    // The status of a peer describes the stored blocks, and erasures are applied afterwards.
+    Stream.of(alice, bob)
+        .forEach(node -> node.pleach().replica().erasures().obeyed().toCompletableFuture().join());
     assertThat(roots.alice().contentHash()).isEqualTo(roots.bob().contentHash());
     assertThat(bobCollection.find().toList()).isEqualTo(aliceCollection.find().toList());
   }
