@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import java.io.IOException;
 import java.net.Authenticator;
 import java.net.InetAddress;
 import java.net.PasswordAuthentication;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -97,15 +103,35 @@ class ProxyDialTest {
   }
 
   @Test
-  void dial_proxyRefuses_triesDirectlyAndReportsBothReasons() throws Exception {
+  void dial_proxyRefuses_dialsDirectlyOnlyIfTheSelectorOffersThat() throws Exception {
     try (TestProxy proxy = new TestProxy(true);
         TestNode alice = dialer();
         TestNode bob = TestNode.listening(2, Libp2pOptions.defaults(), "/ip4/127.0.0.1/tcp/0")) {
       use("https.proxy", proxy);
-      assertThatThrownBy(() -> dial(alice, bob, "node.test"))
-          .hasMessageContainingAll(
-              "proxy 127.0.0.1:" + proxy.port(), "407", "node.test is unknown");
-      assertThat(dial(alice, bob, "direct.test")).isEqualTo(bob.id());
+      assertThatThrownBy(() -> dial(alice, bob, "direct.test"))
+          .hasMessageContainingAll("proxy 127.0.0.1:" + proxy.port(), "407");
+      assertThatThrownBy(() -> dial(alice, bob, "my_node.test"))
+          .hasMessageContaining("407")
+          .hasMessageNotContaining("is unknown");
+
+      ProxySelector original = ProxySelector.getDefault();
+      ProxySelector.setDefault(
+          new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI uri) {
+              return List.of(original.select(uri).get(0), Proxy.NO_PROXY);
+            }
+
+            @Override
+            public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
+          });
+      try {
+        assertThatThrownBy(() -> dial(alice, bob, "node.test"))
+            .hasMessageContainingAll("407", "node.test is unknown");
+        assertThat(dial(alice, bob, "direct.test")).isEqualTo(bob.id());
+      } finally {
+        ProxySelector.setDefault(original);
+      }
     }
   }
 }

@@ -2,17 +2,21 @@ package dev.pleach.adapter.libp2p.internal.socket;
 
 import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Tries the proxies of one target in turn, and a direct connection. The direct connection comes
- * first for a private address, and otherwise last, because many proxies allow only port 443. The
+ * Tries the proxies of one target in turn, and then a direct connection if the proxy selector
+ * offers one. A private address is dialled directly first, because a proxy rarely reaches it. The
  * steps run one after another, on any thread.
  */
 final class ProxyDial {
@@ -21,6 +25,7 @@ final class ProxyDial {
   private final Connector connector;
   private final List<String> failures = new ArrayList<>();
   private final Deque<ProxyRoute> routes = new ArrayDeque<>();
+  private boolean isDirectOffered;
 
   /** Opens connections, and reports the reason of a failure once. */
   interface Connector {
@@ -44,7 +49,14 @@ final class ProxyDial {
   void start(Consumer<String> failed) {
     Runnable fail = () -> failed.accept(String.join("; ", failures));
     if (target.ip().map(IpAddresses::isPublic).orElse(true)) {
-      tryProxies(() -> tryDirectly(fail));
+      tryProxies(
+          () -> {
+            if (isDirectOffered) {
+              tryDirectly(fail);
+            } else {
+              fail.run();
+            }
+          });
     } else {
       tryDirectly(() -> tryProxies(fail));
     }
@@ -59,7 +71,26 @@ final class ProxyDial {
   }
 
   private void tryProxies(Runnable otherwise) {
-    prepareAndTry(() -> routes.addAll(ProxyRoute.select(target)), otherwise);
+    prepareAndTry(this::selectRoutes, otherwise);
+  }
+
+  /** Adds the proxies that the default selector prefers to a direct HTTPS connection. May block. */
+  private void selectRoutes() {
+    ProxySelector selector = ProxySelector.getDefault();
+    String host = target.host().contains(":") ? "[" + target.host() + "]" : target.host();
+    List<Proxy> proxies =
+        selector == null
+            ? List.of(Proxy.NO_PROXY)
+            : selector.select(URI.create("https://" + host + ":" + target.port()));
+    for (Proxy proxy : proxies) {
+      Optional<ProxyRoute> route = ProxyRoute.of(target, proxy);
+      if (route.isEmpty()) {
+        isDirectOffered = true;
+        return;
+      }
+      routes.add(route.get());
+    }
+    isDirectOffered = proxies.isEmpty();
   }
 
   private void prepareAndTry(Runnable preparation, Runnable otherwise) {

@@ -9,13 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
 import java.net.Proxy;
-import java.net.ProxySelector;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,31 +25,16 @@ record ProxyRoute(
   /** An address for documentation (RFC 5737), which is neither local nor dialled. */
   private static final byte[] UNKNOWN_IP = {(byte) 192, 0, 2, 0};
 
-  /**
-   * Returns the proxies that the default selector prefers to a direct HTTPS connection. May block.
-   */
-  static List<ProxyRoute> select(TcpTarget target) {
-    ProxySelector selector = ProxySelector.getDefault();
-    List<ProxyRoute> routes = new ArrayList<>();
-    if (selector == null) {
-      return Collections.unmodifiableList(routes);
+  /** Returns the route through a proxy, or empty for a direct connection. May block. */
+  static Optional<ProxyRoute> of(TcpTarget target, Proxy proxy) {
+    if (!(proxy.address() instanceof InetSocketAddress given)) {
+      return Optional.empty();
     }
-    try {
-      for (Proxy proxy :
-          selector.select(new URI("https", null, target.host(), target.port(), null, null, null))) {
-        if (!(proxy.address() instanceof InetSocketAddress given)) {
-          break;
-        }
-        InetSocketAddress resolved =
-            given.isUnresolved()
-                ? new InetSocketAddress(given.getHostString(), given.getPort())
-                : given;
-        routes.add(new ProxyRoute(target, proxy.type(), resolved, Optional.empty()));
-      }
-    } catch (URISyntaxException _) {
-      return List.of(); // Such a host cannot be named in a request to a proxy.
-    }
-    return Collections.unmodifiableList(routes);
+    InetSocketAddress resolved =
+        given.isUnresolved()
+            ? new InetSocketAddress(given.getHostString(), given.getPort())
+            : given;
+    return Optional.of(new ProxyRoute(target, proxy.type(), resolved, Optional.empty()));
   }
 
   /**
