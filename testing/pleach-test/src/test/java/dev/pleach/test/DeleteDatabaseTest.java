@@ -65,6 +65,22 @@ class DeleteDatabaseTest {
   }
 
   @Test
+  void privateDatabase_nameOfAPendingDeletion_createsAnEmptyDatabase() {
+    try (Team team = new Team(true)) {
+      team.database(team.ann).setName("shop");
+      assertThat(team.ann.pleach().deleteDatabase(team.id, UnsentChanges.KEEP)).isFalse();
+      team.ann.restart();
+
+      Database created = team.ann.pleach().privateDatabase("shop");
+
+      assertThat(created.collectionNames()).isEmpty();
+      assertThat(team.ann.pleach().pendingRemovals()).hasSize(1);
+      assertThat(team.ann.pleach().deleteDatabase(team.id, UnsentChanges.DISCARD)).isTrue();
+      assertThat(team.ann.pleach().privateDatabase("shop").id()).isEqualTo(created.id());
+    }
+  }
+
+  @Test
   void joinDatabase_duringADeferredDeletion_cancelsTheDeletion() {
     try (Team team = new Team(false)) {
       assertThat(team.ann.pleach().deleteDatabase(team.id, UnsentChanges.KEEP)).isFalse();
