@@ -135,7 +135,10 @@ test('a collection can be evicted, or dropped everywhere', async () => {
   await own.dropCollectionEverywhere('dropped')
   await assert.rejects(own.evictCollection('absent'), { kind: 'UnknownCollection' })
   await assert.rejects(own.dropCollectionEverywhere('absent'), { kind: 'UnknownCollection' })
+  const dropped = await own.createCollection('dropped')
+  await assert.rejects(dropped.insertOne({ _id: 2 }), { kind: 'UnknownCollection', message: /restoreCollection/ })
   assert.deepEqual(await own.collections(), [])
+  assert.equal(await (await own.restoreCollection('dropped')).countDocuments(), 1)
 })
 
 test('a history names the writing member and the purging admin', async () => {

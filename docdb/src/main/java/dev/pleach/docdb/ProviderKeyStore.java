@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.port.BackupCipher;
 import dev.pleach.port.KeyStore;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -10,6 +11,7 @@ import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.Signature;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -33,6 +35,11 @@ record ProviderKeyStore(KeyStore keys, Provider provider) implements KeyStore {
   @Override
   public SigningKey renewAuthorKey() {
     return withProvider(keys.renewAuthorKey());
+  }
+
+  @Override
+  public Optional<BackupCipher> backupCipher() {
+    return keys.backupCipher();
   }
 
   private SigningKey withProvider(SigningKey key) {

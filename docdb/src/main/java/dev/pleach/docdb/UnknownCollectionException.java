@@ -31,6 +31,11 @@ public final class UnknownCollectionException extends RuntimeException {
     this.collection = collection;
   }
 
+  UnknownCollectionException(String collection, String message) {
+    super(message);
+    this.collection = collection;
+  }
+
   /** Returns the name of the requested collection. */
   public String collection() {
     return collection;

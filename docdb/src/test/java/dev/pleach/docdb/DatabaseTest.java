@@ -110,7 +110,7 @@ class DatabaseTest {
     assertThat(database.collectionNames()).isEmpty();
     node.restart();
     assertThat(node.database(database.id()).collectionNames()).isEmpty();
-    assertThat(node.database(database.id()).createCollection("a").findById(1)).isPresent();
+    assertThat(node.database(database.id()).restoreCollection("a").findById(1)).isPresent();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.pleach.port;
 
 import dev.pleach.dag.SigningKey;
+import java.util.Optional;
 
 /**
  * Stores the peer key and the author key of a device. The keys are generated on first use, and
@@ -35,5 +36,13 @@ public interface KeyStore {
    */
   default SigningKey renewAuthorKey() {
     return authorKey();
+  }
+
+  /**
+   * Returns the cipher for backups if the keys have a password. A backup grants the rights of its
+   * device, so it needs the same protection as the keys. The default implementation returns empty.
+   */
+  default Optional<BackupCipher> backupCipher() {
+    return Optional.empty();
   }
 }

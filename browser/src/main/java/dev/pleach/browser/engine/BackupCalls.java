@@ -112,6 +112,8 @@ final class BackupCalls {
               result.documents(),
               "warnings",
               result.warnings())
+          .with("deleted", result.deleted())
+          .with("newer", result.newer())
           .toValue();
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);

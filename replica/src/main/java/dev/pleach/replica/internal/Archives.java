@@ -323,6 +323,7 @@ public final class Archives {
           manifest.invites(),
           manifest.names(),
           importer.erasedDocuments(),
+          importer.changedLater(),
           manifest.incompleteScopes(),
           reader.omittedChunks());
     }

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.replica.internal.feature.archive.ArchiveFormat;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param invites the invite secrets of the private databases among {@code databases}
  * @param names the names that the databases had on the device that wrote the archive
  * @param erased the number of documents that were skipped, because they are erased on this device
+ * @param changedLater the documents of applications that have more blocks here than in the archive
  * @param incompleteScopePrefixes the data of {@link #isIncomplete}
  * @param omittedChunks the number of chunks of hosted attachments that the archive lacks
  */
@@ -29,11 +31,13 @@ public record ImportReport(
     Map<DatabaseId, InviteSecret> invites,
     Map<DatabaseId, String> names,
     long erased,
+    Map<ScopeId, List<DocumentId>> changedLater,
     Set<Long> incompleteScopePrefixes,
     long omittedChunks) {
   /** Copies the collections. */
   public ImportReport {
     incompleteScopePrefixes = Set.copyOf(incompleteScopePrefixes);
+    changedLater = Map.copyOf(changedLater);
     databases = List.copyOf(databases);
     invites = Map.copyOf(invites);
     names = Map.copyOf(names);

@@ -123,7 +123,7 @@ class AcceptWritesTest extends MemberFixture {
   }
 
   @Test
-  void revoke_memberCreatesADroppedCollectionAgain_keepsTheDropUntilTheWritesAreAccepted() {
+  void revoke_memberRestoresADroppedCollection_keepsTheDropUntilTheWritesAreAccepted() {
     fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     add("carol", Role.WRITE);
     TestDevice bob = add("bob", Role.WRITE);
@@ -131,7 +131,7 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
     network.partition(owner);
     members(owner).revoke("bob");
-    database(bob).createCollection("notes");
+    database(bob).restoreCollection("notes");
     network.settle();
     heal();
     assertThat(database(owner).collectionNames()).isEmpty();

@@ -91,7 +91,11 @@ class FailedRemovalTest {
     }
 
     private Collection notes() {
-      return device.pleach().joinDatabase(id).createCollection("notes");
+      Database database = device.pleach().joinDatabase(id);
+      Collection created = database.createCollection("notes");
+      return database.collectionNames().contains("notes")
+          ? created
+          : database.restoreCollection("notes");
     }
 
     /** Returns false if the call has fewer commits. */

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that stored collections sync although they are dropped or not selected. */
 @Tag("long")
 class InactiveCollectionsTest extends AlbumFixture {
-  private long countAfterCreating(TestDevice device, String name) {
-    return database(device).createCollection(name).countDocuments();
+  private long countAfterRestoring(TestDevice device, String name) {
+    return database(device).restoreCollection(name).countDocuments();
   }
 
   @ParameterizedTest
@@ -48,12 +48,12 @@ class InactiveCollectionsTest extends AlbumFixture {
     assertThat(state(bob).isSaved()).isTrue();
     assertThat(state(bob).isComplete()).isTrue();
     bob.stop();
-    assertThat(countAfterCreating(ann, "notes")).isEqualTo(2);
+    assertThat(countAfterRestoring(ann, "notes")).isEqualTo(2);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void createCollection_refusedAfterADrop_stillCountsAndDeliversTheUnsentWrites(boolean evicts) {
+  void restoreCollection_refusedAfterADrop_stillCountsAndDeliversTheUnsentWrites(boolean evicts) {
     create(true);
     TestDevice bob = add("bob");
     network.disconnectAll();
@@ -64,7 +64,7 @@ class InactiveCollectionsTest extends AlbumFixture {
     }
     database(bob).members().signOut();
 
-    assertThatThrownBy(() -> database(bob).createCollection("notes"))
+    assertThatThrownBy(() -> database(bob).restoreCollection("notes"))
         .isInstanceOf(NotAllowedException.class);
     network.settle();
 
@@ -73,7 +73,7 @@ class InactiveCollectionsTest extends AlbumFixture {
     network.heal();
     network.settle();
     bob.stop();
-    assertThat(countAfterCreating(ann, "notes")).isEqualTo(2);
+    assertThat(countAfterRestoring(ann, "notes")).isEqualTo(2);
   }
 
   @ParameterizedTest
@@ -110,7 +110,7 @@ class InactiveCollectionsTest extends AlbumFixture {
     TestDevice next = network.device("next");
     next.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
     assertThat(state(next).unsentDocuments()).isEqualTo(3);
-    assertThat(countAfterCreating(next, "album")).isEqualTo(2);
+    assertThat(countAfterRestoring(next, "album")).isEqualTo(2);
     assertThat(notes(next).countDocuments()).isOne();
     assertThat(state(next).isComplete()).isTrue();
     assertReads(next, photos);
@@ -173,7 +173,7 @@ class InactiveCollectionsTest extends AlbumFixture {
     database(next).stopHostingAt(host.address().text(), "user", UnsentChanges.KEEP);
 
     host.stop();
-    assertThat(countAfterCreating(next, "notes")).isOne();
+    assertThat(countAfterRestoring(next, "notes")).isOne();
   }
 
   @ParameterizedTest
@@ -207,7 +207,7 @@ class InactiveCollectionsTest extends AlbumFixture {
 
     assertThat(reasons(bob)).isEmpty();
     bob.stop();
-    assertThat(countAfterCreating(next, "notes")).isOne();
+    assertThat(countAfterRestoring(next, "notes")).isOne();
   }
 
   @ParameterizedTest
@@ -228,7 +228,7 @@ class InactiveCollectionsTest extends AlbumFixture {
     assertThat(state(bob).isSaved()).isTrue();
     assertThat(network.await(bob.pleach().replica().documents(scope))).isEmpty();
     bob.stop();
-    assertThat(countAfterCreating(ann, "album")).isEqualTo(2);
+    assertThat(countAfterRestoring(ann, "album")).isEqualTo(2);
     assertReads(ann, photos);
   }
 }

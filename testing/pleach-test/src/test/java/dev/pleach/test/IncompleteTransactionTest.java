@@ -33,7 +33,7 @@ class IncompleteTransactionTest {
       team.database(bob).dropCollectionEverywhere("bank");
       team.network.meet(team.ann, bob);
       team.database(team.ann).members().grant("bob", Role.READ, List.of());
-      team.database(team.ann).createCollection("bank");
+      team.database(team.ann).restoreCollection("bank");
       team.network.heal();
       team.network.settle();
 

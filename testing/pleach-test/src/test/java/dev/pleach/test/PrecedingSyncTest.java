@@ -296,13 +296,13 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
   }
 
   @Test
-  void revoke_memberHasCreatedADroppedCollectionAgain_keepsTheWritesOfOthers() {
+  void revoke_memberHasRestoredADroppedCollection_keepsTheWritesOfOthers() {
     addHost();
     TestDevice bob = member("bob", Role.WRITE);
     TestDevice cat = member("cat", Role.WRITE);
     database(owner).dropCollectionEverywhere("notes");
     visitHost(owner, bob);
-    database(bob).createCollection("notes");
+    database(bob).restoreCollection("notes");
     visitHost(bob, cat);
     insert(cat, "cat's");
     visitHost(cat);

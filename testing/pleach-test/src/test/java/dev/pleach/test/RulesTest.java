@@ -288,7 +288,10 @@ class RulesTest {
         database(owner).eraseCollection("orders");
       }
       network.settle();
-      Collection again = database(writer).createCollection("orders");
+      Collection again =
+          round > 0
+              ? database(writer).createCollection("orders")
+              : database(writer).restoreCollection("orders");
       assertRefused("'price'", () -> again.insertOne(Document.of("price", 1)));
       assertRefused("drop", () -> database(writer).dropCollectionEverywhere("orders"));
       network.settle();

@@ -319,7 +319,7 @@ class SavedAttachmentsTest extends HostFixture {
   }
 
   @Test
-  void createCollection_wasDroppedWithAnUnsentPhoto_uploadsThePhoto() throws IOException {
+  void restoreCollection_withAnUnsentPhoto_uploadsThePhoto() throws IOException {
     hostAt(database(owner), host);
     TestDevice bob = add("bob", Role.WRITE);
     host.stop();
@@ -330,7 +330,7 @@ class SavedAttachmentsTest extends HostFixture {
     host.start();
     network.settle();
 
-    database(owner).createCollection("notes");
+    database(owner).restoreCollection("notes");
     network.settle();
 
     assertThat(usedBytes(host)).isGreaterThan(PHOTO_BYTES);

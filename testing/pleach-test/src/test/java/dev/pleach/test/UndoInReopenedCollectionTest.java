@@ -43,10 +43,10 @@ class UndoInReopenedCollectionTest {
   }
 
   @Test
-  void undo_afterADropAndANewCreation_revertsATransaction() {
+  void undo_afterADropAndARestore_revertsATransaction() {
     team.transfer(bob);
     database.dropCollectionEverywhere("till");
-    database.createCollection("till");
+    database.restoreCollection("till");
 
     assertThat(undo.undoStep()).isEqualTo(UndoResult.REVERTED);
     assertThat(List.of(team.sum(bob, "till"), team.sum(bob, "bank"))).containsExactly(100L, 0L);

@@ -12,12 +12,14 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.WholeFile;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.docdb.internal.store.UserRecord;
+import dev.pleach.port.BackupCipher;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;
@@ -55,6 +57,7 @@ public final class BackupManager {
   private final Replica replica;
   private final EngineInvoker executor;
   private final BackupOptions options;
+  private final Optional<BackupCipher> cipher;
   private final Archives archives;
   private final List<String> warnings = new ArrayList<>();
 
@@ -75,11 +78,16 @@ public final class BackupManager {
     }
   }
 
-  public BackupManager(Replica replica, EngineInvoker executor, BackupOptions options) {
+  public BackupManager(
+      Replica replica,
+      EngineInvoker executor,
+      BackupOptions options,
+      Optional<BackupCipher> cipher) {
     executor.requireNotOnEngineThread();
     this.replica = replica;
     this.executor = executor;
     this.options = options;
+    this.cipher = cipher;
     this.archives = new Archives(replica);
   }
 
@@ -97,7 +105,7 @@ public final class BackupManager {
     ExportReport report;
     try (ArchiveSeries series =
         archives.snapshot(content, ArchiveSeries.Plan.SINGLE, options.progress())) {
-      report = series.write(0, listing, buffer(out), options.progress());
+      report = write(out, plain -> series.write(0, listing, plain, options.progress()));
       warnAboutTransactions(List.of(summary), series);
     }
     warnAboutArchives(List.of(summary), List.of(report));
@@ -153,7 +161,8 @@ public final class BackupManager {
       for (ArchiveSeries.Listing listing : listings) {
         int index = reports.size();
         progress.nextArchive(index == groups.size() - 1 ? 0 : blocksLeft);
-        reports.add(target.add(out -> series.write(index, listing, buffer(out), progress)));
+        reports.add(
+            target.add(out -> write(out, plain -> series.write(index, listing, plain, progress))));
         blocksLeft -= reports.get(index).blocks();
       }
     }
@@ -186,8 +195,10 @@ public final class BackupManager {
     return options.hasAttachments() ? Optional.of(new AttachmentFinder()) : Optional.empty();
   }
 
-  private static OutputStream buffer(OutputStream out) {
-    return new BufferedOutputStream(out, BUFFER_BYTES);
+  private ExportReport write(OutputStream out, WholeFile.Content<ExportReport> archive)
+      throws IOException {
+    return BackupEncryption.write(
+        cipher, out, target -> archive.writeTo(new BufferedOutputStream(target, BUFFER_BYTES)));
   }
 
   /** The second pass adds the databases that were joined during the first pass, which is long. */

@@ -12,6 +12,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.UserRecord;
+import dev.pleach.port.BackupCipher;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.TransferProgress;
@@ -50,6 +51,7 @@ public final class BackupRestorer {
   private final Archives archives;
   private final DatabaseVisitor visitor;
   private final List<Database> databases = new ArrayList<>();
+  private final LaterChanges laterChanges;
   private final List<String> warnings = new ArrayList<>();
 
   /** The numbers of the archives that were read, if the backup has several archives. */
@@ -85,14 +87,32 @@ public final class BackupRestorer {
     this.onUserRestored = onUserRestored;
     this.progress = progress;
     this.archives = new Archives(replica);
+    this.laterChanges = new LaterChanges(replica, executor);
     this.visitor = new DatabaseVisitor(registry, archives);
   }
 
   /**
    * Restores the archives of a stream, which may be in any order, and checks that none is missing.
    */
-  public RestoreResult restore(InputStream source) throws IOException {
-    InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
+  public RestoreResult restore(InputStream source, Optional<BackupCipher> cipher)
+      throws IOException {
+    try {
+      InputStream plain =
+          BackupEncryption.decryptIfEncrypted(
+              source, in -> cipher.orElseThrow(BackupRestorer::missingPassword).decrypt(in));
+      return restore(new BufferedInputStream(plain, BUFFER_BYTES));
+    } catch (BackupCipher.CorruptBackupException e) {
+      throw rejection(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static RuntimeException missingPassword() {
+    return ApiBridge.newInvalidArchiveException(
+        "the backup is encrypted; pass the password of its folder to restore(file, password) in"
+            + " Java, or to 'pleach import'");
+  }
+
+  private RestoreResult restore(InputStream in) throws IOException {
     SeriesProgress total = new SeriesProgress(progress);
     do {
       total.nextArchive(
@@ -124,7 +144,15 @@ public final class BackupRestorer {
           erased
               + " of the archive's documents were not restored, because they were erased after the backup");
     }
-    return new RestoreResult(databases, documents, blocks, added, warnings);
+    warnings.addAll(laterChanges.warnings());
+    return new RestoreResult(
+        databases,
+        documents,
+        blocks,
+        added,
+        laterChanges.deleted(),
+        laterChanges.newer(),
+        warnings);
   }
 
   private static boolean hasMore(InputStream in) throws IOException {
@@ -223,6 +251,7 @@ public final class BackupRestorer {
     executor.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
     for (Database database : joined) {
       restoreSettings(database, report, known.contains(database.id()));
+      laterChanges.count(database, report.changedLater());
     }
     databases.addAll(joined);
     if (first.isPresent() || report.databases().size() > DatabaseRegistry.ALWAYS_LOADED_MAX) {

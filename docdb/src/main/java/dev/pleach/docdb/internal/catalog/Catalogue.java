@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.catalog;
 
+import dev.pleach.crdt.Path;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -14,9 +15,9 @@ import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.KnownSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;
-import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,12 +29,15 @@ import java.util.stream.Stream;
  * Reads and writes the replicated list of a database's collections.
  *
  * <p>A collection is listed by a document in the scope with the empty name. The {@code _id} of that
- * document is the name of the collection. A limited reader cannot read the list, and treats the
- * collections that were shared with it as listed. Thread-safe.
+ * document is the name of the collection. A drop marks the document instead of deleting it, because
+ * a concurrent creation would override a delete. A limited reader cannot read the list, and treats
+ * the collections that were shared with it as listed. Thread-safe.
  */
 public final class Catalogue {
   /** The name of the scope that contains the list. */
   public static final String LISTING = "";
+
+  private static final String DROPPED = "dropped";
 
   private final Replica replica;
   private final OpenResources resources;
@@ -132,6 +136,7 @@ public final class Catalogue {
         listing
             .map(list -> PlannedQuery.stream(PlannedQuery.scanAll(list.scope())))
             .orElseGet(Stream::empty)
+            .filter(Catalogue::isListed)
             .flatMap(entry -> entry.id().flatMap(CollectionName::fromId).stream());
     Set<String> shared = knownSecrets.shared().keySet();
     return Stream.concat(listed.filter(name -> !shared.contains(name)), shared.stream()).sorted();
@@ -140,11 +145,49 @@ public final class Catalogue {
   boolean contains(String name) {
     return knownSecrets.shared().containsKey(name)
         || CollectionName.fromId(Value.of(name)).isPresent()
-            && listing.flatMap(list -> list.scope().get(Value.of(name))).isPresent();
+            && entry(name).filter(Catalogue::isListed).isPresent();
+  }
+
+  private Optional<Document> entry(String name) {
+    return listing.flatMap(list -> list.scope().get(Value.of(name)));
+  }
+
+  /** Returns false if a document of the list belongs to a dropped collection. */
+  static boolean isListed(Document entry) {
+    return !Value.of(true).equals(entry.fields().get(DROPPED));
   }
 
   /**
-   * Lists a collection unless the collection is listed.
+   * Returns true if a collection is not listed although its entry was changed after its creation.
+   * Stored histories also contain drops that delete the entry. Must be called on the engine thread.
+   */
+  boolean isDropped(String name) {
+    return isOpen()
+        && CollectionName.fromId(Value.of(name)).isPresent()
+        && !contains(name)
+        && replica.internal().historyOnLane(entryId(name)).stream()
+            .anyMatch(block -> !block.links().isEmpty());
+  }
+
+  /** Returns the dropped collections among some entries. Must be called on the engine thread. */
+  public List<String> droppedNames(List<DocumentId> entries) {
+    return isOpen() ? namesOf(entries).stream().filter(this::isDropped).toList() : List.of();
+  }
+
+  /**
+   * Returns the collections that entries list or have listed. Must be called on the engine thread.
+   */
+  List<String> namesOf(List<DocumentId> entries) {
+    DocumentIdMapper ids = listing().scope().idMapper();
+    return entries.stream()
+        .flatMap(
+            entry -> ids.findIdInHistory(entry, replica.internal().historyOnLane(entry)).stream())
+        .flatMap(id -> CollectionName.fromId(id).stream())
+        .toList();
+  }
+
+  /**
+   * Lists a collection unless the collection has an entry.
    *
    * @param isListDelivered returns false if the list is still arriving, which makes the entry
    *     tentative
@@ -161,9 +204,17 @@ public final class Catalogue {
         .thenAccept(_ -> {});
   }
 
-  CompletionStage<?> remove(String name) {
+  /** Marks or unmarks the entry of a collection. Writes nothing if the entry is missing. */
+  CompletionStage<Void> setDropped(String name, boolean isDropped) {
+    if (contains(name) != isDropped) {
+      return CompletableFuture.completedFuture(null);
+    }
     return listing()
         .writer(listing().access())
-        .changeOne(Filter.eq(Document.ID, name), Sort.BY_ID, CollectionWriter.DELETION);
+        .changeOne(
+            Filter.eq(Document.ID, name),
+            Sort.BY_ID,
+            (editor, _, _) -> editor.set(Path.of(DROPPED), Value.of(isDropped)))
+        .thenAccept(_ -> {});
   }
 }

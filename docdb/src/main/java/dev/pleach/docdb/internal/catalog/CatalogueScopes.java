@@ -2,8 +2,6 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.store.CollectionName;
-import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
@@ -45,7 +43,9 @@ final class CatalogueScopes {
   }
 
   private CompletionStage<Optional<String>> continueWith(Changes page, ScopeId scope) {
-    namesIn(page).forEach(name -> names.put(catalogue.secrets().membership(name).scopeId(), name));
+    catalogue
+        .namesOf(page.documents())
+        .forEach(name -> names.put(catalogue.secrets().membership(name).scopeId(), name));
     position = page.next();
     return page.documents().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
@@ -65,16 +65,7 @@ final class CatalogueScopes {
                 page.documents().isEmpty()
                     ? CompletableFuture.completedFuture(from)
                     : executor
-                        .compose(() -> visitor.apply(namesIn(page)))
+                        .compose(() -> visitor.apply(catalogue.namesOf(page.documents())))
                         .thenCompose(_ -> visitSince(page.next(), visitor)));
-  }
-
-  private List<String> namesIn(Changes page) {
-    DocumentIdMapper ids = catalogue.listing().scope().idMapper();
-    return page.documents().stream()
-        .flatMap(
-            entry -> ids.findIdInHistory(entry, replica.internal().historyOnLane(entry)).stream())
-        .flatMap(id -> CollectionName.fromId(id).stream())
-        .toList();
   }
 }

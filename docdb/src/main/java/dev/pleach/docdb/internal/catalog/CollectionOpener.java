@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.internal.catalog.JoinedCollections.Origin;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Creates and opens the collections of a database, for the application and for peers. Thread-safe.
@@ -57,15 +59,45 @@ public final class CollectionOpener {
     if (erased.isPresent() && !states.isListed(name)) {
       return CompletableFuture.completedFuture(erased.get());
     }
+    if (!states.isListed(name) && catalogue.isDropped(name)) {
+      throw ApiBridge.newDroppedCollectionException(name);
+    }
     states.requireListed(name);
     return states.isLocalCollection(name)
         ? joined.open(name)
         : selector.joinWithinLimit(name, Origin.REMOTE).thenCompose(_ -> requestCollection(name));
   }
 
+  /** Creates or opens a collection. Completes with a closed collection for a dropped name. */
   public CompletionStage<LocalCollection> create(String name) {
+    return unlessDropped(
+        name,
+        () ->
+            joinAndList(name, () -> addToList(name))
+                // The drop may arrive during the creation.
+                .thenCompose(_ -> unlessDropped(name, () -> open(name))));
+  }
+
+  private CompletionStage<LocalCollection> unlessDropped(
+      String name, Supplier<CompletionStage<LocalCollection>> work) {
+    return executor.compose(
+        () ->
+            catalogue.isDropped(name)
+                ? CompletableFuture.completedFuture(joined.createDropped(name))
+                : work.get());
+  }
+
+  /** Lists a dropped collection again, and opens the collection. */
+  public CompletionStage<LocalCollection> restore(String name) {
     return executor
-        .compose(() -> states.isLocalCollection(name) ? addToList(name) : createNew(name))
+        .compose(
+            () -> {
+              if (!states.exists(name) && !catalogue.isDropped(name)) {
+                throw ApiBridge.newUnknownCollectionException(name);
+              }
+              return joinAndList(
+                  name, () -> addToList(name).thenCompose(_ -> catalogue.setDropped(name, false)));
+            })
         .thenCompose(_ -> open(name));
   }
 
@@ -73,7 +105,10 @@ public final class CollectionOpener {
    * Joins a collection and then lists it. Joining comes first, so that a call that exceeds the
    * collection limit writes nothing to the catalogue.
    */
-  private CompletionStage<Void> createNew(String name) {
+  private CompletionStage<Void> joinAndList(String name, Supplier<CompletionStage<Void>> list) {
+    if (states.isLocalCollection(name)) {
+      return list.get();
+    }
     if (!secrets.known().has(name)) {
       throw KnownSecrets.limitedReaderException();
     }
@@ -81,7 +116,7 @@ public final class CollectionOpener {
         replica.internal().syncStates().isSyncing(secrets.membership(name).scopeId());
     return selector
         .joinWithinLimit(name, originOf(name))
-        .thenCompose(_ -> addToList(name))
+        .thenCompose(_ -> list.get())
         .thenRun(() -> selector.decideIfTentative(name))
         .whenComplete(
             (_, failure) -> {

@@ -10,7 +10,8 @@ import dev.pleach.docdb.RestoreResult;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.console.ProgressLine;
-import dev.pleach.node.internal.cli.options.EncryptOptions;
+import dev.pleach.node.internal.cli.options.ArchivePassword;
+import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,16 +34,20 @@ final class ArchiveCheck {
   private ArchiveCheck() {}
 
   /** Prints the result as JSON. Returns the exit code, which is 1 if something is missing. */
-  static int run(Path archive) throws IOException {
+  static int run(Path archive, ArchivePassword password, PasswordOptions defaults)
+      throws IOException {
     if (!Files.isRegularFile(archive) && !Files.isDirectory(archive)) {
       throw new Failures.BadInputException("no file '" + archive + "'");
     }
     Path temporary = Files.createTempDirectory("pleach-verify-");
-    try {
-      DataDirectory directory = new EncryptOptions().open(temporary.resolve("data"));
+    try (InputStream file = ApiBridge.openBackup(archive)) {
+      InputStream in = password.decrypt(file, defaults);
+      DataDirectory plain = DataDirectory.of(temporary.resolve("data"));
+      // A random password keeps the documents of an encrypted backup unreadable on the disk.
+      DataDirectory directory =
+          password.isEncrypted() ? plain.withPassword(new SecureRandom().generateSeed(32)) : plain;
       try (Store store = directory.openStore();
-          Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build());
-          InputStream in = ApiBridge.openBackup(archive)) {
+          Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
         return report(pleach, pleach.restore(in, new ProgressLine("restored")));
       }
     } finally {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
       "Also works while a node is running. Includes the attachments that the node"
           + " has. The archive contains the addresses of its databases, so anyone who has"
           + " the archive can read and write those databases. In private databases, the"
-          + " archive grants the rights of this device.",
+          + " archive grants the rights of this device. The backup of an encrypted data directory is encrypted with its password.",
       "If the databases do not fit into one archive, writes several archives in sequence,"
           + " which 'pleach import' reads as one backup.",
       "In the result, 'documents' includes deleted and internal documents."

@@ -8,10 +8,12 @@ import dev.pleach.docdb.RestoreResult;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.cli.console.ProgressLine;
+import dev.pleach.node.internal.cli.options.ArchivePassword;
 import dev.pleach.node.internal.cli.options.EncryptOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.StandardOutput;
+import dev.pleach.port.BackupCipher;
 import dev.pleach.port.Store;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Option;
       "Verifies every hash, signature and rule. The import can be repeated, and"
           + " resumes after an interruption. The data directory is created if needed. No"
           + " node may use the store during the import.",
-      "In the result, 'documents' includes deleted and internal documents."
+      "In the result, 'documents' includes deleted and internal documents. An import merges: 'deleted' and 'newer' count the documents that stay deleted, or keep a later version."
     })
 public final class ImportCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -52,6 +54,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Mixin private StoreSelection storeSelection = new StoreSelection();
   @Mixin private EncryptOptions encryption = new EncryptOptions();
+  @Mixin private ArchivePassword archivePassword = new ArchivePassword();
 
   @Option(
       names = {"-i", "--input"},
@@ -67,6 +70,8 @@ public final class ImportCommand implements Callable<Integer> {
     try (InputStream in = open()) {
       requireArchive(in);
       return importArchive(in);
+    } catch (BackupCipher.CorruptBackupException e) {
+      throw new Failures.BadInputException(e.getMessage() + "; import an intact copy");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -74,7 +79,8 @@ public final class ImportCommand implements Callable<Integer> {
 
   private InputStream open() throws IOException {
     InputStream in = input == null ? System.in : ApiBridge.openBackup(input);
-    return new BufferedInputStream(in, BUFFER_BYTES);
+    return new BufferedInputStream(
+        archivePassword.decrypt(in, encryption.passwords()), BUFFER_BYTES);
   }
 
   /** Validates the archive header, so that no data directory is created for invalid input. */
@@ -101,6 +107,8 @@ public final class ImportCommand implements Callable<Integer> {
               "blocks", result.blocks(),
               "added", result.added(),
               "documents", result.documents(),
+              "deleted", result.deleted(),
+              "newer", result.newer(),
               "databases", result.databases().size()));
       return 0;
     }

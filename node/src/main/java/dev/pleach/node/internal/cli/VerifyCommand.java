@@ -2,6 +2,7 @@ package dev.pleach.node.internal.cli;
 
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
+import dev.pleach.node.internal.cli.options.ArchivePassword;
 import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.text.StandardOutput;
@@ -35,6 +36,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private StoreSelection storeSelection = new StoreSelection();
   @Mixin private PasswordOptions passwordOptions = new PasswordOptions();
+  @Mixin private ArchivePassword archivePassword = new ArchivePassword();
 
   private long lastPrintedBlocks;
 
@@ -48,7 +50,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (archive != null && data == null) {
-      return ArchiveCheck.run(archive);
+      return ArchiveCheck.run(archive, archivePassword, passwordOptions);
     }
     if (data == null || archive != null) {
       throw new Failures.BadInputException("give either --data DIR or --archive FILE");

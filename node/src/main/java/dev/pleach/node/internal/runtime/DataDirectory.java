@@ -8,6 +8,7 @@ import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.StrictDecoder;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.port.BackupCipher;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.support.internal.RetryingFiles;
@@ -232,6 +233,11 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
       @Override
       public SigningKey renewAuthorKey() {
         return fresh.renewAuthorKey();
+      }
+
+      @Override
+      public Optional<BackupCipher> backupCipher() {
+        return deviceKeys.backupCipher();
       }
     };
   }

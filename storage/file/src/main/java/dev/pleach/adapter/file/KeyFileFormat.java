@@ -25,7 +25,7 @@ record KeyFileFormat(KeyRole role, KeyEncoding encoding) {
   }
 
   /**
-   * Parses the line and returns the key.
+   * Parses the line and returns the encoded key.
    *
    * @throws IllegalArgumentException if the line is invalid; the message describes the problem and
    *     never includes the contents
@@ -47,7 +47,7 @@ record KeyFileFormat(KeyRole role, KeyEncoding encoding) {
     if (!line.substring(end).equals(" " + checksum(text) + "\n")) {
       throw new IllegalArgumentException("its checksum is wrong");
     }
-    return encoding.decode(role, Hex.parse(line.substring(from, end)));
+    return Hex.parse(line.substring(from, end));
   }
 
   /** Computes the CRC32C of a string. Android 13 has no class for this checksum. */

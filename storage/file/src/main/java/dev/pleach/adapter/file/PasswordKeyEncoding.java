@@ -6,6 +6,7 @@ import dev.pleach.port.WrongPasswordException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
@@ -47,14 +48,18 @@ record PasswordKeyEncoding(Path directory, byte[] password, Entropy entropy)
    */
   @Override
   public byte[] decode(KeyRole role, byte[] encoded) {
-    byte[] salt = Arrays.copyOf(encoded, SALT_BYTES);
-    byte[] ciphertext = Arrays.copyOfRange(encoded, SALT_BYTES, encoded.length);
-    return deriveKey(salt)
-        .open(NONCE, ciphertext, role.associatedData())
+    return tryDecode(role, encoded)
         .orElseThrow(
             () ->
                 new WrongPasswordException(
                     "this is not the password of '" + directory + "'; nothing was changed"));
+  }
+
+  /** Returns empty if the password is wrong. */
+  Optional<byte[]> tryDecode(KeyRole role, byte[] encoded) {
+    byte[] salt = Arrays.copyOf(encoded, SALT_BYTES);
+    byte[] ciphertext = Arrays.copyOfRange(encoded, SALT_BYTES, encoded.length);
+    return deriveKey(salt).open(NONCE, ciphertext, role.associatedData());
   }
 
   private SealingKey deriveKey(byte[] salt) {

@@ -318,7 +318,7 @@ final class EditActions {
             + write.token());
     Document document =
         fields.with("_id", location.id()).with("rank", 0).with(write.field(), write.token());
-    Collection collection = peer.database().createCollection(location.collection());
+    Collection collection = peer.createOrRestore(location.collection());
     run.calls.write(
         peer, List.of(Intent.insert(write, document)), () -> collection.insertOne(document));
   }

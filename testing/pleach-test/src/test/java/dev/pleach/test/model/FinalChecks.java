@@ -157,7 +157,7 @@ final class FinalChecks {
 
   private void checkState(List<Peer> compared, boolean areAllWritesAuthorized) {
     for (Peer peer : compared) {
-      DocumentLocation.COLLECTIONS.forEach(peer.database()::createCollection);
+      DocumentLocation.COLLECTIONS.forEach(peer::createOrRestore);
     }
     RuleActions.checkFinal(run, compared);
     awaitLostParts(run, compared);

@@ -149,4 +149,12 @@ final class Peer {
   public String toString() {
     return name();
   }
+
+  /** Creates a collection as an application does at its start, and undoes a drop explicitly. */
+  Collection createOrRestore(String collection) {
+    Collection created = database().createCollection(collection);
+    return database().collectionNames().contains(collection)
+        ? created
+        : database().restoreCollection(collection);
+  }
 }

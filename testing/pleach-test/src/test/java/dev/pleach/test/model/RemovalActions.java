@@ -98,7 +98,7 @@ final class RemovalActions {
     run.logResult(database.evictCollection(name, unsent) ? "deleted" : "deferred");
     run.copies.check();
     if (createsAgain) {
-      database.createCollection(name);
+      peer.createOrRestore(name);
     }
   }
 

@@ -66,7 +66,7 @@ final class StorageActions {
       RemovalActions.evict(run, peer, name, unsent, false);
       run.log(peer + " compacts, and creates " + name + " again");
       peer.device.pleach().compact();
-      peer.database().createCollection(name);
+      peer.createOrRestore(name);
     } finally {
       run.resetLinks();
     }

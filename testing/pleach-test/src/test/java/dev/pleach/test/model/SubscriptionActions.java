@@ -130,7 +130,7 @@ final class SubscriptionActions {
     run.log(Run.OWNER + " syncs all documents, and the peer filters and caches end");
     run.peers.forEach(LiveQueries::closeTextWatches);
     for (String collection : DocumentLocation.COLLECTIONS) {
-      run.owner().database().createCollection(collection);
+      run.owner().createOrRestore(collection);
       run.owner().database().subscriptions(collection).syncAll();
       for (Peer peer : run.peers) {
         Subscriptions subscriptions = peer.database().subscriptions(collection);

@@ -52,4 +52,12 @@ final class Device {
   public String toString() {
     return simulated.name();
   }
+
+  /** Creates a collection as an application does at its start, and undoes a drop explicitly. */
+  void createOrRestore(String collection) {
+    database().createCollection(collection);
+    if (!database().collectionNames().contains(collection)) {
+      database().restoreCollection(collection);
+    }
+  }
 }

@@ -80,7 +80,7 @@ final class FinalChecks {
     for (Device device : simulation.devices) {
       Database database = device.database();
       for (String name : Simulation.COLLECTIONS) {
-        database.createCollection(name);
+        device.createOrRestore(name);
         database.subscriptions(name).syncAll();
       }
     }

@@ -37,7 +37,7 @@ final class SelectionActions {
                 device.database().collection(name);
               } else {
                 simulation.log(device + " creates " + name + " again");
-                device.database().createCollection(name);
+                device.createOrRestore(name);
               }
             });
   }

@@ -45,7 +45,7 @@ class GoldenUnsentDataTest {
       devices.stop(writer);
 
       for (Pleach reader : List.of(peer, restoreBackup(devices))) {
-        database(reader).createCollection(ARCHIVE);
+        database(reader).restoreCollection(ARCHIVE);
         awaitDocument(devices, reader, ARCHIVE, "letter");
       }
     }
@@ -117,7 +117,7 @@ class GoldenUnsentDataTest {
       devices.stop(host);
 
       assertPhoto(devices, client, ALBUM, "beach");
-      database(client).createCollection(ARCHIVE);
+      database(client).restoreCollection(ARCHIVE);
       awaitDocument(devices, client, ARCHIVE, "letter");
     }
   }

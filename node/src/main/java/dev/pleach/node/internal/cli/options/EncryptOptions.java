@@ -24,6 +24,10 @@ public final class EncryptOptions {
               + " later starts ask for the password automatically.")
   private boolean encrypt;
 
+  public PasswordOptions passwords() {
+    return passwords;
+  }
+
   /** Returns the unlocked data directory, which is encrypted if {@code --encrypt} is set. */
   public DataDirectory open(Path data) {
     DataDirectory directory = DataDirectory.of(data);

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.feature.archive;
 
+import dev.pleach.crdt.ContainerType;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
@@ -70,6 +71,10 @@ public final class ArchiveImporter implements AutoCloseable {
    */
   private final Map<DocumentName, List<SignedBlock>> unreadable = new LinkedHashMap<>();
 
+  /** The number of blocks that the archive has of each unfinished document. */
+  private final Map<DocumentName, Long> blockCounts = new HashMap<>();
+
+  private final Map<ScopeId, List<DocumentId>> changedLater = new HashMap<>();
   private final List<BlockRun> batch = new ArrayList<>();
   private int blocksInBatch;
   private Optional<DocumentId> lastDocument = Optional.empty();
@@ -132,6 +137,11 @@ public final class ArchiveImporter implements AutoCloseable {
   /** Returns the number of documents that were skipped, because they are erased on this device. */
   public long erasedDocuments() {
     return erasedDocuments;
+  }
+
+  /** Returns the documents of applications that have more blocks here than in the archive. */
+  public Map<ScopeId, List<DocumentId>> changedLater() {
+    return changedLater;
   }
 
   /** Imports the block runs of one list of the archive. */
@@ -226,6 +236,7 @@ public final class ArchiveImporter implements AutoCloseable {
       }
     }
     for (BlockRun run : runs) {
+      blockCounts.merge(run.name(), (long) run.blocks().size(), Long::sum);
       List<Cid> cids = waiting.computeIfAbsent(run.name(), _ -> new ArrayList<>());
       run.blocks().stream()
           .map(one -> one.block().cid())
@@ -279,10 +290,28 @@ public final class ArchiveImporter implements AutoCloseable {
       }
     }
     waiting.keySet().retainAll(unfinished);
+    blockCounts.forEach(
+        (name, count) -> {
+          if (!unfinished.contains(name) && hasMoreBlocks(name, count)) {
+            changedLater
+                .computeIfAbsent(name.scope(), _ -> new ArrayList<>())
+                .add(name.documentId());
+          }
+        });
+    blockCounts.keySet().retainAll(unfinished);
     if (missing > 0) {
       throw new MalformedException(
           missing + " blocks lack a signature or a block that they depend on");
     }
+  }
+
+  private boolean hasMoreBlocks(DocumentName name, long count) {
+    return name.rootType() == ContainerType.MAP.number()
+        && local
+            .rows()
+            .entry(name.documentId())
+            .filter(one -> one.blockCount() > count)
+            .isPresent();
   }
 
   @Override

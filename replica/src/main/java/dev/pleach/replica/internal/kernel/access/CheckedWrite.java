@@ -11,6 +11,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.Role;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -66,14 +67,16 @@ record CheckedWrite(Block block, Payload payload, Cid member, Role role) {
   }
 
   /**
-   * Returns true if this write could remove an entry from the catalogue. Creating an entry only
-   * sets fields.
+   * Returns true if this write could drop a collection, by marking or deleting its entry in the
+   * catalogue. Creating and restoring an entry only set fields.
    */
   boolean mayRemoveEntry() {
     return payload.ops().stream()
         .anyMatch(
             op ->
                 op.kind() == OpKind.CLEAR
+                    || (topLevelKey(op).equals(Optional.of(Value.of("dropped")))
+                        && !op.values().equals(List.of(Value.of(false))))
                     || (op.kind() != OpKind.SET
                         && topLevelKey(op).filter(key -> key instanceof Value.Text).isPresent()));
   }

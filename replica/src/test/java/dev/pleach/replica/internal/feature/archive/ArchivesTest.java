@@ -119,7 +119,7 @@ class ArchivesTest {
 
   private static ImportReport imported(long blocks, long documents) {
     return new ImportReport(
-        blocks, blocks, documents, List.of(DATABASE), Map.of(), Map.of(), 0, Set.of(), 0);
+        blocks, blocks, documents, List.of(DATABASE), Map.of(), Map.of(), 0, Map.of(), Set.of(), 0);
   }
 
   private static Set<Cid> blocksOf(Store store) {
