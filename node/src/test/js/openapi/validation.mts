@@ -18,7 +18,7 @@ export const validation: Middleware = {
     if (!response.ok) throw new Error(`${schemaPath} ${response.status} ${await response.text()}`);
     uncalledPaths.delete(schemaPath);
     if (!api.paths[schemaPath].post.responses[200].content['application/json']) return;
-    assert.equal(response.headers.get('Content-Type'), 'application/json');
+    assert.equal(response.headers.get('Content-Type'), 'application/json; charset=utf-8');
     const operation = `api#/paths/${schemaPath.replaceAll('/', '~1')}/post`;
     const text = await response.clone().text();
     const isValid = ajv.validate(`${operation}/responses/200/content/application~1json/schema`, JSON.parse(text));

@@ -60,7 +60,7 @@ class DeclareCompleteTest {
     assertThatThrownBy(
             () ->
                 node.client().call("database/declare-complete", Json.node("collection", "orders")))
-        .hasMessageContaining("use collection/declare-complete");
+        .hasMessageContaining("unknown field 'collection'");
 
     assertThat(states()).containsExactly("arriving", "arriving");
   }

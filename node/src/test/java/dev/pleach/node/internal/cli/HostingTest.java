@@ -127,7 +127,7 @@ class HostingTest {
       assertThat(run(alice, "subscription", "scan-hosts", "of").exitCode()).isEqualTo(2);
       assertThatThrownBy(
               () -> alice.client().call("subscription/scan-hosts", Json.node("enabled", "on")))
-          .hasMessageContaining("true or false");
+          .hasMessageContaining("'enabled' must be boolean");
       assertThat(run(alice, "subscription", "scan-hosts").values()).containsExactly(OFF);
       alice
           .client()

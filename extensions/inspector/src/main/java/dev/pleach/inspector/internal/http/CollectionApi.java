@@ -110,12 +110,6 @@ final class CollectionApi {
 
   private void declareDatabaseComplete(JsonNode in, AdminServer.ResponseWriter out)
       throws IOException {
-    // The declaration cannot be undone, so it must not cover more than the caller intended.
-    if (in.has("collection")) {
-      throw new Failures.BadInputException(
-          "this route declares the whole database complete: for one collection, use"
-              + " collection/declare-complete");
-    }
     databases.apply(in).declareComplete();
     out.send(Json.node("complete", true));
   }

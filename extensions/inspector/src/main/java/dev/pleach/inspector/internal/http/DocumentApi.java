@@ -116,9 +116,6 @@ final class DocumentApi {
    */
   private void importAll(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     JsonNode documents = in.path("documents");
-    if (!documents.isArray()) {
-      throw new Failures.BadInputException("'documents' is required and must be a JSON array");
-    }
     out.send(
         ImportEndpoint.importBatch(
             files.target(collection(in)), in.path("existing").asText("refuse"), documents, out));

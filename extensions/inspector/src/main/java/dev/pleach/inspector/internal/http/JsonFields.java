@@ -7,10 +7,7 @@ import dev.pleach.docdb.RequestFields;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The fields of an HTTP request. A field is parsed on demand, so an unknown field can have any
- * value.
- */
+/** The fields of a validated HTTP request. A field is parsed on demand. */
 final class JsonFields extends RequestFields {
   private final JsonNode request;
 
@@ -39,17 +36,5 @@ final class JsonFields extends RequestFields {
   @Override
   public boolean has(String name) {
     return request.hasNonNull(name);
-  }
-
-  /** Also accepts {@code "true"} and 1. */
-  @Override
-  public boolean isSet(String name) {
-    return request.path(name).asBoolean();
-  }
-
-  /** Also accepts numbers as elements. */
-  @Override
-  public List<String> strings(String name) {
-    return AdminApi.stringList(request, name);
   }
 }

@@ -11,7 +11,6 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
@@ -21,7 +20,6 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Hosting;
 import dev.pleach.docdb.Invite;
-import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.UnknownCollectionException;
@@ -231,21 +229,11 @@ final class PageApi {
       throw new Failures.BadInputException(
           "the link of a public database always allows reading and writing: omit 'role'");
     }
-    MembersApi.rejectLimitedPublicLink(database, in);
     Invite invite =
-        database.isPrivate() ? database.members().invite(inviteTerms(in)) : database.invite();
+        database.isPrivate()
+            ? database.members().invite(MembersApi.inviteTerms(in))
+            : database.invite();
     out.send(MembersApi.toJson(node, node.withSignals(invite), List.of()));
-  }
-
-  private static InviteTerms inviteTerms(JsonNode in) {
-    Role role = MemberText.role(AdminApi.requiredString(in, "role"));
-    if (role != Role.READ && role != Role.WRITE) {
-      throw new Failures.BadInputException(
-          "the page cannot grant the role '"
-              + role.word()
-              + "': use 'pleach client database invite'");
-    }
-    return MembersApi.inviteTerms(in);
   }
 
   private Database database(JsonNode in) {

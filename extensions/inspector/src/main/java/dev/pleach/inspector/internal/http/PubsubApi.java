@@ -58,6 +58,9 @@ final class PubsubApi {
   }
 
   private void publish(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    if (in.has("text") && in.has("base64")) {
+      throw new Failures.BadInputException("use either 'text' or 'base64', not both");
+    }
     byte[] message =
         in.hasNonNull("base64")
             ? bytes(in.path("base64").asText())

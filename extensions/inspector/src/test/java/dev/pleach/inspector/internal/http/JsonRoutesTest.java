@@ -25,10 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the requests and responses of {@code /v2/} with handlers that each test supplies. */
+/**
+ * Tests the requests of both prefixes, and the responses of {@code /v2/}, with handlers that each
+ * test supplies.
+ */
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JsonRoutesTest {
+  private static final String JSON_IN_UTF_8 = "application/json; charset=utf-8";
   private static final String QUERY = "{'collection':'c','filter':{}}";
 
   private volatile AdminServer.Handler handler = sending(0);
@@ -42,6 +46,8 @@ class JsonRoutesTest {
               "doc/find",
               current,
               "doc/count",
+              current,
+              "doc/delete",
               current,
               "doc/erase",
               current,
@@ -75,12 +81,13 @@ class JsonRoutesTest {
   }
 
   @Test
-  void version1_acceptHeaderAndUnknownField_areIgnored() throws Exception {
+  void version1_acceptHeader_isIgnored() throws Exception {
     handler = sending(2);
 
-    HttpResponse<String> response = post("/v1/doc/find", "{'x':1}", "Accept", "application/json");
+    HttpResponse<String> response = post("/v1/doc/find", QUERY, "Accept", "application/json");
 
-    assertThat(response.headers().firstValue("Content-Type")).contains("application/x-ndjson");
+    assertThat(response.headers().firstValue("Content-Type"))
+        .contains("application/x-ndjson; charset=utf-8");
     assertThat(response.body()).isEqualTo("{\"n\":0}\n{\"n\":1}\n");
   }
 
@@ -138,18 +145,53 @@ class JsonRoutesTest {
       collection/rules | {'collection':'c','rules':{'insertOny':true}} | 'rules.insertOny'; did
       collection/rules | {'collection':'c','rules':{'fields':{'a':'x'}}} | 'rules.fields.a' must
       compact | {'database':'d'} | this request has no fields
+      doc/delete | {'collection':'c','filter':{},'dryRun':true} | unknown field 'dryRun'
+      doc/delete | {'collection':'c','filter':{},'limit':1} | unknown field 'limit'
       """)
   void request_invalid_isRejectedBeforeHandler(String route, String body, String message)
       throws Exception {
     handler = failingAfter(0, 0);
 
+    assertError(post("/v1/" + route, body), 400, message);
     assertError(post("/v2/" + route, body), 400, message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"watch", "page/status"})
+  void request_unknownFieldForRouteOfVersion1Only_isRejected(String route) throws Exception {
+    assertError(post("/v1/" + route, "{'since':1}"), 400, "unknown field 'since'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/doc/delete", "/v2/doc/delete", "/v1/attachment/put"})
+  void request_queryOrCompressedBody_isRejectedBeforeHandler(String path) throws Exception {
+    handler = failingAfter(0, 0);
+
+    assertError(post(path + "?dryRun=true", QUERY), 400, "'dryRun=true'");
+    assertError(post(path + "?type=a/b&dryRun=true", QUERY), 400, "dryRun=true");
+    assertError(post(path, QUERY, "Content-Encoding", "gzip"), 415, "'gzip'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Authorization, bearer secret",
+    "Authorization, BEARER  secret",
+    "Content-Encoding, identity"
+  })
+  void request_equivalentHeader_isAccepted(String header, String value) throws Exception {
+    handler = sending(1);
+
+    HttpResponse<String> response = post("/v2/doc/count", QUERY, header, value);
+
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("Content-Type")).contains(JSON_IN_UTF_8);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/v2/doc/find", "/v2/attachment/put"})
   void request_wrongHeader_isRejected(String path) throws Exception {
     assertError(post(path, QUERY, "Authorization", "Bearer wrong"), 401, "token");
+    assertError(post(path, QUERY, "Authorization", "Bearer SECRET"), 401, "token");
     assertError(post(path, QUERY, "Origin", "http://" + server.address()), 403, "web pages");
     assertError(post(path, QUERY, "Content-Type", "text/plain"), 415, "Content-Type");
   }
@@ -187,6 +229,7 @@ class JsonRoutesTest {
 
   private static void assertError(HttpResponse<String> response, int status, String message) {
     assertThat(response.statusCode()).isEqualTo(status);
+    assertThat(response.headers().firstValue("Content-Type")).contains(JSON_IN_UTF_8);
     assertThat(Json.parse("the body", response.body()).path("error").asText()).contains(message);
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that the HTTP handlers either apply or reject a field that limits access. */
+/** Tests that the HTTP routes either apply or reject a field that limits access. */
 @Tag("long")
 class RestrictionTest {
   private static Pleach pleach;
@@ -43,11 +43,11 @@ class RestrictionTest {
   }
 
   @Test
-  void inviteAndGrant_singularCollection_limitTheRole() throws IOException {
-    call("invite", "'database':'club','role':'write','name':'Bob','collection':'notes'");
+  void inviteAndGrant_collections_limitTheRole() throws IOException {
+    call("invite", "'database':'club','role':'write','name':'Bob','collections':['notes']");
     assertThat(bob().collections()).containsExactly("notes");
 
-    call("grant", "'database':'club','role':'write','member':'Bob','collection':['plans']");
+    call("grant", "'database':'club','role':'write','member':'Bob','collections':['plans']");
     assertThat(bob().collections()).containsExactly("plans");
   }
 
@@ -70,6 +70,8 @@ class RestrictionTest {
         "invite | role | 'database':'club','ownDevice':true,'role':'read'",
         "invite | collections | 'database':'club','ownDevice':true,'collections':['notes']",
         "grant | Collections | 'database':'club','member':'Bob','role':'write','Collections':['a']",
+        "invite | name | 'database':'club','ownDevice':true,'name':'Bob'",
+        "invite | collection | 'database':'club','role':'write','collection':'notes'",
         "share | role | 'database':'park','role':'read'",
         "share | expires | 'database':'park','expires':'1h'"
       })
@@ -79,19 +81,10 @@ class RestrictionTest {
         .hasMessageContaining("'" + field + "'");
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '"',
-      value = {
-        "create | 'comment':'private','collection':'notes','public':true,'private':null",
-        "create | 'closed':true,'isPrivate':true",
-        "invite | 'database':'club','role':'write','note':'a','connection':7,'readOnly':false",
-        "invite | 'database':'club','ownDevice':true,'role':'owner','collections':[]",
-        "share | 'database':'park','role':'write','expires':'never','requestId':1"
-      })
-  void request_harmlessExtraFields_succeeds(String route, String fields) throws IOException {
-    call(route, fields);
+  @Test
+  void addReplicator_databaseWithoutCollections_isRejected() {
+    assertThatThrownBy(() -> send("p2p/replicator/add", "'address':'a','database':'club'"))
+        .hasMessageContaining("syncs all databases");
   }
 
   private static Member bob() {
@@ -101,13 +94,19 @@ class RestrictionTest {
         .orElseThrow();
   }
 
-  /** Calls a handler and discards the response. */
   private static void call(String route, String fields) throws IOException {
+    send("database/" + route, fields);
+  }
+
+  /** Validates a request, calls its handler, and discards the response. */
+  private static void send(String route, String fields) throws IOException {
     JsonNode request = new ObjectMapper().readTree("{" + fields.replace('\'', '"') + "}");
     Class<AdminServer.ResponseWriter> type = AdminServer.ResponseWriter.class;
     Object response =
         Proxy.newProxyInstance(
             type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> null);
-    api.handlers().get("database/" + route).handle(request, type.cast(response));
+    ApiDescription description = ApiDescription.INSTANCE;
+    new RequestValidator(description).validate(description.route(route).orElseThrow(), request);
+    api.handlers().get(route).handle(request, type.cast(response));
   }
 }
