@@ -9,7 +9,7 @@ import { Decimal, open } from '../../../target/npm/node.js'
 import { TestNetwork } from '../../../target/npm/testing.js'
 import { read, write } from '../../../target/npm/values.js'
 
-const [folder, url, token, http] = process.argv.slice(2)
+const [folder, url, token, http, httpToken] = process.argv.slice(2)
 const [alice, bob] = await Promise.all(['alice', 'bob'].map(name => open({ folder: path.join(folder, name) })))
 after(() => [alice, bob].forEach(peer => peer.close()))
 const database = await alice.publicDatabase('features')
@@ -269,7 +269,7 @@ test('pipelines give the same results as on a JVM', async () => {
   let answered = 0
   for (const { collection, aggregate: stages, collation } of [...cases, ...operatorCases('orders')]) {
     const body = write({ database: reports.address, collection, stages, collation })
-    const response = await fetch(`http://${http}/v1/doc/aggregate`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })
+    const response = await fetch(`http://${http}/v1/doc/aggregate`, { method: 'POST', headers: { 'content-type': 'application/json', authorization: `Bearer ${httpToken}` }, body })
     const rows = (await response.text()).split('\n').filter(Boolean).map(read)
     const expected = !response.ok || rows.at(-1)?.$failure ? 'InvalidQuery' : rounded(rows)
     const found = await reports.collection(collection).aggregate(stages, { collation })

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +34,7 @@ final class MeasuredNode implements AutoCloseable {
   private final URI http;
   private final double startSeconds;
   private final Thread atExit;
+  private final String token = UUID.randomUUID().toString();
 
   /**
    * Starts the node and waits until it is ready.
@@ -52,6 +54,7 @@ final class MeasuredNode implements AutoCloseable {
     command.addAll(options);
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()));
+    builder.environment().put("PLEACH_HTTP_TOKEN", token);
     builder.environment().put("PLEACH_OPTS", String.join(" ", jvm));
     builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
     long startNanos = System.nanoTime();
@@ -117,6 +120,7 @@ final class MeasuredNode implements AutoCloseable {
       call.setReadTimeout(CALL_MILLIS_MAX);
       call.setDoOutput(true);
       call.setRequestProperty("Content-Type", "application/json");
+      call.setRequestProperty("Authorization", "Bearer " + token);
       try (OutputStream out = call.getOutputStream()) {
         out.write(body.getBytes(StandardCharsets.UTF_8));
       }

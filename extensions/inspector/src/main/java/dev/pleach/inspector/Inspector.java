@@ -8,11 +8,8 @@ import dev.pleach.inspector.internal.http.ServedNode;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.HostPort;
 import java.net.URI;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -26,8 +23,6 @@ import java.util.concurrent.CompletionException;
  * alive. Thread-safe.
  */
 public final class Inspector implements AutoCloseable {
-  private static final int TOKEN_BYTES = 16;
-
   /** {@link Pleach#close} waits for the inspector, so a running query gets little time. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
@@ -60,9 +55,7 @@ public final class Inspector implements AutoCloseable {
    * @throws IllegalStateException if the instance is closed, or if the port is not available
    */
   public static Inspector start(Pleach pleach, InspectorOptions options) {
-    byte[] random = new byte[TOKEN_BYTES];
-    new SecureRandom().nextBytes(random);
-    String token = HexFormat.of().formatHex(random);
+    String token = AccessPolicy.generateToken();
     AdminServer server =
         listen(new Application(pleach, !options.allowsWrites()), options.port(), token);
     Inspector inspector = new Inspector(server, token, pleach.attachWatch(() -> {}));
@@ -78,7 +71,7 @@ public final class Inspector implements AutoCloseable {
   /** The JDK's server keeps the JVM alive, unless a daemon thread has started the server. */
   private static AdminServer listen(ServedNode node, int port, String token) {
     HostPort address = new HostPort("127.0.0.1", port);
-    AccessPolicy policy = new AccessPolicy(Optional.of(token), List.of());
+    AccessPolicy policy = new AccessPolicy(token, List.of());
     try {
       return CompletableFuture.supplyAsync(
               () -> AdminServer.start(address, node, policy), Inspector::runOnDaemonThread)

@@ -27,7 +27,7 @@ public final class OpenApi {
          "A failure after status 200 makes the body invalid JSON, and the last line gives the reason."},
        "servers": [{"url": "http://{address}", "variables": {"address":
          {"default": "127.0.0.1:8001", "description": "The value of --http."}}}],
-       "security": [{"token": []}, {}],
+       "security": [{"token": []}],
        "paths": {},
        "components": {
          "securitySchemes": {"token": {"type": "http", "scheme": "bearer"}},

@@ -225,12 +225,16 @@ class BehindNginxTest {
   }
 
   @Test
-  void proxy_nodeWithoutToken_rejectsPublicHostAndWarnsOfMinimalProxy() throws Exception {
+  void proxy_nodeWithDefaults_rejectsPublicHostAndNeedsTheTokenBehindMinimalProxy()
+      throws Exception {
     NodeProcess node = start("node", List.of("-XX:TieredStopAtLevel=1"), "--no-p2p");
     startNginx(node);
     assertThat(requestAsPage("")).endsWith(" 403");
-    CommandRun bare = CommandRun.of("client", "--http", "127.0.0.1:" + barePort, "status");
-    assertThat(bare.exitCode()).isZero();
-    assertThat(Files.readString(folder.resolve("node.log"))).containsOnlyOnce("no --http-token");
+    String bare = "127.0.0.1:" + barePort;
+    assertThat(CommandRun.of("client", "--http", bare, "status").messages())
+        .contains("the token is missing");
+    assertThat(
+            CommandRun.of("client", "--http", bare, "--token", node.token(), "status").exitCode())
+        .isZero();
   }
 }

@@ -58,7 +58,12 @@ class ManyFollowersTest {
 
     void sendHead(String path, String rest) throws IOException {
       String head =
-          "POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n";
+          "POST "
+              + path
+              + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
+              + "Authorization: Bearer "
+              + node.token()
+              + "\r\n";
       socket.getOutputStream().write((head + rest).getBytes(StandardCharsets.UTF_8));
     }
 

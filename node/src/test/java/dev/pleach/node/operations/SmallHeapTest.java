@@ -76,6 +76,7 @@ class SmallHeapTest {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + node.http() + "/v1/doc/" + route))
             .header("Content-Type", "application/json")
+            .header("Authorization", "Bearer " + node.token())
             .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
             .build();
     return client
@@ -212,7 +213,9 @@ class SmallHeapTest {
         new Socket(InetAddress.getLoopbackAddress(), HostPort.parse(node.http()).port());
     socket.setSoTimeout(30_000);
     String request =
-        "POST /v1/doc/aggregate HTTP/1.0\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: "
+        "POST /v1/doc/aggregate HTTP/1.0\r\nHost: 127.0.0.1\r\nAuthorization: Bearer "
+            + node.token()
+            + "\r\nContent-Type: application/json\r\nContent-Length: "
             + body.length()
             + "\r\n\r\n"
             + body.replace('\'', '"');

@@ -23,7 +23,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,9 +147,7 @@ class StoreCommandsTest {
     try (NodeRuntime node = open(folder, store("postgres", "lost"));
         AdminServer http =
             AdminServer.start(
-                HostPort.parse("127.0.0.1:0"),
-                node,
-                new AccessPolicy(Optional.empty(), List.of()))) {
+                HostPort.parse("127.0.0.1:0"), node, new AccessPolicy("secret", List.of()))) {
       node.createDatabase("orders");
       execute(
           "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
@@ -160,6 +157,7 @@ class StoreCommandsTest {
       HttpRequest insert =
           HttpRequest.newBuilder(URI.create("http://" + http.address() + "/v1/doc/insert"))
               .header("Content-Type", "application/json")
+              .header("Authorization", "Bearer secret")
               .POST(
                   HttpRequest.BodyPublishers.ofString(
                       Json.object("collection", "orders", "document", Json.node())))

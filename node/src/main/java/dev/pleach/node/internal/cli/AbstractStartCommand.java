@@ -342,7 +342,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
             node.replica().peerId(),
             node.folder(),
             addresses.isEmpty() ? "" : ", peers dial " + String.join(" ", addresses),
-            http.address().map(at -> ", HTTP at " + at).orElse(""),
+            http.describe(node),
             metrics.address().map(at -> ", metrics at " + at).orElse(""));
     ObjectNode startup =
         Json.node(

@@ -64,7 +64,6 @@ class BadInputTest {
         "--announce wss://node.example | needs a --listen",
         "--http-url node.example | such as https://",
         "--http-url https://node.example | needs an --http",
-        "--http-url https://node.example --http 127.0.0.1:0 | set --http-token",
         "--metrics 9464 | HOST:PORT",
         "--log-format xml | JSON",
         "--log-level loud | DEBUG"
@@ -124,13 +123,6 @@ class BadInputTest {
     CommandRun run =
         CommandRun.of("start", "--data", folder.resolve("d").toString(), "--peer", "nonsense");
     assertFails(run, 2, "nonsense");
-  }
-
-  @Test
-  void start_nonLoopbackHttpWithoutToken_isRejected() {
-    CommandRun run =
-        CommandRun.of("start", "--data", folder.resolve("d").toString(), "--http", "0.0.0.0:0");
-    assertFails(run, 2, "--http-token");
   }
 
   @Test

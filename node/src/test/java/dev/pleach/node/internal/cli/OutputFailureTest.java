@@ -7,6 +7,7 @@ import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.Main;
 import dev.pleach.node.internal.http.AdminClient;
+import dev.pleach.node.internal.http.TokenFile;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -68,7 +68,7 @@ class OutputFailureTest {
             .findFirst()
             .orElseThrow()
             .group(1);
-    AdminClient client = new AdminClient(HostPort.parse(http), Optional.empty());
+    AdminClient client = new AdminClient(HostPort.parse(http), TokenFile.in(Path.of(data)).read());
     client.call("database/create", Json.node());
     client.call("collection/create", Json.node("collection", "c"));
     client.call(

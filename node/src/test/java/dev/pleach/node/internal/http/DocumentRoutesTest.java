@@ -110,6 +110,7 @@ class DocumentRoutesTest {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + node.http() + "/v1/watch"))
             .header("Content-Type", "application/json")
+            .header("Authorization", "Bearer " + node.token())
             .POST(
                 HttpRequest.BodyPublishers.ofString(Json.node("collection", collection).toString()))
             .build();
@@ -186,6 +187,7 @@ class DocumentRoutesTest {
             HttpRequest.newBuilder(
                     URI.create("http://" + node.http() + "/" + version + "/" + route))
                 .header("Content-Type", "application/json")
+                .header("Authorization", "Bearer " + node.token())
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build(),
             HttpResponse.BodyHandlers.ofString());

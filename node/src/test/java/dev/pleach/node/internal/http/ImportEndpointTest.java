@@ -27,7 +27,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,9 +45,7 @@ class ImportEndpointTest {
   private final Collection plants = ApiBridge.createDatabase(pleach).createCollection("plants");
   private final AdminServer server =
       AdminServer.start(
-          HostPort.parse("127.0.0.1:0"),
-          () -> pleach,
-          new AccessPolicy(Optional.empty(), List.of()));
+          HostPort.parse("127.0.0.1:0"), () -> pleach, new AccessPolicy("secret", List.of()));
 
   /** Fails like a full disk once a number of commits have succeeded. */
   private record FillingStore(Store inner, AtomicInteger commitsLeft) implements ForwardingStore {
@@ -79,6 +76,7 @@ class ImportEndpointTest {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + server.address() + "/v1/doc/import"))
             .header("Content-Type", "application/json")
+            .header("Authorization", "Bearer secret")
             .POST(
                 HttpRequest.BodyPublishers.ofString(
                     "{\"collection\":\"plants\",\"documents\":" + documents + "}"))
@@ -120,6 +118,8 @@ class ImportEndpointTest {
             "client",
             "--http",
             server.address().toString(),
+            "--token",
+            "secret",
             "doc",
             "import",
             "plants",

@@ -72,7 +72,7 @@ class NodePageTest {
     try (NodeProcess alice = start("alice");
         NodeProcess bob = start("bob");
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + alice.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + alice.http() + "/#token=" + alice.token())) {
       tab.awaitValue(text("state"), "no peer is connected");
       tab.awaitValue("document.querySelectorAll('#collections a').length", "0");
       JsonNode database = alice.client().call("database/create", Json.node());
@@ -130,7 +130,7 @@ class NodePageTest {
   void diagnosis_unsentWrite_isShownAsTextAndSaved() throws Exception {
     try (NodeProcess node = start("alice");
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + node.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + node.http() + "/#token=" + node.token())) {
       node.client().call("database/create", Json.node("databaseName", "club"));
       node.client().call("collection/create", Json.node("collection", "todos"));
       node.client()
@@ -165,7 +165,7 @@ class NodePageTest {
     try (NodeProcess alice = start("alice");
         NodeProcess bob = start("bob");
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + alice.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + alice.http() + "/#token=" + alice.token())) {
       createPrivateTodos(alice.client());
       awaitRefreshed(tab, "#collections a", "todos");
       tab.awaitValue("document.querySelector('#addresses span').innerText", alice.address());
@@ -222,7 +222,7 @@ class NodePageTest {
     try (NodeProcess alice = start("alice");
         NodeProcess bob = start("bob");
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + alice.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + alice.http() + "/#token=" + alice.token())) {
       createOrders(alice.client());
       JsonNode invite =
           alice.client().call("database/invite", Json.node("role", "write", "name", "Bob"));
@@ -268,7 +268,7 @@ class NodePageTest {
   void collection_filterSortAndPages_showTheResultsAndThePlan() throws Exception {
     try (NodeProcess node = start("alice");
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + node.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + node.http() + "/#token=" + node.token())) {
       node.client().call("database/create", Json.node("databaseName", "shop"));
       node.client().call("collection/create", Json.node("collection", "orders"));
       for (int i = 0; i < 250; i++) {
@@ -330,7 +330,7 @@ class NodePageTest {
     }
     try (NodeProcess node = start("alice");
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + node.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + node.http() + "/#token=" + node.token())) {
       awaitRefreshed(tab, "#more-databases", "of 150 databases");
       String search =
           "Object.assign(document.getElementById('database-search'), {value: '%s'}).oninput()";

@@ -86,7 +86,7 @@ class UsersPageTest {
         NodeProcess device =
             NodeProcess.start(folder.resolve("device"), folder.resolve("device.log"), List.of());
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open("http://" + host.http() + "/")) {
+        BrowserTab tab = browser.open("http://" + host.http() + "/#token=" + host.token())) {
       String privateAddress = signUp(device, host, true);
       String publicAddress = signUp(device, host, false);
       host.client()

@@ -40,7 +40,8 @@ class PackageFeaturesTest {
                   folder.toString(),
                   url,
                   token,
-                  host.http())
+                  host.http(),
+                  host.token())
               .directory(ROOT.toFile())
               .redirectErrorStream(true)
               .redirectOutput(log.toFile())

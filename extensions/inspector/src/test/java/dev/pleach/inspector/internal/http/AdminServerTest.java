@@ -53,17 +53,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdminServerTest {
   private static final String TYPE = "Content-Type: application/json\r\n";
   private static final String HOST = "Host: 127.0.0.1\r\n";
+  private static final String TOKEN = "Authorization: Bearer secret\r\n";
 
-  private static final AccessPolicy NO_TOKEN = new AccessPolicy(Optional.empty(), List.of());
+  private static final AccessPolicy POLICY = new AccessPolicy("secret", List.of());
   private static final Duration LONG_TIMEOUT = Duration.ofDays(1);
 
   /** On JDK 25 the default executor is the common pool, which has one thread on two cores. */
   private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
-  private AdminServer server = start(Optional.empty());
+  private AdminServer server = start();
 
-  private static AdminServer start(Optional<String> token) {
-    return start(new AccessPolicy(token, List.of()), new RequestMetrics() {});
+  private static AdminServer start() {
+    return start(POLICY, new RequestMetrics() {});
   }
 
   private static AdminServer start(AccessPolicy gate, RequestMetrics counters) {
@@ -162,7 +163,7 @@ class AdminServerTest {
           // A reset also ends the connection. A timeout is not a SocketException.
         }
       }
-      server = start(Optional.empty());
+      server = start();
     }
   }
 
@@ -177,6 +178,10 @@ class AdminServerTest {
   }
 
   private String post(String path, String headers, String body) throws IOException {
+    return postWithoutToken(path, TOKEN + headers, body);
+  }
+
+  private String postWithoutToken(String path, String headers, String body) throws IOException {
     int length = body.getBytes(StandardCharsets.UTF_8).length;
     return send(
         "POST /v1/"
@@ -254,9 +259,7 @@ class AdminServerTest {
     assertStatus(post("bytes", HOST + "Content-Type: text/plain;a=b\r\n", "abc"), 415);
     assertStatus(post("bytes", photo + "Origin: http://127.0.0.1\r\n", "abc"), 403);
     assertStatus(post("bytes", "Host: evil.example\r\nContent-Type: image/jpeg\r\n", "abc"), 403);
-    server.close();
-    server = start(Optional.of("secret"));
-    assertStatus(post("bytes", photo, "abc"), 401);
+    assertStatus(postWithoutToken("bytes", photo, "abc"), 401);
   }
 
   @Test
@@ -289,42 +292,38 @@ class AdminServerTest {
 
   @Test
   void staticPage_needsNoToken_butRequiresAllowedHost() throws IOException {
-    server.close();
-    server = start(Optional.of("secret"));
     String page = get("/", HOST);
     assertStatus(page, 200);
     assertThat(page).contains("default-src 'none'").doesNotContain("secret");
     assertStatus(get("/node.js", HOST + "Origin: http://127.0.0.1\r\n"), 200);
     assertStatus(get("/", "Host: evil.example\r\n"), 403);
     assertStatus(get("/node.html", HOST), 405);
-    assertStatus(post("page/echo", HOST + TYPE, "{}"), 401);
+    assertStatus(postWithoutToken("page/echo", HOST + TYPE, "{}"), 401);
   }
 
   @Test
   void proxyUrl_allowsOnlyItsHostAndOrigin() throws IOException {
     server.close();
     List<NodeUrl> urls = List.of(NodeUrl.parse("https://Node.example:8443/admin/"));
-    server = start(new AccessPolicy(Optional.of("secret"), urls), new RequestMetrics() {});
+    server = start(new AccessPolicy("secret", urls), new RequestMetrics() {});
     String host = "Host: node.example\r\n";
-    String call = TYPE + "X-Forwarded-For: 203.0.113.7\r\nAuthorization: Bearer secret\r\n";
+    String call = TYPE + "X-Forwarded-For: 203.0.113.7\r\n";
     String ours = "Origin: https://node.example:8443\r\n";
     assertStatus(get("/", host), 200);
     assertStatus(post("echo", host + call, "{}"), 200);
     assertStatus(post("page/echo", host + call + ours, "{}"), 200);
     assertStatus(post("page/echo", HOST + call + ours, "{}"), 200);
-    assertStatus(post("echo", host + TYPE, "{}"), 401);
+    assertStatus(postWithoutToken("echo", host + TYPE, "{}"), 401);
     assertStatus(post("echo", host + call + ours, "{}"), 403);
     assertStatus(post("page/echo", host + call + "Origin: https://evil.example\r\n", "{}"), 403);
     assertStatus(post("echo", "Host: node.example.evil.example\r\n" + call, "{}"), 403);
   }
 
   @Test
-  void proxiedRequest_loopbackHostWithoutToken_isAccepted() throws IOException {
-    for (String proxyHeader : List.of("Forwarded", "x-forwarded-for", "X-Real-IP", "Via")) {
-      assertStatus(post("echo", HOST + TYPE + proxyHeader + ": x\r\n", "{}"), 200);
-    }
-    assertStatus(
-        send("POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\n" + HOST + TYPE + "\r\n"), 200);
+  void proxiedRequest_loopbackHost_needsTheToken() throws IOException {
+    String request = "POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\nVia: x\r\n" + HOST + TYPE;
+    assertStatus(send(request + "\r\n"), 401);
+    assertStatus(send(request + TOKEN + "\r\n"), 200);
     assertStatus(send("GET / HTTP/1.0\r\n" + HOST + "\r\n"), 200); // a load balancer's health check
   }
 
@@ -332,7 +331,7 @@ class AdminServerTest {
   void counters_countRequestsByResult() throws IOException {
     server.close();
     RequestMetrics counters = mock(RequestMetrics.class);
-    server = start(NO_TOKEN, counters);
+    server = start(POLICY, counters);
     for (String path : List.of("echo", "nothing", "broken", "twice")) {
       post(path, HOST + TYPE, "{}");
     }
@@ -394,6 +393,7 @@ class AdminServerTest {
         "POST /v1/echo HTTP/1.1\r\nExpect: 100-continue\r\n"
             + HOST
             + TYPE
+            + TOKEN
             + lengthHeader
             + "\r\n\r\n";
     socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
@@ -426,13 +426,12 @@ class AdminServerTest {
 
   @Test
   void request_missingOrWrongToken_returns401() throws IOException {
-    server.close();
-    server = start(Optional.of("secret"));
-    String refusal = post("echo", HOST + TYPE, "{}");
+    String refusal = postWithoutToken("echo", HOST + TYPE, "{}");
     assertStatus(refusal, 401);
     assertThat(refusal).contains("PLEACH_HTTP_TOKEN");
-    assertStatus(post("echo", HOST + TYPE + "Authorization: Bearer wrong\r\n", "{}"), 401);
-    assertStatus(post("echo", HOST + TYPE + "Authorization: Bearer secret\r\n", "{}"), 200);
+    assertStatus(
+        postWithoutToken("echo", HOST + TYPE + "Authorization: Bearer wrong\r\n", "{}"), 401);
+    assertStatus(post("echo", HOST + TYPE, "{}"), 200);
   }
 
   /** Signals when a request arrives, and responds only after the test releases the handler. */
@@ -459,7 +458,7 @@ class AdminServerTest {
             HostPort.parse("127.0.0.1:0"),
             Map.of("slow", handler),
             Map.of(),
-            NO_TOKEN,
+            POLICY,
             new RequestMetrics() {},
             () -> false);
   }
@@ -469,7 +468,8 @@ class AdminServerTest {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return send("POST /v1/slow HTTP/1.1\r\nContent-Length: 2\r\n" + HOST + TYPE + "\r\n{}");
+            return send(
+                "POST /v1/slow HTTP/1.1\r\nContent-Length: 2\r\n" + HOST + TYPE + TOKEN + "\r\n{}");
           } catch (IOException e) {
             return "cut";
           }
@@ -529,7 +529,7 @@ class AdminServerTest {
                     server.address(),
                     Map.of(),
                     Map.of(),
-                    NO_TOKEN,
+                    POLICY,
                     new RequestMetrics() {},
                     () -> false))
         .isInstanceOf(Failures.FailedException.class)

@@ -16,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +59,7 @@ class JsonRoutesTest {
               "page/status",
               current),
           Map.of("attachment/put", (type, body, out) -> out.send(Json.node())),
-          new AccessPolicy(Optional.of("secret"), List.of()),
+          new AccessPolicy("secret", List.of()),
           new RequestMetrics() {},
           () -> false);
 

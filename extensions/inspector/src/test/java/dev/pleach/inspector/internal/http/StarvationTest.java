@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +96,7 @@ class StarvationTest {
         HostPort.parse("127.0.0.1:0"),
         Map.of("long", longHandler, "short", (in, out) -> out.send(in)),
         Map.of(),
-        new AccessPolicy(Optional.empty(), List.of()),
+        new AccessPolicy("secret", List.of()),
         new RequestMetrics() {},
         () -> false);
   }
@@ -107,6 +106,7 @@ class StarvationTest {
         "POST /v1/"
             + route
             + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n"
+            + "Authorization: Bearer secret\r\n"
             + "Content-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port());
     socket.setSoTimeout(TIMEOUT_MILLIS);

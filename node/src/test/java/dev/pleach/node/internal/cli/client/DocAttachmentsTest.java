@@ -292,6 +292,7 @@ class DocAttachmentsTest {
         .send(
             HttpRequest.newBuilder(URI.create("http://" + alice.http() + "/v1/attachment/" + path))
                 .header("Content-Type", type)
+                .header("Authorization", "Bearer " + alice.token())
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                 .build(),
             HttpResponse.BodyHandlers.ofByteArray());
