@@ -104,7 +104,7 @@ async function checkHosting() {
 async function checkMove() {
   const ann = { user: 'ann', hostToken: 'ann.' + createHmac('sha256', hostToken).update('ann').digest('hex') };
   const { listen: [nodeAddress] } = (await POST('/v2/p2p/info', { body: {} })).data!;
-  const created = await POST('/v2/database/create', { body: { databaseName: 'moving' } });
+  const created = await POST('/v2/database/create', { body: { databaseName: 'moving', private: false } });
   await POST('/v2/database/host', { body: { database: 'moving', address, hostToken: ann.hostToken } });
   const { data } = await host.POST('/v2/user/move', { body: { ...ann, address: nodeAddress } });
   assert.deepEqual(data?.moved, [created.data!.address]);
@@ -112,7 +112,7 @@ async function checkMove() {
 
 async function checkPeers() {
   const shared = { database: 'shared', collection: 'notes' };
-  const created = await POST('/v2/database/create', { body: { databaseName: shared.database } });
+  const created = await POST('/v2/database/create', { body: { databaseName: shared.database, private: false } });
   await POST('/v2/collection/create', { body: shared });
   await host.POST('/v2/database/join', { body: { address: created.data!.address } });
   await POST('/v2/p2p/connect', { body: { address } });

@@ -133,7 +133,7 @@ class ReleaseOnArtTest {
   @Test
   void discover_jvmNodeInIpv4Network_syncsInBothDirections() throws IOException {
     network.startNode("/ip4/10.9.0.1/tcp/4001");
-    String id = network.client("database create", "address");
+    String id = network.client("database create --public", "address");
     insertHedge();
     assertSyncs("discover " + id);
   }

@@ -78,7 +78,7 @@ class DataRecipesTest {
 
   @Test
   void erase_personOnTwoDevices_removesOnlyThePersonsDocuments() throws IOException {
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     create("people", "{'_id': 'meier'}", "{'_id': 'lund'}");
     create("orders", "{'_id': 'a', 'customer': 'meier'}", "{'_id': 'b', 'customer': 'lund'}");
     try (NodeProcess till = start("till")) {
@@ -120,7 +120,7 @@ class DataRecipesTest {
 
   @Test
   void purge_overwrittenValue_leavesOnlyTheCurrentValue() throws IOException {
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     create("notes", "{'_id': 'a', 'title': 'secret'}");
     client(alice, "doc", "update", "notes", "a", "{\"$set\": {\"title\": \"public\"}}");
 
@@ -133,7 +133,7 @@ class DataRecipesTest {
 
   @Test
   void backup_restoredIntoNewDirectory_hasTheDocuments() throws IOException {
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     create("todos", "{'_id': 'hedge'}");
     try (ShellRecipe recipe = ShellRecipe.read("how-to/backup.md", "By command")) {
       List.of("alice", "garden.car", "restored")
@@ -149,7 +149,7 @@ class DataRecipesTest {
 
   @Test
   void backup_intoAFolder_verifiesAndImports() throws IOException {
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     create("todos", "{'_id': 'hedge'}");
     Path backups = Files.createDirectory(folder.resolve("backups"));
     try (ShellRecipe recipe = ShellRecipe.read("how-to/backup.md", "Many databases")) {
@@ -164,7 +164,7 @@ class DataRecipesTest {
 
   @Test
   void changeFeed_fromPrintedPosition_returnsOnlyLaterChanges() throws IOException {
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     create("orders", "{'_id': 'a'}");
     try (ShellRecipe recipe = ShellRecipe.read("how-to/change-feed.md", "Exactly-once delivery")) {
       CommandRun first = recipe.runNext(alice);
@@ -178,7 +178,7 @@ class DataRecipesTest {
   /** Operators' scripts may move a database in this way, without hosting. */
   @Test
   void shards_databaseMovedByInvites_newShardHasEarlierAndLaterWrites() throws IOException {
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     create("todos", "{'_id': 'earlier'}");
     try (NodeProcess shard = start("shard");
         NodeProcess device = start("device")) {

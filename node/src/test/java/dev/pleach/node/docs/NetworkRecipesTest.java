@@ -94,7 +94,7 @@ class NetworkRecipesTest {
         NodeProcess relay = recipe.replace(ALL_INTERFACES, LOOPBACK).startNext(folder);
         NodeProcess listener = recipe.replace("ADDRESS", relay.address()).startNext(folder)) {
       String circuit = relay.address() + "/p2p-circuit/p2p/" + listener.peerId();
-      String database = field(client(listener, "database", "create"), "address");
+      String database = field(client(listener, "database", "create", "--public"), "address");
       client(listener, "collection", "create", "todos");
       client(listener, "doc", "insert", "todos", "{\"title\": \"" + TITLE + "\"}");
       try (NodeProcess bob =

@@ -48,7 +48,7 @@ class PostgresRecipesTest {
       String start =
           setup.get(2).replace("localhost", "localhost:" + server.getPort())
               + " --http 127.0.0.1:0";
-      client(phone, "database", "create");
+      client(phone, "database", "create", "--public");
       client(phone, "collection", "create", "todos");
       String link = client(phone, "database", "share").values().get(0).path("link").asText();
 

@@ -89,14 +89,14 @@ class WebRtcRecipesTest {
       ShellJob node =
           shell.start("pleach start --data erin --signal %s --http %s".formatted(url, FREE_PORT));
 
-      client(node, "database", "create");
+      client(node, "database", "create", "--public");
 
       await().until(() -> client(node, "status", "--json").output().contains("tokenRefused"));
     }
   }
 
   private static void assertNodesSync(ShellJob first, ShellJob second) throws IOException {
-    client(first, "database", "create");
+    client(first, "database", "create", "--public");
     client(first, "collection", "create", "todos");
     client(first, "doc", "insert", "todos", "{\"_id\": \"hedge\"}");
     String link = client(first, "database", "share").values().get(0).path("link").asText();

@@ -188,7 +188,9 @@ class BehindNginxTest {
         "hedge",
         "photo",
         Files.write(folder.resolve("a.jpg"), photo).toString());
-    String link = client("database", "share").replaceAll("(?s).*\"link\":\"([^\"]+)\".*", "$1");
+    String link =
+        client("database", "invite", "--role", "write")
+            .replaceAll("(?s).*\"link\":\"([^\"]+)\".*", "$1");
 
     NodeProcess device = start("device", trust());
     assertThat(

@@ -192,7 +192,12 @@ class CorruptBlockTest {
   void corruptBlock_affectsNoOtherDocument_andIsRepairedFromPeer() throws IOException {
     try (NodeProcess alice = start("alice");
         NodeProcess bob = start("bob")) {
-      String address = alice.client().call("database/create", Json.node()).path("address").asText();
+      String address =
+          alice
+              .client()
+              .call("database/create", Json.node("private", false))
+              .path("address")
+              .asText();
       alice.client().call("collection/create", Json.node("collection", THINGS));
       for (int i = 0; i < DOCUMENTS; i++) {
         insert(alice, "d" + i, randomString(200));

@@ -49,7 +49,12 @@ class KillTest {
     System.err.println("seed " + SEED + ": replay with -Dtest=KillTest -Dpleach.seed=" + SEED);
     int port = freePort();
     NodeProcess writer = writer(port);
-    String address = writer.client().call("database/create", Json.node()).path("address").asText();
+    String address =
+        writer
+            .client()
+            .call("database/create", Json.node("private", false))
+            .path("address")
+            .asText();
     writer.client().call("collection/create", Json.node("collection", THINGS));
     NodeProcess reader = reader();
     try {

@@ -107,7 +107,7 @@ class ManyFollowersTest {
             folder.resolve("data"),
             folder.resolve("log"),
             options);
-    node.client().call("database/create", Json.node());
+    node.client().call("database/create", Json.node("private", false));
   }
 
   private void disconnect() throws IOException {

@@ -53,7 +53,7 @@ class NodeFaultsTest {
     List<String> options = List.of("--no-p2p", "--metrics", "127.0.0.1:0");
     NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), options);
     if (node.client().call("status", Json.node()).path("scopes").asInt() == 0) {
-      node.client().call("database/create", Json.node());
+      node.client().call("database/create", Json.node("private", false));
       node.client().call("collection/create", Json.node("collection", "things"));
     }
     return node;
@@ -274,7 +274,7 @@ class NodeFaultsTest {
       try (NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), options)) {
         JsonNode status = node.client().call("status", Json.node());
         assertThat(status.path("scopes").asInt()).isZero();
-        node.client().call("database/create", Json.node());
+        node.client().call("database/create", Json.node("private", false));
       }
     }
   }

@@ -51,7 +51,7 @@ class NodeMonitoringTest {
     List<String> options = List.of("--config", folder.resolve("node.conf").toString());
     node = NodeProcess.start(folder.resolve("a\"node"), folder.resolve("node.log"), options);
     operatorClient = OperatorClient.fromLog(folder.resolve("node.log"));
-    client("database", "create");
+    client("database", "create", "--public");
     client("collection", "create", "secrets");
     client("doc", "insert", "secrets", "{}");
   }

@@ -209,7 +209,7 @@ class OperatorConsistencyTest {
     try (NodeProcess node =
         NodeProcess.start(
             folder.resolve("data"), folder.resolve("node.log"), List.of("--no-p2p"))) {
-      CommandRun.of("client", "--http", node.http(), "database", "create");
+      CommandRun.of("client", "--http", node.http(), "database", "create", "--public");
       CommandRun.of("client", "--http", node.http(), "collection", "create", "c");
       assertThat(results(new NodeCaller(node))).isEqualTo(inMemory);
     }

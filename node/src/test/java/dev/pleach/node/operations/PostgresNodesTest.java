@@ -40,7 +40,12 @@ class PostgresNodesTest {
           nodes.add(start(name, url));
         }
         String database =
-            nodes.get(0).client().call("database/create", Json.node()).path("address").asText();
+            nodes
+                .get(0)
+                .client()
+                .call("database/create", Json.node("private", false))
+                .path("address")
+                .asText();
         nodes.get(0).client().call("collection/create", Json.node("collection", "things"));
         for (NodeProcess other : nodes.subList(1, nodes.size())) {
           other.client().call("database/join", Json.node("address", database));

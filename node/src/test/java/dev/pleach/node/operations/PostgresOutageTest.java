@@ -85,7 +85,7 @@ class PostgresOutageTest {
   void serverStopped_isInStatus_andRequestsResumeOrFailOnNodeStop() throws IOException {
     EmbeddedPostgres server = startServer();
     try (NodeProcess node = startNode()) {
-      node.client().call("database/create", Json.node());
+      node.client().call("database/create", Json.node("private", false));
       node.client().call("collection/create", Json.node("collection", "things"));
       insert(node, "before");
       assertThat(status(node).has("writesRefused")).isFalse();

@@ -118,7 +118,8 @@ class PostgresStandbyTest {
   }
 
   private static String create(NodeProcess node) {
-    String database = node.client().call("database/create", Json.node()).path("address").asText();
+    String database =
+        node.client().call("database/create", Json.node("private", false)).path("address").asText();
     node.client().call("collection/create", things(database));
     return database;
   }

@@ -54,7 +54,7 @@ class SmallHeapTest {
             folder.resolve("data"),
             folder.resolve("log"),
             List.of("--listen", "/ip4/127.0.0.1/tcp/0"));
-    node.client().call("database/create", Json.node());
+    node.client().call("database/create", Json.node("private", false));
     for (String name : List.of("c", "large", "lists", "tracks")) {
       node.client().call("collection/create", Json.node("collection", name));
     }

@@ -182,7 +182,7 @@ final class EntryValidator {
         : reject(
             "this database encrypts all collections with one key, so a reader can read all"
                 + " of them; create a database with a key per collection (database create"
-                + " --private --key-per-collection), and move the documents there");
+                + " --key-per-collection), and move the documents there");
   }
 
   private Optional<String> checkShare(Entry.Share share, Authorization authorization) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "join",
     description = {
       "Joins a database by its invite and runs a node as 'pleach start' does.",
-      "'pleach client database share' prints the invite. The first line of output is"
+      "'pleach client database invite' prints the invite, or 'share' for a public database. The first line of output is"
           + " the same as for 'start'. The node stays a member, so 'pleach start' can later"
           + " use the same data directory."
     })

@@ -74,7 +74,12 @@ public final class AccessDemo implements AutoCloseable {
     NodeProcess relay = runner.start("relay");
     accept(relay, invite(alice, "relay", "Relay"));
     runner.await("the relay has all that alice has", () -> hasAll(relay, alice));
-    String own = relay.client().call("database/create", Json.node()).path("address").asText();
+    String own =
+        relay
+            .client()
+            .call("database/create", Json.node("private", false))
+            .path("address")
+            .asText();
     relay.client().call("collection/create", Json.node("database", own, "collection", "own"));
     ObjectNode list = Json.node("database", own, "collection", "own");
     relay.client().call("doc/insert", list.set("document", Json.node("_id", RELAY_OWN_TEXT)));

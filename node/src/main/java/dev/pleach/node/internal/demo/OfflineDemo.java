@@ -38,7 +38,12 @@ public final class OfflineDemo implements AutoCloseable {
 
     runner.printStep("alice writes, and stops.");
     NodeProcess alice = runner.startVia("alice", shared);
-    String address = alice.client().call("database/create", Json.node()).path("address").asText();
+    String address =
+        alice
+            .client()
+            .call("database/create", Json.node("private", false))
+            .path("address")
+            .asText();
     alice.client().call("collection/create", Json.node("collection", TODOS));
     insert(alice, "milk", "buy milk");
     alice.close();

@@ -27,7 +27,12 @@ public final class TodoDemo implements AutoCloseable {
     runner.printStep(
         "Three nodes, each a process with its own data directory and keys, all on this machine.");
     NodeProcess alice = runner.start("alice");
-    String database = alice.client().call("database/create", Json.node()).path("address").asText();
+    String database =
+        alice
+            .client()
+            .call("database/create", Json.node("private", false))
+            .path("address")
+            .asText();
     alice.client().call("collection/create", Json.node("collection", TODOS));
     runner.detail(
         "alice (process "

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URL;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -61,9 +62,9 @@ public final class RunningNodes {
   /** Returns the token of this user's running node at an address, or empty if there is none. */
   public static synchronized Optional<String> findToken(NodeUrl url) {
     try {
-      URI uri = URI.create(url.toString());
-      InetAddress host = InetAddress.getByName(uri.getHost());
-      int port = uri.getPort() < 0 ? uri.toURL().getDefaultPort() : uri.getPort();
+      InetAddress host = InetAddress.getByName(url.host());
+      URL origin = URI.create(url.origin()).toURL();
+      int port = origin.getPort() < 0 ? origin.getDefaultPort() : origin.getPort();
       Path file = file(name(host), port);
       if (!isLocked(file) && host.isLoopbackAddress()) {
         file = file(ALL_ADDRESSES, port);

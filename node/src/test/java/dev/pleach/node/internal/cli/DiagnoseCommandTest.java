@@ -140,7 +140,7 @@ class DiagnoseCommandTest {
     try (NodeProcess node =
         NodeProcess.start(
             data(), folder.resolve("log"), List.of("--listen", "/ip4/127.0.0.1/tcp/0"))) {
-      node.client().call("database/create", Json.node("databaseName", "club"));
+      node.client().call("database/create", Json.node("databaseName", "club", "private", false));
       node.client().call("collection/create", Json.node("collection", "notes"));
       JsonNode document = Json.parse("a document", MINUTES.toJson());
       node.client().call("doc/insert", Json.node("collection", "notes", "document", document));

@@ -58,7 +58,7 @@ class EncryptedDirectoryTest {
    * Returns the raw address of the database.
    */
   private static byte[] writeMarkedDocument(NodeProcess node) {
-    JsonNode created = node.client().call("database/create", Json.node());
+    JsonNode created = node.client().call("database/create", Json.node("private", false));
     node.client().call("collection/create", Json.node("collection", THINGS));
     insert(
         node,

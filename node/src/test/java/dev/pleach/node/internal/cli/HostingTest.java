@@ -76,7 +76,7 @@ class HostingTest {
             NodeProcess.start(folder.resolve("host"), folder.resolve("host.log"), hosting);
         NodeProcess alice =
             NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), List.of())) {
-      assertThat(run(alice, "database", "create").exitCode()).isZero();
+      assertThat(run(alice, "database", "create", "--public").exitCode()).isZero();
       assertThat(run(alice, "database", "host", host.address(), "bob.00").messages())
           .contains("does not know the token");
 
@@ -223,7 +223,7 @@ class HostingTest {
                 List.of("--use-relay", server.server()))) {
       assertThat(server.server()).isEqualTo(first.replace("/4001/", "/" + port + "/"));
       assertThat(alice.address()).startsWith(server.address() + "/p2p-circuit/");
-      assertThat(run(alice, "database", "create").exitCode()).isZero();
+      assertThat(run(alice, "database", "create", "--public").exitCode()).isZero();
       assertThat(run(alice, "database", "host", server.address()).messages()).contains("hostToken");
       assertThat(run(alice, "database", "host", server.server()).output())
           .contains("\"user\":\"default\"");

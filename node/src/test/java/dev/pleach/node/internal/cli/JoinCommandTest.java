@@ -31,7 +31,7 @@ class JoinCommandTest {
   static void share() {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
-    client(alice, "database", "create");
+    client(alice, "database", "create", "--public");
     client(alice, "collection", "create", "todos");
     client(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\"}");
     CommandRun run = client(alice, "database", "share");

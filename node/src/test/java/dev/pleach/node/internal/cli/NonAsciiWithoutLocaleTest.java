@@ -39,7 +39,7 @@ class NonAsciiWithoutLocaleTest {
   @BeforeAll
   static void start() {
     node = NodeProcess.start(folder.resolve("n"), folder.resolve("log"), List.of("--no-p2p"));
-    node.client().call("database/create", Json.node());
+    node.client().call("database/create", Json.node("private", false));
     node.client().call("collection/create", Json.node("collection", "notes"));
   }
 

@@ -67,7 +67,7 @@ class OutOfMemoryWatchdogTest {
    */
   private static void fill(NodeProcess node, List<String> stored) {
     String text = "x".repeat(250_000);
-    node.client().call("database/create", Json.node());
+    node.client().call("database/create", Json.node("private", false));
     node.client().call("collection/create", Json.node("collection", "things"));
     for (int i = 0; i < 250; i++) {
       node.client()

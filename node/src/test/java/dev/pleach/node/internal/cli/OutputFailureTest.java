@@ -69,7 +69,7 @@ class OutputFailureTest {
             .orElseThrow()
             .group(1);
     AdminClient client = new AdminClient(HostPort.parse(http), TokenFile.in(Path.of(data)).read());
-    client.call("database/create", Json.node());
+    client.call("database/create", Json.node("private", false));
     client.call("collection/create", Json.node("collection", "c"));
     client.call(
         "doc/insert", Json.node("collection", "c", "document", Json.node("_id", "a", "text", "b")));

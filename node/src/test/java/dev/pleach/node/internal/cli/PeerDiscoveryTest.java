@@ -53,7 +53,7 @@ class PeerDiscoveryTest {
   @Test
   void databasePeers_findEachOther_alsoAfterKill9() {
     NodeProcess alice = start("alice");
-    JsonNode database = alice.client().call("database/create", Json.node());
+    JsonNode database = alice.client().call("database/create", Json.node("private", false));
     NodeProcess bob = start("bob", "--peer", alice.address());
     NodeProcess carol = start("carol", "--peer", alice.address());
     for (NodeProcess node : List.of(bob, carol)) {
@@ -71,7 +71,7 @@ class PeerDiscoveryTest {
   void databasePeers_behindSameRelay_findEachOther() {
     String relay = start("relay", "--relay").address() + "/p2p-circuit";
     NodeProcess alice = startAt(relay, "alice");
-    JsonNode database = alice.client().call("database/create", Json.node());
+    JsonNode database = alice.client().call("database/create", Json.node("private", false));
     NodeProcess bob = startAt(relay, "bob");
     bob.client().call("database/join", Json.node("address", database.path("address").asText()));
     awaitPeers(bob, 1);

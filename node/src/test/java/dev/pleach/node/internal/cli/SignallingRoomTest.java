@@ -98,7 +98,8 @@ class SignallingRoomTest {
   }
 
   private static String create(NodeProcess node) {
-    String address = node.client().call("database/create", Json.node()).path("address").asText();
+    String address =
+        node.client().call("database/create", Json.node("private", false)).path("address").asText();
     node.client().call("collection/create", Json.node("collection", THINGS));
     return address;
   }

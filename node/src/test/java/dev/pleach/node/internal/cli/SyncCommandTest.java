@@ -21,7 +21,7 @@ class SyncCommandTest {
   void sync_exitsWithZeroOnlyIfTheSyncIsComplete() {
     Path data = folder.resolve("alice");
     try (NodeProcess alice = NodeProcess.start(data, folder.resolve("alice.log"), List.of())) {
-      CommandRun.of("client", "--http", alice.http(), "database", "create");
+      CommandRun.of("client", "--http", alice.http(), "database", "create", "--public");
       CommandRun alone = CommandRun.of("client", "--http", alice.http(), "sync", "--timeout", "2");
 
       assertThat(alone.exitCode()).isOne();
@@ -55,7 +55,7 @@ class SyncCommandTest {
         NodeProcess.start(data, folder.resolve("alice.log"), List.of("--via", via))) {
       String http = alice.http();
       String absent = DatabaseId.of(new byte[32]).address();
-      CommandRun.of("client", "--http", http, "database", "create", "notes");
+      CommandRun.of("client", "--http", http, "database", "create", "--public", "notes");
       CommandRun.of("client", "--http", http, "database", "join", absent);
 
       CommandRun notes =

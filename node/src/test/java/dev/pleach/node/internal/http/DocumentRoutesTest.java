@@ -44,7 +44,7 @@ class DocumentRoutesTest {
   @BeforeAll
   static void start(@TempDir Path folder) {
     node = NodeProcess.start(folder.resolve("data"), folder.resolve("log"), List.of("--no-p2p"));
-    node.client().call("database/create", Json.node());
+    node.client().call("database/create", Json.node("private", false));
   }
 
   @AfterAll

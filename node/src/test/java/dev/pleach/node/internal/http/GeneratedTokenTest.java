@@ -30,8 +30,8 @@ class GeneratedTokenTest {
     String token;
     try (NodeProcess node = start()) {
       token = Files.readString(folder.resolve("data/http-token")).strip();
-      AdminClient stranger = new AdminClient(HostPort.parse(node.http()), Optional.empty());
-      assertThatThrownBy(() -> stranger.call("p2p/info", Json.node()))
+      AdminClient withoutToken = new AdminClient(HostPort.parse(node.http()), Optional.empty());
+      assertThatThrownBy(() -> withoutToken.call("p2p/info", Json.node()))
           .hasMessageContainingAll("the token is missing", "http-token");
       assertThat(CommandRun.of("client", "--http", node.http(), "p2p", "info").output())
           .contains(node.peerId());

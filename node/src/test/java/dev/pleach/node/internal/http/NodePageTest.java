@@ -75,7 +75,7 @@ class NodePageTest {
         BrowserTab tab = browser.open("http://" + alice.http() + "/#token=" + alice.token())) {
       tab.awaitValue(text("state"), "no peer is connected");
       tab.awaitValue("document.querySelectorAll('#collections a').length", "0");
-      JsonNode database = alice.client().call("database/create", Json.node());
+      JsonNode database = alice.client().call("database/create", Json.node("private", false));
       alice.client().call("collection/create", Json.node("collection", "todos"));
       alice
           .client()
@@ -118,7 +118,9 @@ class NodePageTest {
           .contains("this node", "Author " + bobKey.substring(0, 8));
       checkLayout(tab, "graph");
 
-      alice.client().call("database/create", Json.node("databaseName", "unshared"));
+      alice
+          .client()
+          .call("database/create", Json.node("databaseName", "unshared", "private", false));
       alice
           .client()
           .call("collection/create", Json.node("database", "unshared", "collection", "a"));
@@ -131,7 +133,7 @@ class NodePageTest {
     try (NodeProcess node = start("alice");
         Chromium browser = Chromium.start(folder);
         BrowserTab tab = browser.open("http://" + node.http() + "/#token=" + node.token())) {
-      node.client().call("database/create", Json.node("databaseName", "club"));
+      node.client().call("database/create", Json.node("databaseName", "club", "private", false));
       node.client().call("collection/create", Json.node("collection", "todos"));
       node.client()
           .call(
@@ -211,7 +213,7 @@ class NodePageTest {
       checkLayout(tab, "history");
 
       assertThatThrownBy(() -> requestInvite(alice.client(), "owner"))
-          .hasMessageContaining("cannot grant the role 'owner'");
+          .hasMessageContaining("'role' must be 'read' or 'write'");
       assertThatThrownBy(() -> requestInvite(bob.client(), "read"))
           .hasMessageContaining("requires 'admin'");
     }
@@ -269,7 +271,7 @@ class NodePageTest {
     try (NodeProcess node = start("alice");
         Chromium browser = Chromium.start(folder);
         BrowserTab tab = browser.open("http://" + node.http() + "/#token=" + node.token())) {
-      node.client().call("database/create", Json.node("databaseName", "shop"));
+      node.client().call("database/create", Json.node("databaseName", "shop", "private", false));
       node.client().call("collection/create", Json.node("collection", "orders"));
       for (int i = 0; i < 250; i++) {
         insertOrder(node, Json.node("_id", i, "total", i * 7 % 250, "paid", i % 2 == 0));
@@ -323,7 +325,9 @@ class NodePageTest {
   void overview_manyDatabases_findsOneThatIsNotInMemory() throws Exception {
     try (NodeProcess node = start("alice")) {
       for (int i = 0; i < 150; i++) {
-        node.client().call("database/create", Json.node("databaseName", "Customer <i>" + i));
+        node.client()
+            .call(
+                "database/create", Json.node("databaseName", "Customer <i>" + i, "private", false));
       }
       node.client()
           .call("collection/create", Json.node("database", "Customer <i>149", "collection", "a"));
@@ -496,7 +500,7 @@ class NodePageTest {
 
       AdminClient authorized =
           new AdminClient(HostPort.parse(node.http()), Optional.of("open sesame"));
-      authorized.call("database/create", Json.node());
+      authorized.call("database/create", Json.node("private", false));
       JsonNode key = authorized.call("page/status", Json.node()).at("/databases/0/key");
       assertThatThrownBy(() -> node.client().call("page-invite", Json.node("database", key)))
           .hasMessageContaining("the token is missing or wrong");
@@ -546,7 +550,7 @@ class NodePageTest {
               signal,
               "--listen",
               "/pleach-room/secret-room")) {
-        JsonNode database = node.client().call("database/create", Json.node());
+        JsonNode database = node.client().call("database/create", Json.node("private", false));
         JsonNode status = node.client().call("page/status", Json.node());
         assertThat(status.path("pools")).hasSize(1);
         assertThat(status.toString())

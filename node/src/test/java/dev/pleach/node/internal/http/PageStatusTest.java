@@ -23,7 +23,11 @@ class PageStatusTest {
     List<String> options = List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--topic", TOPIC);
     try (NodeProcess node =
         NodeProcess.start(folder.resolve("node"), folder.resolve("node.log"), options)) {
-      String address = node.client().call("database/create", Json.node()).path("address").asText();
+      String address =
+          node.client()
+              .call("database/create", Json.node("private", false))
+              .path("address")
+              .asText();
       assertThat(node.client().call("status", Json.node()).toString()).contains(TOPIC);
 
       JsonNode status = node.client().call("page/status", Json.node());

@@ -124,7 +124,7 @@ class RemoteStorageRecipesTest {
     shell.export("PLEACH_HTTP", node.awaitField("http"));
     shell.run(
         """
-        pleach client database create
+        pleach client database create --public
         pleach client collection create todos
         pleach client doc insert todos '{"_id": "hedge"}'
         """);

@@ -13,6 +13,7 @@ import dev.pleach.docdb.PleachOptions;
 import dev.pleach.inspector.internal.text.Failures;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,7 @@ class RestrictionTest {
     pleach =
         Pleach.open(PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build());
     api = new AdminApi(() -> pleach);
-    call("create", "'private':true,'databaseName':'club'");
+    call("create", "'databaseName':'club'");
     pleach.privateDatabase("club").createCollection("notes");
     pleach.privateDatabase("club").createCollection("plans");
     pleach.publicDatabase("park");
@@ -61,6 +62,8 @@ class RestrictionTest {
         "create | private | 'private':'yes'",
         "create | close | 'close':true",
         "create | recovery | 'private':true,'recovery':true",
+        "create | recoverable | 'private':false,'recoverable':true",
+        "create | closed | 'private':true,'closed':false",
         "invite-device | role | 'database':'club','member':'Bob','role':'read'",
         "create | public | 'public':false",
         "create | keysPerColection | 'private':true,'keysPerColection':true",
@@ -79,6 +82,23 @@ class RestrictionTest {
     assertThatThrownBy(() -> call(route, fields))
         .isInstanceOf(Failures.BadInputException.class)
         .hasMessageContaining("'" + field + "'");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "plain | | true",
+        "named | ,'name':'Ann' | true",
+        "asked | ,'private':false | false",
+        "synonym | ,'closed':false | false"
+      })
+  void create_isPrivate_unlessPublicIsAskedFor(String name, String fields, boolean isPrivate)
+      throws IOException {
+    call("create", "'databaseName':'" + name + "'" + Objects.toString(fields, ""));
+
+    assertThat(pleach.findDatabase(name).orElseThrow().isPrivate()).isEqualTo(isPrivate);
   }
 
   @Test

@@ -41,7 +41,7 @@ public class ClientCommandsTest {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
     bob = NodeProcess.start(folder.resolve("bob"), folder.resolve("bob.log"), listen);
-    database = runForValue(alice, "database", "create").path("address").asText();
+    database = runForValue(alice, "database", "create", "--public").path("address").asText();
     runForValue(alice, "collection", "create", "todos");
     assertThat(runForValue(bob, "database", "join", database).path("address").asText())
         .isEqualTo(database);
@@ -240,7 +240,7 @@ public class ClientCommandsTest {
     List<String> alone = List.of("--no-p2p");
     try (NodeProcess carol =
         NodeProcess.start(folder.resolve("carol"), folder.resolve("carol.log"), alone)) {
-      runForValue(carol, "database", "create");
+      runForValue(carol, "database", "create", "--public");
       runForValue(carol, "collection", "create", "short");
       runForValue(carol, "collection", "evict", "short");
       CommandRun afterDrop = run(carol, "doc", "find", "short");

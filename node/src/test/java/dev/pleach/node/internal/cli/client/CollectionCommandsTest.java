@@ -56,7 +56,7 @@ class CollectionCommandsTest {
   @Test
   void subscription_commands_syncOnlyTheChosenDocuments() throws Exception {
     try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
-      run(server, "database", "create");
+      run(server, "database", "create", "--public");
       run(server, "collection", "create", "jobs");
       run(
           server,
@@ -103,7 +103,7 @@ class CollectionCommandsTest {
   @Test
   void revert_commitOfAnUpdate_keepsTheLaterUpdate() {
     try (NodeProcess node = start("node")) {
-      run(node, "database", "create");
+      run(node, "database", "create", "--public");
       run(node, "collection", "create", "jobs");
       run(node, "doc", "insert", "jobs", "{\"_id\": 1, \"n\": 0}");
       String commit =
@@ -123,7 +123,7 @@ class CollectionCommandsTest {
   @Test
   void partialSync_otherCollections_downloadOnDemandOrFailOffline() {
     try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
-      run(server, "database", "create");
+      run(server, "database", "create", "--public");
       for (String name : List.of("h5/a", "h6/a", "jobs")) {
         run(server, "collection", "create", name);
         run(server, "doc", "insert", name, "{\"_id\": 1}");

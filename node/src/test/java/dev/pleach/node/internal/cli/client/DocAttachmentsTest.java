@@ -41,7 +41,7 @@ class DocAttachmentsTest {
   static void start() {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
-    run(alice, "database", "create");
+    run(alice, "database", "create", "--public");
     run(alice, "collection", "create", "todos");
     link = run(alice, "database", "share").values().get(0).path("link").asText();
   }
@@ -126,7 +126,7 @@ class DocAttachmentsTest {
     List<String> options = List.of("--no-p2p", "--max-storage", "0,5", "MB");
     try (NodeProcess small =
         NodeProcess.start(folder.resolve("small"), folder.resolve("small.log"), options)) {
-      run(small, "database", "create");
+      run(small, "database", "create", "--public");
       run(small, "collection", "create", "todos");
       String photo = file("large.jpg", 600_000).toString();
       run(small, "doc", "attach", "todos", "one", "photo", photo, "--upsert");

@@ -40,7 +40,7 @@ class DocCommandsTest {
   static void start() {
     node =
         NodeProcess.start(folder.resolve("data"), folder.resolve("node.log"), List.of("--no-p2p"));
-    assertThat(client("database", "create").exitCode()).isZero();
+    assertThat(client("database", "create", "--public").exitCode()).isZero();
   }
 
   @AfterAll

@@ -30,8 +30,9 @@ class NamedDatabasesTest {
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.writeString(data.resolve("pleach.properties"), "no-p2p = true\n");
     try (NodeProcess node = NodeProcess.start(data, folder.resolve("log"), List.of())) {
-      assertThat(run(node, "database", "create", "garden").exitCode()).isZero();
-      assertThat(run(node, "database", "create", "garden").messages()).contains("already");
+      assertThat(run(node, "database", "create", "--public", "garden").exitCode()).isZero();
+      assertThat(run(node, "database", "create", "--public", "garden").messages())
+          .contains("already");
       assertThat(run(node, "database", "create", "").exitCode()).isEqualTo(2);
       assertThat(run(node, "database", "create", "a\tb").exitCode()).isEqualTo(2);
       String other = DatabaseId.of(new byte[32]).address();

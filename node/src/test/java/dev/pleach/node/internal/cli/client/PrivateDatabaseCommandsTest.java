@@ -31,7 +31,7 @@ class PrivateDatabaseCommandsTest {
   static void create() {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
-    created = runForValue(alice, "database", "create", "--private", "--name", "Alice");
+    created = runForValue(alice, "database", "create", "--name", "Alice");
     runForValue(alice, "collection", "create", "todos");
     runForValue(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\"}");
   }
@@ -81,10 +81,12 @@ class PrivateDatabaseCommandsTest {
   }
 
   @Test
-  void create_privateDatabase_creatorIsOwner() {
+  void create_defaults_isPrivateWithOwnerAndRecoveryLink() {
     assertThat(created.path("closed").asBoolean()).isTrue();
     assertThat(created.path("role").asText()).isEqualTo("owner");
-    assertThat(runForValue(alice, "database", "list")).isEqualTo(created);
+    assertThat(created.path("recoveryLink").asText()).startsWith("pleach:");
+    assertThat(runForValue(alice, "database", "list"))
+        .isEqualTo(created.<ObjectNode>deepCopy().without("recoveryLink"));
     assertThat(member("Alice").path("self").asBoolean()).isTrue();
     assertThat(run(alice, "database", "members", "--text").output()).startsWith("Alice, owner\n");
     assertThat(run(alice, "status", "--text").output())
@@ -134,7 +136,7 @@ class PrivateDatabaseCommandsTest {
   void rules_areSetPrintedAndRemoved() {
     runForValue(alice, "collection", "rules", "todos", "{\"fields\": {\"price\": \"admin\"}}");
     assertThat(runForError(alice, "collection", "rules", "todos", "{\"insertonly\": true}"))
-        .contains("'insertonly' is not a rule");
+        .contains("'rules.insertonly'; did you mean 'insertOnly'?");
     assertThat(
             runForValue(alice, "collection", "rules", "todos").at("/rules/fields/price").asText())
         .isEqualTo("admin");
@@ -192,13 +194,12 @@ class PrivateDatabaseCommandsTest {
   void limitedReader_keyPerCollection_seesOnlyGrantedCollection() {
     assertThat(runForError(alice, "database", "invite", "--role", "read", "--collections", "todos"))
         .contains("--key-per-collection");
-    assertThat(runForError(alice, "database", "create", "--key-per-collection"))
-        .contains("--private");
+    assertThat(runForError(alice, "database", "create", "--public", "--key-per-collection"))
+        .contains("omit --public");
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     try (NodeProcess firm =
         NodeProcess.start(folder.resolve("firm"), folder.resolve("firm.log"), listen)) {
-      JsonNode createdDatabase =
-          runForValue(firm, "database", "create", "--private", "--key-per-collection");
+      JsonNode createdDatabase = runForValue(firm, "database", "create", "--key-per-collection");
       assertThat(createdDatabase.path("keyPerCollection").asBoolean()).isTrue();
       runForValue(firm, "collection", "create", "jobs");
       runForValue(firm, "collection", "create", "salaries");
@@ -322,7 +323,8 @@ class PrivateDatabaseCommandsTest {
     assertThat(runForError(alice, "database", "revoke", "Nobody")).contains("'Nobody'");
     assertThat(runForError(alice, "database", "revoke", "--device", "nonsense")).isNotEmpty();
     assertThat(runForError(alice, "database", "grant", "Alice", "--role", "")).contains("role");
-    assertThat(runForError(alice, "database", "create", "--name", "Alice")).contains("--private");
+    assertThat(runForError(alice, "database", "create", "--public", "--name", "Alice"))
+        .contains("omit --public");
   }
 
   @Test
@@ -330,11 +332,12 @@ class PrivateDatabaseCommandsTest {
     try (NodeProcess node =
         NodeProcess.start(
             folder.resolve("open"), folder.resolve("open.log"), List.of("--no-p2p"))) {
-      assertThat(runForValue(node, "database", "create").size())
+      assertThat(runForValue(node, "database", "create", "--public").size())
           .as("only the address")
           .isEqualTo(1);
-      assertThat(runForError(node, "database", "members")).contains("public", "--private");
-      assertThat(runForError(node, "database", "invite", "--role", "read")).contains("--private");
+      assertThat(runForError(node, "database", "members")).contains("public", "database create");
+      assertThat(runForError(node, "database", "invite", "--role", "read"))
+          .contains("database create");
     }
   }
 }

@@ -30,7 +30,8 @@ class ReplicatorCommandsTest {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
     bob = NodeProcess.start(folder.resolve("bob"), folder.resolve("bob.log"), listen);
-    String database = run(alice, "database", "create").values().get(0).path("address").asText();
+    String database =
+        run(alice, "database", "create", "--public").values().get(0).path("address").asText();
     run(bob, "database", "join", database);
     for (String collection : List.of("todos", "photos")) {
       run(alice, "collection", "create", collection);
