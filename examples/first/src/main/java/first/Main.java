@@ -1,6 +1,7 @@
 package first;
 
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import java.nio.file.Path;
@@ -9,7 +10,10 @@ import java.nio.file.Path;
 public final class Main {
   public static void main(String[] args) {
     try (Pleach pleach = Pleach.open(Path.of("data"))) {
-      Collection todos = pleach.privateDatabase("garden").createCollection("todos");
+      DatabaseOptions options =
+          DatabaseOptions.defaults()
+              .withRecoveryLink(link -> System.out.println("Recovery link, for paper: " + link));
+      Collection todos = pleach.privateDatabase("garden", options).createCollection("todos");
       todos.insertOne(Document.of("title", "water the hedge"));
       System.out.println("todos: " + todos.countDocuments()); // one more at each run
     }

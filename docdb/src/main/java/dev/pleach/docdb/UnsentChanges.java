@@ -9,7 +9,8 @@ public enum UnsentChanges {
   /**
    * The affected collections stay in the store and continue to sync, until a peer accepts the data
    * for this call, or until a remote storage has the data. A deletion also waits until another
-   * holder has accepted each attachment. An earlier sync does not count. The call waits up to five
+   * holder has accepted each attachment, and until a recovery link, a backup or another device
+   * could decrypt a private database. An earlier sync does not count. The call waits up to five
    * seconds for connected peers. {@link Pleach#pendingRemovals} lists these collections.
    */
   KEEP,

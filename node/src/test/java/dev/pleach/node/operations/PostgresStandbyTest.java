@@ -254,9 +254,9 @@ class PostgresStandbyTest {
     Future<NodeProcess> standby =
         standbyOf("north", "north", address.split("/p2p/", 2)[0], "--host-for", secret);
     try (NodeRuntime device = device("phone")) {
-      Database blocked = ApiBridge.createPrivateDatabase(device.pleach(), "bob");
+      Database blocked = ApiBridge.createRecoverableDatabase(device.pleach(), "bob").database();
       Database deleted = ApiBridge.createPrivateDatabase(device.pleach(), "eve");
-      Database allowed = ApiBridge.createPrivateDatabase(device.pleach(), "ann");
+      Database allowed = ApiBridge.createRecoverableDatabase(device.pleach(), "ann").database();
       blocked.hostAt(address, tokens.issue("bob"));
       deleted.hostAt(address, tokens.issue("eve"));
       allowed.hostAt(address, tokens.issue("ann"));

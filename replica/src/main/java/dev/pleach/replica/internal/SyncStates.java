@@ -7,10 +7,12 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.support.internal.Stages;
+import dev.pleach.replica.OngoingProblem;
 import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.internal.diagnosis.ProblemDispatcher;
 import dev.pleach.replica.internal.feature.attachment.hosting.HostedChunks;
 import dev.pleach.replica.internal.feature.remote.StorageWorker;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
@@ -22,6 +24,7 @@ import dev.pleach.replica.internal.kernel.event.ReplicaListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
+import dev.pleach.replica.internal.kernel.ingest.BlockRefusal;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
@@ -30,6 +33,7 @@ import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.state.peer.Redirects;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +74,7 @@ public final class SyncStates {
    * @param reason why the database does not sync
    * @param isInLocalFolder true if a folder on this device has everything that is unsent
    * @param isCurrent true if the scopes show all changes of the connected peers or remote storages
+   * @param hasOnlyKey true if no recovery link, backup or other device could decrypt the database
    */
   public record Summary(
       Map<ScopeId, Long> unsentDocuments,
@@ -78,7 +83,18 @@ public final class SyncStates {
       Optional<Instant> lastSync,
       Optional<SyncReason> reason,
       boolean isInLocalFolder,
-      boolean isCurrent) {}
+      boolean isCurrent,
+      boolean hasOnlyKey) {
+    /** Returns true if other holders have confirmed all documents and attachments. */
+    public boolean isSent() {
+      return unsentAttachments == 0 && unsentDocuments.values().stream().allMatch(one -> one == 0);
+    }
+
+    /** Returns true if the work would survive the loss of this device. */
+    public boolean isSaved() {
+      return isSent() && !hasOnlyKey;
+    }
+  }
 
   SyncStates(
       EngineExecutor executor,
@@ -190,6 +206,21 @@ public final class SyncStates {
     return run(() -> syncState.sharedDatabases().setHostingRequested(commonScope, isRequested));
   }
 
+  /** Records durably that a new invite for archives is in no finished backup yet. */
+  public CompletionStage<Void> recordBackupStart(DatabaseId database) {
+    return run(() -> syncState.logs().recordBackupStart(database));
+  }
+
+  /** Records durably that a finished backup has the invites for archives of private databases. */
+  public CompletionStage<Void> recordBackupEnd(List<DatabaseId> databases) {
+    return run(
+        () -> {
+          if (syncState.logs().recordBackupEnd(databases)) {
+            events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+          }
+        });
+  }
+
   /** Sets the completeness of a scope durably. */
   public CompletionStage<Void> setComplete(ScopeId scope, boolean isComplete) {
     return run(() -> completeness().set(scope, isComplete ? State.COMPLETE : State.INCOMPLETE));
@@ -269,7 +300,8 @@ public final class SyncStates {
             .filter(SyncReason.REMOVED::equals)
             .or(() -> Optional.of(SyncReason.NEWER_PEER)),
         summary.isInLocalFolder(),
-        false);
+        false,
+        summary.hasOnlyKey());
   }
 
   private Set<ScopeId> withJoined(DatabaseId database, Set<ScopeId> scopes) {

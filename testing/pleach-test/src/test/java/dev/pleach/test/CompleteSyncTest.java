@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class CompleteSyncTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private final Team team = new Team(true);
+  private final Team team = Team.withRecoveryLink(true);
   private final TestNetwork network = team.network;
   private final TestDevice ann = team.ann;
 

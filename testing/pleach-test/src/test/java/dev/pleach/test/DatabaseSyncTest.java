@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.Invite;
@@ -229,7 +230,7 @@ class DatabaseSyncTest {
   void sync_hostAtHasFailedOffline_isNotDeliveredUntilHostAtSucceeds(boolean isPrivate) {
     hosted("healthy");
     (isPrivate
-            ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann")
+            ? ApiBridge.createRecoverableDatabase(ann.pleach(), "ann").database()
             : ApiBridge.createDatabase(ann.pleach()))
         .setName("chat")
         .createCollection("messages");
@@ -274,7 +275,7 @@ class DatabaseSyncTest {
 
   @Test
   void sync_relayHasJustUsedItsInvite_waitsForTheRelay() {
-    Database chat = create("chat");
+    Database chat = createRecoverable("chat");
     network.device("relay").pleach().join(chat.members().invite(InviteTerms.of(Role.RELAY)));
 
     assertSynced(chat.sync(TIMEOUT));
@@ -353,7 +354,15 @@ class DatabaseSyncTest {
   }
 
   private Database create(String name) {
-    Database database = ann.pleach().privateDatabase(name);
+    return create(name, DatabaseOptions.defaults());
+  }
+
+  private Database createRecoverable(String name) {
+    return create(name, DatabaseOptions.defaults().withRecoveryLink(_ -> {}));
+  }
+
+  private Database create(String name, DatabaseOptions options) {
+    Database database = ann.pleach().privateDatabase(name, options);
     database.createCollection("messages");
     write(database);
     return database;
@@ -361,7 +370,7 @@ class DatabaseSyncTest {
 
   /** Each database belongs to another user of the host, and therefore has its own quota. */
   private Database hosted(String name) {
-    Database database = create(name);
+    Database database = createRecoverable(name);
     hostAt(database, name);
     return database;
   }

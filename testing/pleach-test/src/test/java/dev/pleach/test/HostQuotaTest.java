@@ -63,7 +63,7 @@ class HostQuotaTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void eraseCollection_quotaIsFull_admitsTheRefusedEdit(boolean isPrivate) {
-    try (Team team = new Team(isPrivate)) {
+    try (Team team = Team.withRecoveryLink(isPrivate)) {
       TestDevice host = addHost(team);
       team.collection(team.ann, "bank").insertOne(Document.of("data", randomBytes(100_000)));
       team.network.pass(Duration.ofMinutes(1));
@@ -82,7 +82,7 @@ class HostQuotaTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void eraseCollection_droppedBeforeARestartOfTheHost_freesTheQuota(boolean isPrivate) {
-    try (Team team = new Team(isPrivate)) {
+    try (Team team = Team.withRecoveryLink(isPrivate)) {
       TestDevice host = addHost(team);
       team.database(team.ann).dropCollectionEverywhere("till");
       team.network.settle();

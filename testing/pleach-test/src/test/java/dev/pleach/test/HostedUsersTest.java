@@ -82,7 +82,7 @@ class HostedUsersTest {
   private Database signUp(TestDevice device, boolean isPrivate) {
     Database database =
         isPrivate
-            ? ApiBridge.createPrivateDatabase(device.pleach(), device.name())
+            ? ApiBridge.createRecoverableDatabase(device.pleach(), device.name()).database()
             : ApiBridge.createDatabase(device.pleach());
     database.createCollection("notes").insertOne(Document.of("_id", "first"));
     hostAt(database, device.name());
@@ -412,7 +412,7 @@ class HostedUsersTest {
     for (int steps = 0; steps < 10; steps++) {
       Database database =
           isPrivate
-              ? ApiBridge.createPrivateDatabase(bob.pleach(), "bob")
+              ? ApiBridge.createRecoverableDatabase(bob.pleach(), "bob").database()
               : ApiBridge.createDatabase(bob.pleach());
       Queue<Runnable> deviceSteps = new ArrayDeque<>();
       var _ = ApiBridge.hostAt(database, slow.address().text(), "bob", deviceSteps::add);

@@ -56,7 +56,7 @@ class LargeHostTest {
   }
 
   private Database hostNewDatabase(TestDevice host) {
-    Database database = ApiBridge.createPrivateDatabase(phone.pleach(), "ann");
+    Database database = ApiBridge.createRecoverableDatabase(phone.pleach(), "ann").database();
     database.createCollection("notes").insertOne(Document.of("_id", "first"));
     database.hostAt(host.address().text(), "ann");
     return database;
@@ -134,7 +134,7 @@ class LargeHostTest {
     for (int i = 0; i < MANY; i++) {
       ApiBridge.createPrivateDatabase(north.pleach(), "more than south").release();
     }
-    Database own = ApiBridge.createPrivateDatabase(north.pleach(), "operator");
+    Database own = ApiBridge.createRecoverableDatabase(north.pleach(), "operator").database();
     own.createCollection("notes").insertOne(Document.of("_id", "first"));
     own.hostAt(south.address().text(), "operator");
     network.settle();

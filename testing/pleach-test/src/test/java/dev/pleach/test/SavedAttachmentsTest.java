@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Pleach;
@@ -33,6 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SavedAttachmentsTest extends HostFixture {
   private static long unsent(TestDevice device) {
     return database(device).syncState().unsentAttachments();
+  }
+
+  private Database createOtherDatabase() {
+    return owner
+        .pleach()
+        .privateDatabase("other", DatabaseOptions.defaults().withRecoveryLink(_ -> {}));
   }
 
   private TestDevice addServer() {
@@ -153,7 +160,7 @@ class SavedAttachmentsTest extends HostFixture {
   @Test
   void copy_unopenedPhotoIntoAnotherHostedDatabase_isUploaded() throws IOException {
     Attachment photo = photoOfLostPhone();
-    Database other = owner.pleach().privateDatabase("other");
+    Database other = createOtherDatabase();
     hostAt(other, host);
     network.disconnectAll();
     other.createCollection("copies").insertOne(Document.of("photo", photo));
@@ -172,7 +179,7 @@ class SavedAttachmentsTest extends HostFixture {
   void copy_ownPhotoBeyondTheQuota_isUnsentOnlyInTheSecondDatabase() throws IOException {
     TestDevice small = newHost("small", 150_000);
     Attachment photo = attach(owner, "receipt");
-    Database other = owner.pleach().privateDatabase("other");
+    Database other = createOtherDatabase();
     hostAt(database(owner), small);
     hostAt(other, small);
 
@@ -268,7 +275,7 @@ class SavedAttachmentsTest extends HostFixture {
 
   @Test
   void hostAt_referenceWasCopiedEarlier_uploadsThePhoto() throws IOException {
-    Database other = owner.pleach().privateDatabase("other");
+    Database other = createOtherDatabase();
     other.createCollection("copies").insertOne(Document.of("photo", photoOfLostPhone()));
 
     hostAt(other, host);
@@ -279,7 +286,7 @@ class SavedAttachmentsTest extends HostFixture {
   @Test
   void deleteDatabase_photoIsAlsoInAnotherDatabase_staysUnsentThere() throws IOException {
     addServer();
-    Database other = owner.pleach().privateDatabase("other");
+    Database other = createOtherDatabase();
     other.createCollection("copies").insertOne(Document.of("photo", attach(owner, "receipt")));
     network.settle();
 
@@ -339,7 +346,7 @@ class SavedAttachmentsTest extends HostFixture {
   @Test
   void copy_processEndsAfterTheCommit_isUnsent() throws IOException {
     Attachment photo = photoOfLostPhone();
-    Database other = owner.pleach().privateDatabase("other");
+    Database other = createOtherDatabase();
     var copies = other.createCollection("copies");
     hostAt(other, host);
     network.disconnectAll();

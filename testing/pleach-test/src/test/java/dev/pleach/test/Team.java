@@ -12,10 +12,12 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Update;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 
 /** A database of the owner Ann, with the collections "till" and "bank" and one account in each. */
 final class Team implements AutoCloseable {
@@ -24,10 +26,22 @@ final class Team implements AutoCloseable {
   final DatabaseId id;
 
   Team(boolean isPrivate) {
-    Database database =
-        isPrivate
-            ? ApiBridge.createPrivateDatabase(ann.pleach(), "ann")
-            : ApiBridge.createDatabase(ann.pleach());
+    this(
+        pleach ->
+            isPrivate
+                ? ApiBridge.createPrivateDatabase(pleach, "ann")
+                : ApiBridge.createDatabase(pleach));
+  }
+
+  /** Creates a team whose work a host can save, although Ann has the only device. */
+  static Team withRecoveryLink(boolean isPrivate) {
+    return isPrivate
+        ? new Team(pleach -> ApiBridge.createRecoverableDatabase(pleach, "ann").database())
+        : new Team(false);
+  }
+
+  private Team(Function<Pleach, Database> factory) {
+    Database database = factory.apply(ann.pleach());
     id = database.id();
     database.createCollection("till").insertOne(Document.of("_id", "x", "sum", 100));
     database.createCollection("bank").insertOne(Document.of("_id", "x", "sum", 0));

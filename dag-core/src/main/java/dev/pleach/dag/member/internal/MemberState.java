@@ -185,6 +185,32 @@ public final class MemberState {
     return recovery.isPresent();
   }
 
+  /**
+   * Returns true if a device may read all collections, and nobody could do so after its loss. The
+   * other holders of the key are the recovery link, an archive, and every other active device that
+   * may read all collections. An ordinary invite is no holder, because its link may never have been
+   * stored, and because a running member must accept the join.
+   *
+   * @param countsArchives false if an archive whose invite is in the log may not exist
+   */
+  public boolean isOnlyKeyHolder(PublicKey device, boolean countsArchives) {
+    DeviceRecord own = devices.get(device);
+    if (recovery.isPresent() || own == null || !mayRead(own)) {
+      return false;
+    }
+    boolean[] hasOther = {false};
+    forEachActive(
+        row ->
+            hasOther[0] =
+                hasOther[0]
+                    || ((row.isInvite()
+                            ? countsArchives && row.isReusable()
+                            : !row.key().equals(device))
+                        && mayRead(row)
+                        && !isLeaving(row)));
+    return !hasOther[0];
+  }
+
   Optional<Recovery> recovery() {
     return recovery;
   }

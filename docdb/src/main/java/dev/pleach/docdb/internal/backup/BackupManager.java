@@ -61,6 +61,9 @@ public final class BackupManager {
   private final Archives archives;
   private final List<String> warnings = new ArrayList<>();
 
+  /** The databases whose invites the archives contain. */
+  private final List<DatabaseId> invited = new ArrayList<>();
+
   /**
    * The data that a backup needs of a database, so that the database need not stay loaded.
    *
@@ -89,6 +92,15 @@ public final class BackupManager {
     this.options = options;
     this.cipher = cipher;
     this.archives = new Archives(replica);
+  }
+
+  /**
+   * Lets the backup count as a holder of the keys of its private databases, and returns the result.
+   * Call this method when the whole backup has reached its destination.
+   */
+  public BackupResult finish(BackupResult result) {
+    executor.await(() -> replica.internal().syncStates().recordBackupEnd(List.copyOf(invited)));
+    return result;
   }
 
   /** Writes one archive of one database. */
@@ -221,6 +233,7 @@ public final class BackupManager {
   private Summary summarize(Database database) {
     List<String> own = new ArrayList<>();
     Optional<InviteSecret> invite = database.isPrivate() ? invite(database, own) : Optional.empty();
+    invite.ifPresent(_ -> invited.add(database.id()));
     // A collection that finishes arriving during the backup may still be incomplete in the archive.
     List<ScopeId> incomplete = findIncomplete(database, own);
     Set<ScopeId> scopes = new HashSet<>(database.scopes());

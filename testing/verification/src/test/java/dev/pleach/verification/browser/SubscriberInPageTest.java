@@ -106,7 +106,7 @@ class SubscriberInPageTest {
     host.hostFor(
         new HostTerms(
             (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 1 << 24, 1));
-    Database database = ApiBridge.createPrivateDatabase(office, "office");
+    Database database = ApiBridge.createRecoverableDatabase(office, "office").database();
     database
         .createCollection("jobs")
         .insertMany(

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.ingest;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.internal.Delivery;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;

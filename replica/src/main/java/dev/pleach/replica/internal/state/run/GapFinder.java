@@ -122,7 +122,8 @@ public final class GapFinder {
                     !isShared(target, scope)
                         || (exclusion.isEmpty()
                             && attachments.reportedUnsent(scope).isEmpty()
-                            && !logs.owesEntries(scope));
+                            && !logs.owesEntries(scope)
+                            && !(stored.isMemberLog(scope) && logs.hasOnlyKey(scope)));
               }
               for (ScopeId scope : unconfirmed) {
                 int documents = unsent.in(scope).size();

@@ -52,12 +52,17 @@ public final class RemovalReasonFinder {
   /**
    * Returns the reason why a scope is still leaving.
    *
+   * @param lacksKeyHolder true if a holder has accepted the data, but cannot decrypt the data
    * @param lacksReceipts true if the last attempt has lacked only receipts for attachments
    * @param needsStoragePeer true if the answers of the peers show that a storage peer is missing
    * @param hasStorage true if a remote storage is working
    */
   public RemovalReason find(
-      ScopeId scope, boolean lacksReceipts, boolean needsStoragePeer, boolean hasStorage) {
+      ScopeId scope,
+      boolean lacksKeyHolder,
+      boolean lacksReceipts,
+      boolean needsStoragePeer,
+      boolean hasStorage) {
     boolean hasAccess = logs.scopeForRequests(scope).equals(scope);
     List<PeerId> peers = links.peersSharing(logs.scopeForRequests(scope));
     boolean isRemoved =
@@ -67,6 +72,9 @@ public final class RemovalReasonFinder {
             .equals(Optional.of(SyncReason.REMOVED));
     if (isRemoved && !logs.hasSignedOut(scope)) {
       return RemovalReason.REMOVED;
+    }
+    if (lacksKeyHolder) {
+      return RemovalReason.NO_RECOVERY;
     }
     if (attachments.hasPendingUploads(scope, false)
         && attachments.uploader().mayUploadToHost(scope)) {
