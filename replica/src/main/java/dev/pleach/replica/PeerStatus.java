@@ -14,7 +14,8 @@ import java.util.Set;
  * @param isDialler whether this replica opened the connection
  * @param shared the scopes that both sides have joined, as far as the peer has reported them
  * @param exchanges the number of head exchanges in progress
- * @param isInSync whether all shared scopes were found to be equal and nothing has changed since
+ * @param isInSync whether all shared scopes were found to be equal and nothing has changed since,
+ *     and no quota of this replica refuses data of the peer
  * @param bytesIn the number of frame bytes received
  * @param bytesOut the number of frame bytes sent
  * @param blocksIn the number of blocks accepted from the peer

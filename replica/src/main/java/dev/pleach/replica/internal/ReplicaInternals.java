@@ -105,6 +105,7 @@ public final class ReplicaInternals {
         engine.replicators(),
         engine.hostedChunks(),
         this::newMembersHandle,
+        problems,
         storages);
   }
 

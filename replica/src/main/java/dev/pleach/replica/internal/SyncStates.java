@@ -61,6 +61,7 @@ public final class SyncStates {
   private final Replicators replicators;
   private final HostedChunks hostedChunks;
   private final Function<DatabaseId, MembersHandle> membersOf;
+  private final ProblemDispatcher problems;
   private final List<StorageWorker> storages;
 
   /**
@@ -106,6 +107,7 @@ public final class SyncStates {
       Replicators replicators,
       HostedChunks hostedChunks,
       Function<DatabaseId, MembersHandle> membersOf,
+      ProblemDispatcher problems,
       List<StorageWorker> storages) {
     this.executor = executor;
     this.syncState = syncState;
@@ -116,6 +118,7 @@ public final class SyncStates {
     this.replicators = replicators;
     this.hostedChunks = hostedChunks;
     this.membersOf = membersOf;
+    this.problems = problems;
     this.storages = storages;
   }
 
@@ -265,9 +268,47 @@ public final class SyncStates {
                 return syncState
                     .summarizer()
                     .summarize(joined, writes, hasStorage, hasReadStorage())
-                    .thenApply(summary -> hasNewerLog ? withNewerLog(summary) : summary);
+                    .thenApply(
+                        summary ->
+                            Collections.disjoint(joined, findScopesOverQuota())
+                                ? summary
+                                : withReason(summary, SyncReason.QUOTA))
+                    .thenApply(
+                        summary ->
+                            hasNewerLog ? withReason(summary, SyncReason.NEWER_PEER) : summary);
               });
         });
+  }
+
+  /** Completes with {@link Summary#isSaved} for a database whose catalogue need not be open. */
+  public CompletionStage<Boolean> isSaved(DatabaseId database, Set<ScopeId> scopes) {
+    return executor
+        .call(
+            () ->
+                database.isPrivate()
+                    ? Set.of(
+                        joinedScopes.logScopeOf(database),
+                        joinedScopes.logs().log(database).catalogue())
+                    : Set.<ScopeId>of())
+        .thenCompose(metadata -> summarize(database, scopes, metadata))
+        .thenApply(Summary::isSaved);
+  }
+
+  /** Completes with the joined scopes in which a quota of this device refuses a peer's data. */
+  public CompletionStage<List<ScopeMembership>> scopesOverQuota() {
+    return executor.call(
+        () ->
+            findScopesOverQuota().stream()
+                .flatMap(scope -> joinedScopes.find(scope).stream())
+                .toList());
+  }
+
+  private Set<ScopeId> findScopesOverQuota() {
+    return problems.ongoing().stream()
+        .map(OngoingProblem::problem)
+        .filter(BlockRefusal::isOverQuota)
+        .flatMap(problem -> problem.scope().stream())
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -285,11 +326,11 @@ public final class SyncStates {
   }
 
   /**
-   * Returns the summary of a database of which a storage has a log of a higher level. The upgrade
-   * takes precedence over all reasons except a removal, because that log may contain the missing
-   * acceptance, keys or documents.
+   * Returns the summary of a database that lacks data which this device has refused, or which is in
+   * a log of a higher level. That reason takes precedence over all reasons except a removal and a
+   * blocked user, because the data may contain the missing acceptance, keys or documents.
    */
-  private static Summary withNewerLog(Summary summary) {
+  private static Summary withReason(Summary summary, SyncReason reason) {
     return new Summary(
         summary.unsentDocuments(),
         summary.unsentAttachments(),
@@ -297,8 +338,8 @@ public final class SyncStates {
         summary.lastSync(),
         summary
             .reason()
-            .filter(SyncReason.REMOVED::equals)
-            .or(() -> Optional.of(SyncReason.NEWER_PEER)),
+            .filter(one -> one == SyncReason.REMOVED || one == SyncReason.BLOCKED)
+            .or(() -> Optional.of(reason)),
         summary.isInLocalFolder(),
         false,
         summary.hasOnlyKey());

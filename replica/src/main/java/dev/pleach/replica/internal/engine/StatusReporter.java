@@ -1,6 +1,8 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.OngoingProblem;
+import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.internal.kernel.commit.DocumentCache;
@@ -9,12 +11,15 @@ import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.commit.PinnedDocuments;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
+import dev.pleach.replica.internal.kernel.ingest.BlockRefusal;
 import dev.pleach.replica.internal.kernel.ingest.OrphanBuffer;
 import dev.pleach.replica.internal.kernel.peers.PeerFaultLog;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Collects the {@link ReplicaStatus} from the components. Must be used only on the engine thread.
@@ -63,7 +68,14 @@ public final class StatusReporter {
     this.faultLog = faultLog;
   }
 
-  public ReplicaStatus status() {
+  /** Collects the status. The ongoing problems tell whose writes a quota refuses. */
+  public ReplicaStatus status(List<OngoingProblem> problems) {
+    Set<PeerId> refused =
+        problems.stream()
+            .map(OngoingProblem::problem)
+            .filter(BlockRefusal::isOverQuota)
+            .flatMap(problem -> problem.peer().stream())
+            .collect(Collectors.toSet());
     long count = statistics.totalDocumentCount();
     return new ReplicaStatus(
         new PeerId(ports.keys().peerKey().publicKey()),
@@ -75,11 +87,31 @@ public final class StatusReporter {
         commits.queued(),
         documents.size(),
         forks.count(),
-        links.status(),
+        links.status().stream()
+            .map(peer -> refused.contains(peer.peer()) ? notInSync(peer) : peer)
+            .toList(),
         replicators.list(links::unsyncedDocuments),
         faultLog.list(),
         local.corruption().list(),
         List.copyOf(pins.ids()),
         author.copiedAuthors());
+  }
+
+  /** A session has nothing to transfer while a refused document waits for its next attempt. */
+  private static PeerStatus notInSync(PeerStatus peer) {
+    return new PeerStatus(
+        peer.peer(),
+        peer.isDialler(),
+        peer.shared(),
+        peer.exchanges(),
+        false,
+        peer.bytesIn(),
+        peer.bytesOut(),
+        peer.blocksIn(),
+        peer.faults(),
+        peer.lastFault(),
+        peer.route(),
+        peer.since(),
+        Math.max(1, peer.behind()));
   }
 }

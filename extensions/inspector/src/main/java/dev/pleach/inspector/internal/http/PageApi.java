@@ -61,6 +61,9 @@ final class PageApi {
   /** The maximum number of hosted databases in the status. A busy host has thousands in memory. */
   private static final int HOSTED_DATABASES_MAX = 64;
 
+  /** The maximum number of unsaved databases that the status loads. The others are counted. */
+  private static final int UNSAVED_DATABASES_MAX = 64;
+
   private static final int FOUND_DATABASES_MAX = 20;
 
   /** The status omits WebRTC addresses, because a room name gives access to the room. */
@@ -122,13 +125,19 @@ final class PageApi {
     }
     all.put("embedded", node.isEmbedded()).put("readOnly", node.isReadOnly());
     all.put("databaseCount", node.pleach().databaseCount());
+    List<Database> unsaved = node.pleach().unsavedDatabases();
+    unsaved.forEach(RequestDatabases::track);
+    Map<DatabaseId, Database> listed = new LinkedHashMap<>();
+    unsaved.stream().limit(UNSAVED_DATABASES_MAX).forEach(one -> listed.put(one.id(), one));
     int hosted = 0;
     for (Database database : RequestDatabases.loaded(node.pleach())) {
-      if (hosting.userOf(database.id()).isPresent() && ++hosted > HOSTED_DATABASES_MAX) {
-        continue;
+      if (hosting.userOf(database.id()).isEmpty() || ++hosted <= HOSTED_DATABASES_MAX) {
+        listed.putIfAbsent(database.id(), database);
       }
-      databases.add(describe(database, counter));
     }
+    listed.values().forEach(database -> databases.add(describe(database, counter)));
+    all.put(
+        "unlistedUnsaved", unsaved.stream().filter(one -> !listed.containsKey(one.id())).count());
     return all;
   }
 

@@ -8,6 +8,8 @@ import { link } from './route.js';
 // A shorter list needs no search field.
 const SEARCHED_DATABASES_MIN = 6;
 
+const REFUSALS = { quota: 'writes are refused for lack of space', blocked: 'the user is blocked' };
+
 // A database whose devices are all absent needs no attention, unless data is unsent or missing.
 export const isInSync = ({ saved, complete, reason }) => saved && complete && (!reason || reason === 'no_route');
 // A subscriber that reaches only a private host, and does not scan the host, gets no new matches, although nothing has failed.
@@ -18,7 +20,8 @@ export function describeAttention(sync) {
   return [
     sync.unsentDocuments && many(sync.unsentDocuments, 'unsent document'),
     sync.unsentAttachments && many(sync.unsentAttachments, 'unsent attachment'),
-    !sync.saved && !sync.unsentDocuments && !sync.unsentAttachments && 'unsent changes',
+    !sync.saved && !sync.unsentDocuments && !sync.unsentAttachments && (sync.reason === 'no_recovery' ? 'only this device has the key' : 'unsent changes'),
+    REFUSALS[sync.reason],
     !sync.complete && 'incomplete' + (sync.incompleteCollections.length ? ': ' + sync.incompleteCollections.join(', ') : ''),
   ].filter(Boolean).join(' · ') || 'cannot sync';
 }
@@ -79,13 +82,14 @@ export async function findDatabases() {
   return sought ? { ...await ask('page/databases', { sought }), sought } : null;
 }
 
-// Shows the result of the search, or else the databases in memory, beginning with those that need attention.
+// Shows the result of the search, or else the unsaved databases and those in memory, beginning with those that need attention.
 export function showDatabases(node, found) {
   if ((found?.sought ?? '') !== searchText()) return; // the user has typed in the meantime
   const listed = found?.databases ?? node.databases;
   const total = found?.total ?? node.databaseCount;
   $('database-search').hidden = !found && total < SEARCHED_DATABASES_MIN;
-  const advice = found ? 'Type more of the name to find the others.' : 'The others may also have unsent changes. Search by name to see the state of a database.';
+  const others = node.unlistedUnsaved ? `Of the others, ${node.unlistedUnsaved} also have unsaved or refused work.` : 'The others have no unsaved or refused work.';
+  const advice = found ? 'Type more of the name to find the others.' : others + ' Search by name to see a database.';
   $('more-databases').textContent = total > listed.length
     ? `This list shows ${listed.length} of ${many(total, found ? 'matching database' : 'database')}. ${advice}` : '';
   // The exact time of the last sync changes more often than its description.

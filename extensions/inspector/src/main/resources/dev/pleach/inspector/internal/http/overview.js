@@ -24,12 +24,13 @@ function peerWords(peer) {
   return [...how, 'since ' + time(peer.since)].join(' · ');
 }
 
+const countUnsynced = (node) => node.databases.filter((database) => !isInSync(database.syncState)).length + (node.unlistedUnsaved ?? 0);
+
 function pendingOf(node) {
   const unsynced = node.databases.filter((database) => !isInSync(database.syncState));
   const found = unsynced.slice(0, PENDING_DATABASES_MAX).map((database) => [databaseName(database), describeAttention(database.syncState)]);
-  if (unsynced.length > found.length) found.push([many(unsynced.length - found.length, 'more database'), 'not in sync']);
-  const unlisted = node.databaseCount - node.databases.length;
-  if (unlisted > 0) found.push([many(unlisted, 'unlisted database'), 'not checked; search by name to see the state of a database']);
+  const more = countUnsynced(node) - found.length;
+  if (more) found.push([many(more, 'more database'), 'not in sync']);
   if (node.pending) found.push([many(node.pending, 'block'), 'waiting for earlier blocks that have not arrived yet']);
   if (node.queue) found.push([many(node.queue, 'edit'), 'waiting to be written to the disk']);
   if (node.writesRefused) found.push(['Read-only', 'when a full disk has free space again, the node resumes automatically: ' + node.writesRefused]);
@@ -72,7 +73,7 @@ export function showNode(node) {
   const sharing = node.peers.filter((peer) => peer.sharedScopes);
   const behind = sharing.filter((peer) => !peer.inSync).length;
   const chip = $('state');
-  const unsynced = node.databases.filter((database) => !isInSync(database.syncState)).length;
+  const unsynced = countUnsynced(node);
   let how = 'in sync';
   if (!sharing.length) how = 'nothing shared';
   else if (behind) how = `${behind} not in sync`;

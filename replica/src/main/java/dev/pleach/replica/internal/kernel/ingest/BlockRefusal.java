@@ -36,6 +36,10 @@ public enum BlockRefusal {
   /** The grace period of a refusal that is only listed, because another report covers it. */
   private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
 
+  private static final String ATTACHMENT_MESSAGE =
+      "this device refuses an attachment, because the quota or the disk is full. Raise the quota, or"
+          + " free space";
+
   private final String message;
 
   BlockRefusal(String reasonAndRemedy) {
@@ -55,6 +59,29 @@ public enum BlockRefusal {
             .withPeer(from, Direction.PULL)
             .withDocument(delivery.scope(), delivery.document()),
         isCovered ? NEVER : this == QUOTA ? Duration.ZERO : GRACE);
+  }
+
+  /**
+   * Reports that a host has no room for an attachment of a private database. A call with {@code
+   * isRefused} false ends the condition.
+   */
+  public static void reportAttachment(
+      ReplicaEvents events, PeerId from, ScopeId log, boolean isRefused) {
+    List<Object> key = List.of(ATTACHMENT_MESSAGE, from, log);
+    if (isRefused) {
+      events.reportOngoing(
+          key,
+          Problem.of(Problem.Kind.EXCHANGE_FAILED, ATTACHMENT_MESSAGE)
+              .withPeer(from, Direction.PULL)
+              .withScope(log));
+    } else {
+      events.endProblem(key);
+    }
+  }
+
+  /** Returns true if a problem is a refusal of blocks or of an attachment for lack of quota. */
+  public static boolean isOverQuota(Problem problem) {
+    return QUOTA.describes(problem) || problem.message().endsWith(ATTACHMENT_MESSAGE);
   }
 
   /** Returns true if a problem is a refusal for this reason. */

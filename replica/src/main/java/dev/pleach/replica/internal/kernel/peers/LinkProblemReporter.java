@@ -125,7 +125,10 @@ final class LinkProblemReporter {
 
   private boolean concernsSyncWithPeer(Problem problem) {
     return switch (problem.kind()) {
-      case BLOCKS_REJECTED, EXCHANGE_FAILED -> problem.peer().equals(Optional.of(peer));
+      // A refusal without a document concerns an attachment, and outlasts the sync of the blocks.
+      case BLOCKS_REJECTED, EXCHANGE_FAILED ->
+          problem.peer().equals(Optional.of(peer))
+              && (problem.direction() != Direction.PULL || problem.document().isPresent());
       // Two devices with the same peer key also sync, so that problem only expires.
       case RULE_BROKEN ->
           problem.peer().equals(Optional.of(peer)) && problem.direction() == Direction.PULL;
