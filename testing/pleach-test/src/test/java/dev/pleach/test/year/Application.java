@@ -9,7 +9,8 @@ enum Application {
   FARM(1 + Rates.Farm.WORKERS, FarmYear::new),
   TILLS(3, TillYear::new),
   CLUB(5, ClubYear::new),
-  CHAT(Rates.Chat.MEMBERS, ChatYear::new);
+  CHAT(Rates.Chat.MEMBERS, ChatYear::new),
+  DIARY(1, DiaryYear::new);
 
   /** The usual number of devices, without a host. */
   final int devices;

@@ -113,6 +113,20 @@ final class Rates {
     static final double STOCK_PROBABILITY = 0.35;
   }
 
+  /** The rates of the diary. */
+  static final class Diary {
+    private Diary() {}
+
+    /** The phone is lost more often than in real life, so that each year has recoveries. */
+    static final OfDevice PHONE = new OfDevice(2, 50, 6, 4, 0, 0, 0.5);
+
+    static final int WRITES_PER_DAY_MAX = 2;
+    static final double EDIT_PROBABILITY = 0.3;
+    static final double PHOTO_PROBABILITY = 0.3;
+    static final double BRIEF_CONNECTION_PROBABILITY = 0.5;
+    static final double BACKUP_PROBABILITY_PER_DAY = 0.3;
+  }
+
   /** The rates of the tills. The probabilities apply to half a day. */
   static final class Tills {
     private Tills() {}

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 class YearTest {
   private static final int FACTOR = 20;
 
-  /** The club has a host if its seed is even. The field team's office closes if its seed is odd. */
+  /**
+   * The club has a host if its seed is even. The field team's office closes if its seed is odd. The
+   * diary has a recovery link if its seed is odd.
+   */
   private static final List<Plan> PLANS =
       List.of(
           new Plan(Application.NOTES, 13, 42, FACTOR),
@@ -24,6 +27,8 @@ class YearTest {
           new Plan(Application.TILLS, 2, 35, FACTOR),
           new Plan(Application.CLUB, 9, 28, FACTOR),
           new Plan(Application.CLUB, 2, 14, FACTOR),
+          new Plan(Application.DIARY, 1, 28, FACTOR),
+          new Plan(Application.DIARY, 2, 28, FACTOR),
           new Plan(Application.CHAT, 2, 10, FACTOR));
 
   /** The plans do not meet these failures. The list of known faults names another run. */
@@ -79,6 +84,8 @@ class YearTest {
             "opened photos",
             "quota changes",
             "recoveries from a folder",
+            "recoveries of an only phone with a backup",
+            "recoveries of an only phone with the link",
             "removals",
             "replaced devices",
             "restores",

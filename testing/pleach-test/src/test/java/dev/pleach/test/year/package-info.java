@@ -1,6 +1,6 @@
 /**
- * Runs six applications through a year of ordinary use, and counts the faults and false alarms that
- * their users would meet.
+ * Runs seven applications through a year of ordinary use, and counts the faults and false alarms
+ * that their users would meet.
  *
  * <p>Each application has two classes. An {@code App}, such as {@code NotesApp}, is the program: it
  * makes only the calls that the guides recommend. A {@code Year}, such as {@code NotesYear}, is the
