@@ -163,6 +163,8 @@ test('the id of an attachment is unique and stable, and is not stored', async ()
 test('a retention can be set, read and removed', async () => {
   const drafts = database.collection('drafts')
   await drafts.setRetention({ seconds: 30 * 86400 })
+  assert.deepEqual(await drafts.retention(), { seconds: 30 * 86400, smallValues: true })
+  await drafts.setRetention({ seconds: 30 * 86400, smallValues: false })
   assert.deepEqual(await drafts.retention(), { seconds: 30 * 86400, smallValues: false })
   await assertRejected(() => drafts.setRetention({ days: 30 }), /no option 'days'/)
   await assertRejected(() => drafts.setRetention({}), /whole number of seconds/)

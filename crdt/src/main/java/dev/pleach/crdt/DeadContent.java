@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Determines the items that a purge may blank in each payload of a document. An item is <i>dead</i>
@@ -75,6 +76,24 @@ public final class DeadContent {
       dead.addNonce();
     }
     return dead.build();
+  }
+
+  /** Returns the dead values of an event's payload that match a filter, without any name. */
+  public PurgeMask valuesOf(int event, Payload payload, Predicate<Value> filter) {
+    PurgeMask all = of(event, payload);
+    PurgeMask.Builder selected = new PurgeMask.Builder();
+    int first = 0;
+    for (Op run : payload.ops()) {
+      for (int i = 0; i < run.values().size(); i++) {
+        if (all.containsOp(first + i) && filter.test(run.values().get(i))) {
+          selected.addOp(first + i);
+        } else if (all.containsMember(first + i) && filter.test(run.values().get(i))) {
+          selected.addMember(first + i);
+        }
+      }
+      first += run.opCount();
+    }
+    return selected.build();
   }
 
   private boolean isInIdField(ContainerRef ref) {

@@ -89,7 +89,9 @@ final class ErasingCalls implements AutoCloseable {
 
   private Value setRetention(Arguments in) {
     Duration period = Duration.ofSeconds(in.optionalLong("seconds").orElse(0L));
-    collections.apply(in).setRetention(new Retention(period, in.isSet("smallValues")));
+    collections
+        .apply(in)
+        .setRetention(new Retention(period, in.fields().bool("smallValues").orElse(true)));
     return CallHandler.noResult();
   }
 

@@ -88,7 +88,7 @@ class SharingTest {
   @Test
   void retention_isSetReadAndRemoved() {
     alice.create();
-    alice.call("setRetention", "'seconds': 3600, 'smallValues': true");
+    alice.call("setRetention", "'seconds': 3600");
     assertThat(alice.call("setRetention", "'seconds': 0")).startsWith("InvalidArgument");
     assertThat(alice.call("retention", "")).isEqualTo("{\"seconds\":3600,\"smallValues\":true}");
     alice.call("removeRetention", "");

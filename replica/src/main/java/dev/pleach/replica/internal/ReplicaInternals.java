@@ -408,7 +408,7 @@ public final class ReplicaInternals {
    * a member log or a public catalogue. Must be called on the engine thread.
    */
   public void applyUserBlock(ScopeId commonScope) {
-    engine.network().connections().applyUserBlock(commonScope);
+    engine.applyUserBlock(commonScope);
   }
 
   /**

@@ -112,7 +112,7 @@ class RetentionTest {
 
   private void shareWithFirstValue() {
     share();
-    notes(ann).setRetention(HALF_HOUR.includingSmallValues());
+    notes(ann).setRetention(HALF_HOUR);
     save(ann, "a", "first value");
     network.meet(ann, bob);
   }
@@ -246,24 +246,24 @@ class RetentionTest {
   }
 
   @Test
-  void smallValues_stayUnlessTheyAreIncluded() {
+  void smallValues_stayOnlyIfTheyAreExcluded() {
     share();
-    notes(ann).setRetention(HALF_HOUR);
+    notes(ann).setRetention(HALF_HOUR.excludingSmallValues());
     for (int i = 0; i < 20; i++) {
       save(ann, "a", "state " + i);
     }
     passMinutes(35);
     assertThat(purged(ann, "a")).containsOnly(false);
 
-    notes(ann).setRetention(HALF_HOUR.includingSmallValues());
+    notes(ann).setRetention(HALF_HOUR);
     passMinutes(5);
     assertThat(purged(ann, "a").subList(0, 19)).containsOnly(true);
   }
 
   @Test
-  void defaultRetention_makesNoDocumentLarger() {
+  void retentionWithoutSmallValues_makesNoDocumentLarger() {
     share();
-    notes(ann).setRetention(HALF_HOUR);
+    notes(ann).setRetention(HALF_HOUR.excludingSmallValues());
     for (int length : List.of(10, 100, 200, 300, 1_000, 2_000)) {
       for (int saves : List.of(2, 9, 10)) {
         String id = length + " characters saved " + saves + " times";

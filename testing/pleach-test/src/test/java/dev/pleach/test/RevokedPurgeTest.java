@@ -117,7 +117,7 @@ class RevokedPurgeTest extends MemberFixture {
   @EnumSource
   void writesOfThirdMember_retentionIsRevoked_neverChange(Decision decision) {
     network.partition(owner);
-    notes(bob).setRetention(Retention.of(Duration.ofMinutes(1)).includingSmallValues());
+    notes(bob).setRetention(Retention.of(Duration.ofMinutes(1)));
     writeOrder(carol);
     network.pass(Duration.ofMinutes(4));
     assertThat(notes(carol).history("order")).anyMatch(Revision::isPurged);

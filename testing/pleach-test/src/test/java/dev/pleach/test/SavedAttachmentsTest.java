@@ -189,6 +189,8 @@ class SavedAttachmentsTest extends HostFixture {
     assertThat(unsent(owner)).isZero();
 
     other.collection("copies").deleteOne(Filter.all());
+    assertThat(other.syncState().unsentAttachments()).isOne();
+    other.collection("copies").eraseById(1);
     assertThat(other.syncState().unsentAttachments()).isZero();
   }
 
@@ -229,7 +231,7 @@ class SavedAttachmentsTest extends HostFixture {
   }
 
   @Test
-  void sync_evictedDocumentIsDeleted_needsItsPhotoNoMore() throws IOException {
+  void sync_photoOfAnEvictedDocumentIsRemoved_isUnsentUntilThePurge() throws IOException {
     TestDevice bob = add("bob", Role.WRITE);
     attach(bob, "receipt");
     database(bob).subscriptions("notes").subscribe("first", Filter.eq("_id", "first"));
@@ -237,7 +239,11 @@ class SavedAttachmentsTest extends HostFixture {
     assertThat(notes(bob).countDocuments()).isOne();
     assertThat(unsent(bob)).isOne();
 
-    notes(owner).deleteOne(Filter.eq("_id", "receipt"));
+    notes(owner).updateOne(Filter.eq("_id", "receipt"), Update.unset("photo"));
+    bob.pleach().sync(TIMEOUT);
+    assertThat(unsent(bob)).isOne();
+
+    notes(owner).purgeHistory(Filter.eq("_id", "receipt"));
     bob.pleach().sync(TIMEOUT);
 
     assertThat(unsent(bob)).isZero();

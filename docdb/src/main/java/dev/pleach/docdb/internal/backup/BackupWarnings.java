@@ -48,8 +48,8 @@ final class BackupWarnings {
   }
 
   /**
-   * Describes the attachments that the current documents reference and this device lacks. Former
-   * attachments are not reported, because every device deletes them after a day.
+   * Describes the attachments that the documents or their histories reference and this device
+   * lacks.
    *
    * @param candidates the documents whose history references a missing attachment
    */
@@ -61,11 +61,10 @@ final class BackupWarnings {
         candidates.stream().collect(Collectors.groupingBy(DocumentName::scope));
     List<String> warnings = new ArrayList<>();
     for (String collection : ApiBridge.storedCollections(database)) {
+      List<DocumentName> names =
+          byScope.getOrDefault(database.scope(collection).scopeId(), List.of());
       List<String> ids =
-          byScope.getOrDefault(database.scope(collection).scopeId(), List.of()).stream()
-              .flatMap(name -> idIfIncomplete(name).stream())
-              .sorted()
-              .toList();
+          names.stream().flatMap(name -> idIfIncomplete(name).stream()).sorted().toList();
       if (!ids.isEmpty()) {
         warnings.add(
             "the archive lacks attachments that were not on its device, in these documents of '"
@@ -73,6 +72,14 @@ final class BackupWarnings {
                 + "': "
                 + abbreviate(ids)
                 + "; fetch the attachments, and repeat the backup");
+      }
+      if (names.size() > ids.size()) {
+        warnings.add(
+            "the archive lacks attachments that were not on its device, in earlier or deleted versions of "
+                + (names.size() - ids.size())
+                + " document(s) of '"
+                + collection
+                + "'; fetch the attachments, or back up their host or remote storage too; a purge or an erasure removes such versions");
       }
     }
     return Collections.unmodifiableList(warnings);

@@ -57,7 +57,6 @@ class AttachmentGcTest {
   private final Store store = InMemStore.create();
   private final KeyStore keys = InMemKeyStore.create();
   private final AtomicLong uptimeOffsetNanos = new AtomicLong();
-  private final AtomicLong clockOffsetMillis = new AtomicLong();
   private Pleach pleach = open(UnaryOperator.identity());
 
   private Pleach open(UnaryOperator<PleachOptions.Builder> customizer) {
@@ -65,9 +64,7 @@ class AttachmentGcTest {
         customizer
             .apply(PleachOptions.builder(store, keys))
             .transport(network.transport(new PeerId(keys.peerKey().publicKey())))
-            .clocks(
-                () -> System.nanoTime() + uptimeOffsetNanos.get(),
-                () -> System.currentTimeMillis() + clockOffsetMillis.get())
+            .clocks(() -> System.nanoTime() + uptimeOffsetNanos.get(), System::currentTimeMillis)
             .build());
   }
 
@@ -141,18 +138,20 @@ class AttachmentGcTest {
   }
 
   @Test
-  void replacedAttachment_isDeletedAfterADayOfUptimeRegardlessOfTheWallClock() throws IOException {
+  void replacedAttachment_isRetainedUntilThePurge() throws IOException {
     Attachment first = attach();
     Attachment second = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
-    advanceAndCollect(Duration.ofHours(23));
+    assertThat(pleach.usage().inHistory()).isEqualTo(pleach.usage().unnamed());
     assertThat(pleach.usage().unnamed()).isGreaterThan(LENGTH);
     assertThat(pleach.usage().attachments()).isEqualTo(2 * pleach.usage().unnamed());
-    clockOffsetMillis.set(Duration.ofDays(4_000).toMillis());
     restart();
-    advanceAndCollect(Duration.ZERO);
+    advanceAndCollect(Duration.ofDays(400));
     assertThat(isLocal(first)).isTrue();
-    advanceAndCollect(Duration.ofHours(1));
+    assertThat(pleach.usage().inHistory()).isGreaterThan(LENGTH);
+    todos().purgeHistory(HEDGE);
+    pleach.compact();
+    assertThat(pleach.usage().inHistory()).isZero();
     assertThat(isLocal(first)).isFalse();
     assertThat(isLocal(second)).isTrue();
     assertThat(keysOf("chunk")).hasSize(4);
@@ -160,15 +159,13 @@ class AttachmentGcTest {
   }
 
   @Test
-  void attachmentReferencedAgain_isRetainedForAnotherDay() throws IOException {
+  void attachmentOfADeletedDocument_isRetainedUntilTheErasure() throws IOException {
     Attachment photo = attach();
     todos().deleteOne(HEDGE);
-    advanceAndCollect(Duration.ofHours(23));
-    todos().insertOne(Document.of("_id", "hedge", "all", List.of(Document.of("one", photo))));
-    todos().deleteOne(HEDGE);
-    advanceAndCollect(Duration.ofHours(23));
+    advanceAndCollect(Duration.ofDays(400));
     assertThat(isLocal(photo)).isTrue();
-    advanceAndCollect(Duration.ofHours(1));
+    todos().eraseById("hedge");
+    pleach.compact();
     assertThat(isLocal(photo)).isFalse();
   }
 
@@ -178,6 +175,7 @@ class AttachmentGcTest {
     advanceAndCollect(DAY);
     assertThat(isLocal(photo)).isTrue();
     assertThat(pleach.usage().unnamed()).isGreaterThan(LENGTH);
+    assertThat(pleach.usage().inHistory()).isZero();
   }
 
   @Test
@@ -187,7 +185,7 @@ class AttachmentGcTest {
     Attachment fakeAttachment =
         PackageAccess.newAttachment(new AttachmentReference(name, new byte[32], 84), "image/jpeg");
     todos().insertOne(Document.of("_id", "hedge", "photo", fakeAttachment));
-    todos().deleteOne(HEDGE);
+    todos().eraseById("hedge");
     advanceAndCollect(DAY);
     pleach.attachments().erase(fakeAttachment);
     assertThat(pleach.replica().internal().chunks().find(name)).isPresent();
@@ -199,7 +197,7 @@ class AttachmentGcTest {
     Database privateDatabase = ApiBridge.createPrivateDatabase(pleach, "Ann");
     privateDatabase.createCollection("album").insertOne(Document.of("photo", photo));
     pleach.leaveDatabase(privateDatabase.id());
-    todos().deleteOne(HEDGE);
+    todos().eraseById("hedge");
     advanceAndCollect(DAY);
     assertThat(isLocal(photo)).isTrue();
     restartWithLegacyStore();
@@ -208,21 +206,22 @@ class AttachmentGcTest {
     Collection album = pleach.joinDatabase(privateDatabase.id()).awaitCollection("album", TIMEOUT);
     advanceAndCollect(DAY);
     assertThat(isLocal(photo)).isTrue();
-    album.deleteMany(Filter.all());
+    album.erase(Filter.all());
     advanceAndCollect(DAY);
     assertThat(isLocal(photo)).isFalse();
   }
 
   @Test
-  void legacyStore_attachmentReferencedOnlyByHistory_isDeleted() throws IOException {
+  void legacyStore_attachmentReferencedOnlyByHistory_isRetainedUntilThePurge() throws IOException {
     Attachment first = attach();
     Attachment second = put(pleach);
     Attachment unreferenced = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
     restartWithLegacyStore();
-    advanceAndCollect(Duration.ofHours(23));
+    advanceAndCollect(DAY);
     assertThat(isLocal(first)).isTrue();
-    advanceAndCollect(Duration.ofHours(1));
+    todos().purgeHistory(HEDGE);
+    pleach.compact();
     assertThat(List.of(isLocal(first), isLocal(second), isLocal(unreferenced)))
         .containsExactly(false, true, true);
     assertThat(keysOf("chunk")).hasSize(8);
@@ -309,9 +308,11 @@ class AttachmentGcTest {
       bobTodos.insertOne(Document.of("_id", "hedge", "photo", Document.of("front", fromBob)));
       shareWith(bob);
       await().until(() -> todos().findById("hedge").orElseThrow().get("photo.front").isPresent());
+      todos().purgeHistory(HEDGE);
       advanceAndCollect(DAY);
       assertThat(isLocal(localPhoto)).isTrue();
       todos().updateOne(HEDGE, Update.unset("photo"));
+      todos().purgeHistory(HEDGE);
       advanceAndCollect(DAY);
       assertThat(isLocal(localPhoto)).isFalse();
     }

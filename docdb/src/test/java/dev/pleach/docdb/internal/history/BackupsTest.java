@@ -235,6 +235,11 @@ class BackupsTest {
     todos.updateOne(Filter.eq("_id", "replaced"), Update.set("photo", local));
     Path file = folder.resolve("backup.car");
     assertThat((isOfAllDatabases ? pleach.backup(file) : database.backup(file)).warnings())
+        .singleElement()
+        .asString()
+        .contains("earlier or deleted versions of 1 document(s) of 'todos'");
+    todos.purgeHistory(Filter.all());
+    assertThat((isOfAllDatabases ? pleach.backup(file) : database.backup(file)).warnings())
         .isEmpty();
 
     todos.insertOne(Document.of("_id", "roof", "photos", List.of(local, absent)));

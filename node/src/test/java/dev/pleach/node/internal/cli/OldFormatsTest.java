@@ -242,7 +242,8 @@ class OldFormatsTest {
       for (Database database : pleach.databases()) {
         Collection notes = database.collection("notes");
         assertNotes(notes, 0);
-        assertThat(notes.retention()).contains(Retention.of(Duration.ofDays(36_500)));
+        assertThat(notes.retention())
+            .contains(Retention.of(Duration.ofDays(36_500)).excludingSmallValues());
         assertThat(notes.history("never")).noneMatch(Revision::isPurged);
         assertThat(notes.history("once")).filteredOn(Revision::isPurged).hasSizeGreaterThan(64);
         assertThat(notes.history("twice")).anyMatch(Revision::isPurged);

@@ -14,6 +14,9 @@ import java.util.Arrays;
 final class ShortRecords {
   private static final int DIGEST_BYTES = 32;
 
+  /** The length of the record of a retention without its position. */
+  private static final int RETENTION_BYTES = 2 * Long.BYTES + 1;
+
   private ShortRecords() {}
 
   static void convert(UpgradeStore store) {
@@ -21,6 +24,21 @@ final class ShortRecords {
     convertEvaluatedHeads(store);
     convertHiddenDocuments(store);
     convertEvictionCheckpoints(store);
+    convertRetentions(store);
+  }
+
+  /**
+   * Removes the position up to which a retention has purged, because earlier releases have skipped
+   * the attachments of deleted documents.
+   */
+  private static void convertRetentions(UpgradeStore store) {
+    store.forEachRecord(
+        Records.RETENTION,
+        (name, value) -> {
+          if (value.length > RETENTION_BYTES) {
+            store.write(StateRecord.put(name, Arrays.copyOf(value, RETENTION_BYTES)));
+          }
+        });
   }
 
   /** A single byte meant that everything is replicated. */

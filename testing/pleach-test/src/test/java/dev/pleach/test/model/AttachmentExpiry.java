@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * Tracks the attachments that an undo has restored, although the device that added them had not
- * referenced them for a day. docs/how-to/history-and-undo.md allows that their bytes are deleted.
+ * referenced them for a day. docs/how-to/history-and-undo.md allows that a purge deletes their
+ * bytes.
  */
 final class AttachmentExpiry {
   private final Map<Attachment, String> authors = new HashMap<>();
@@ -52,9 +53,9 @@ final class AttachmentExpiry {
         });
   }
 
-  boolean mayBeDeleted(Attachment attachment) {
+  boolean mayBeDeleted(Attachment attachment, boolean hasPurges) {
     return Exemption.ONLY_COPY.covers(discarded.contains(attachment))
         || Exemption.ATTACHMENT.covers(
-            restored.contains(attachment) && expired.contains(attachment));
+            hasPurges && restored.contains(attachment) && expired.contains(attachment));
   }
 }

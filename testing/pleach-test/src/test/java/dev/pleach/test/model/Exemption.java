@@ -24,7 +24,7 @@ enum Exemption {
       "A device that cannot wait for a revoked part shows the other parts, and reports the transaction."),
   CONFLICT("A write to a field replaces all conflicting values that its device has received."),
   TREE_NODE("Deleting a tree node also deletes the nodes that were placed in the node."),
-  ATTACHMENT("Undo does not restore the bytes of an attachment that was unused for a day.");
+  ATTACHMENT("Undo does not restore the bytes of a purged attachment.");
 
   final String sentence;
 

@@ -289,7 +289,8 @@ final class FinalChecks {
           () -> peer + " reads other bytes from the attachment of " + location);
     } catch (IOException e) {
       run.check(
-          model.attachmentExpiry.mayBeDeleted(photo)
+          model.attachmentExpiry.mayBeDeleted(
+                  photo, run.has(Feature.PURGE) || run.has(Feature.RETENTION))
               || Exemption.ONLY_COPY.covers(run.attachments.isDiscarded(photo)),
           Invariant.ATTACHMENTS_READABLE,
           () -> peer + " cannot read the attachment of " + location + ": " + e.getMessage());

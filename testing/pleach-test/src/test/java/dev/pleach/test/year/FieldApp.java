@@ -176,6 +176,16 @@ final class FieldApp extends App {
     return jobs.updateOne(Filter.eq("_id", id), update).matchedCount() > 0;
   }
 
+  boolean removePhoto(String id, Photo photo) {
+    List<Attachment> stored =
+        job(id).stream()
+            .flatMap(job -> job.photos().stream())
+            .filter(one -> Photo.of(one).equals(photo))
+            .toList();
+    return jobs.updateOne(Filter.eq("_id", id), Update.pullAll("photos", stored)).matchedCount()
+        > 0;
+  }
+
   /** Closes a job, and takes its parts from the stock. */
   boolean finish(String id, String remark, String part, int used) {
     Update done =

@@ -1,5 +1,6 @@
 package dev.pleach.test.year;
 
+import static dev.pleach.test.year.Operation.ABSENT;
 import static dev.pleach.test.year.Operation.ONCE;
 
 import dev.pleach.test.year.FieldApp.Job;
@@ -11,6 +12,10 @@ import java.util.List;
 /** Performs the edits of the office and the technicians, and records them in the ledger. */
 final class FieldWork {
   private static final int PARTS = 8;
+
+  /** A technician removes one of this many photos at once, usually before any upload. */
+  private static final int PHOTOS_PER_REMOVAL = 3;
+
   private static final int REASSIGNED_RECENT_JOBS = 6;
 
   private final Year<FieldApp> year;
@@ -130,7 +135,12 @@ final class FieldWork {
     if (world.chance(Rates.Field.PHOTO_PROBABILITY)) {
       Photo photo = Photo.next(world);
       Operation operation = new Operation("add a photo").set(id, photo.field(), ONCE);
-      year.writeIfPresent(phone, operation, () -> phone.app.addPhoto(id, photo.bytes()));
+      if (year.writeIfPresent(phone, operation, () -> phone.app.addPhoto(id, photo.bytes()))
+          && photo.length() % PHOTOS_PER_REMOVAL == 0) {
+        Operation removal =
+            new Operation("remove a photo").replace(id, photo.field(), ONCE, ABSENT);
+        year.writeIfPresent(phone, removal, () -> phone.app.removePhoto(id, photo));
+      }
     }
     String remark = world.word();
     String part = pickPart();

@@ -246,7 +246,7 @@ class FieldYear extends Year<FieldApp> {
 
   private void viewPhotos(String id) {
     for (Device<FieldApp> office : working(List.of(staff.office()))) {
-      office.app.job(id).ifPresent(job -> data.openPhotos(office, id, job.photos()));
+      data.openPhotos(office, id, PhotoVersions.of(office.app.database().collection("jobs"), id));
     }
   }
 

@@ -154,8 +154,10 @@ class NotesYear extends Year<NotesApp> {
           if (!device.app.search(word).equals(List.of(note))) {
             findings.add(Symptom.WRONG_QUERY_RESULT, id, device + " does not find " + word);
           }
-          data.openPhotos(device, id, note.photos());
         });
+    if (devices.isReady(device)) {
+      data.openPhotos(device, id, PhotoVersions.of(device.app.database().collection("notes"), id));
+    }
   }
 
   /** Requires "saved" if the other device is online, and can thus read the folder and report. */

@@ -63,7 +63,8 @@ function pendingOf(node) {
 function roomOf(room) {
   if (!room) return [];
   const found = room.store === null ? [] : [[size(room.store), 'the store']];
-  found.push([size(room.attachments), 'attachments' + (room.unnamed ? `, ${size(room.unnamed)} of which no document references` : '')]);
+  found.push([size(room.attachments), 'attachments' + (room.unnamed ? `, ${size(room.unnamed)} of which no current document references` : '')]);
+  if (room.inHistory) found.push([size(room.inHistory), 'attachments of earlier versions and deleted documents; a purge, an erasure or a retention frees them']);
   if (room.overLimit) found.push([size(room.limit), 'the limit is exceeded: documents and attachments without another copy need more space', 'bad']);
   else if (room.limit !== null) found.push([size(room.limit), 'the limit']);
   return found;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Permanently deletes the content of an attachment from this node and its remote"
           + " storages.",
       "The document is not changed. Other devices keep their copies until a day after"
-          + " the field is removed."
+          + " the reference is purged or erased."
     })
 final class DocEraseAttachmentCommand extends NodeCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "COLLECTION")

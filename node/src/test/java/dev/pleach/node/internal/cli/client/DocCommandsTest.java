@@ -210,14 +210,14 @@ class DocCommandsTest {
   @Test
   void retention_isSetPrintedAndRemoved() {
     assertThat(client("collection", "retention", plants, "30d").values())
-        .containsExactly(Json.node("periodSeconds", 2_592_000, "smallValues", false));
-    client("collection", "retention", plants, "12h", "--small-values");
+        .containsExactly(Json.node("periodSeconds", 2_592_000, "smallValues", true));
+    client("collection", "retention", plants, "12h", "--no-small-values");
     assertThat(client("collection", "retention", plants, "soon").messages()).contains("30d");
     assertThat(client("collection", "retention", plants, "999999w").exitCode()).isEqualTo(2);
     assertThat(client("collection", "retention", plants, "off", "--small-values").exitCode())
         .isEqualTo(2);
     assertThat(client("collection", "retention", plants).values())
-        .containsExactly(Json.node("periodSeconds", 43_200, "smallValues", true));
+        .containsExactly(Json.node("periodSeconds", 43_200, "smallValues", false));
     assertThat(client("collection", "retention", plants, "off").values())
         .hasToString("[{\"periodSeconds\":null}]");
   }
@@ -230,8 +230,8 @@ class DocCommandsTest {
     }
     assertThat(client("collection", "retention", plants).values())
         .hasToString("[{\"periodSeconds\":null}]");
-    assertThat(client("collection", "retention", plants, "6MIN").values())
-        .containsExactly(Json.node("periodSeconds", 360, "smallValues", false));
+    assertThat(client("collection", "retention", plants, "6MIN", "--small-values").values())
+        .containsExactly(Json.node("periodSeconds", 360, "smallValues", true));
   }
 
   @Test

@@ -15,7 +15,7 @@ import java.util.Optional;
  * <p>The key is the document id (32 bytes) and the attachment id (32). The value is 1 for a current
  * reference and 0 for a former reference (1), and then the hash of the root chunk (32), if known.
  *
- * @param root the hash of the root chunk; a current reference usually has the hash
+ * @param root the hash of the root chunk; empty if the document could not be read
  */
 record ReferenceRow(
     DocumentId document, Digest attachment, boolean isCurrent, Optional<Digest> root) {

@@ -128,7 +128,7 @@ final class StorageLimit {
                         (id, set) -> {
                           if (set.isDownload()) {
                             found.add(new Candidate(set.lastUse, id));
-                            referencing.put(id, set.referencing);
+                            referencing.put(id, set.everReferencing);
                           }
                         }),
                     () -> !found.isEmpty() && findCopies.step(),
@@ -153,12 +153,12 @@ final class StorageLimit {
     return findEvictable(id)
         .filter(
             set ->
-                !set.isInUse()
+                !set.isReferenced()
                     || (!set.hasAnyFlag(ChunkSetRow.CONFIRMED)
-                        && set.referencing <= referencingAtScan))
+                        && set.everReferencing <= referencingAtScan))
         .map(
             set ->
-                set.isInUse()
+                set.isReferenced()
                     ? DeletionPermit.WithoutReceipt.CACHE
                     : DeletionPermit.WithoutReceipt.UNUSED);
   }
@@ -199,6 +199,11 @@ final class StorageLimit {
         lacksReceipts()
             || (limit.isPresent() && usedBytes() - totals.fetchedBytes() > limit.getAsLong());
     return new RoomUsage(
-        store.bytes(), totals.bytes(), totals.unreferencedBytes(), limit, isOverLimit);
+        store.bytes(),
+        totals.bytes(),
+        totals.unreferencedBytes(),
+        refCounts.historyBytes(),
+        limit,
+        isOverLimit);
   }
 }

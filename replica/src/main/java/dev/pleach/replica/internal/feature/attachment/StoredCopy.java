@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param document a document of the scope that references the attachment; empty on a host that
  *     cannot read the documents
  * @param mayBeOnlyCopy true if this device has added or accepted the attachment
- * @param mayBeUnreferenced true if this device cannot tell whether the reference is still current
+ * @param mayBeUnreferenced true if this device cannot tell whether the reference has been purged
  */
 public record StoredCopy(
     LocalAttachment attachment,

@@ -11,6 +11,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.replica.internal.kernel.access.StubTrust;
 import dev.pleach.replica.internal.kernel.commit.CachedDocument;
 import dev.pleach.replica.internal.kernel.scope.BlockOpener;
@@ -60,6 +61,7 @@ final class PurgePlan {
   private final DeadContent dead;
   private final ToLongFunction<byte[]> attachedBytes;
   private final boolean isAttestation;
+  private final boolean isDeleted;
   private final Set<DocumentId> replacedRecords = new HashSet<>();
 
   /** The applied records that have a row that belongs to a stub and is not superseded. */
@@ -105,6 +107,7 @@ final class PurgePlan {
     Events<Payload> events = document.events();
     ContainerType rootType = ContainerType.of(name.rootType()).orElseThrow();
     dead = new DeadContent(rootType, events);
+    isDeleted = isDeleted(name, document);
     isAttestation = goal instanceof PurgeGoal.Attestation;
     if (!isAttestation && !(goal instanceof PurgeGoal.Consolidation)) {
       retainLiveContent(document, rootType, goal);
@@ -149,6 +152,21 @@ final class PurgePlan {
   private void retainEarlier(EventVersion version, ContainerType rootType) {
     dead.retain(version.merge(rootType));
     laterEvents = version.laterEvents();
+  }
+
+  static boolean isDeleted(DocumentName name, CachedDocument document) {
+    return name.rootType() == ContainerType.MAP.number() && !document.snapshot().exists();
+  }
+
+  /**
+   * A concurrent edit or a revert restores a deleted document, and then needs its values. A deleted
+   * document therefore loses only its attachments, and only to a retention.
+   */
+  private PurgeMask deadItems(int event, Payload payload) {
+    return isDeleted
+        ? dead.valuesOf(
+            event, payload, value -> attachedBytes.applyAsLong(DagCbor.encode(value)) > 0)
+        : dead.of(event, payload);
   }
 
   PurgeIndex.Target target() {
@@ -214,7 +232,7 @@ final class PurgePlan {
   }
 
   private boolean gainsFromBlanking(Block stored, Payload payload, int event, PurgeGoal goal) {
-    PurgeMask mask = dead.of(event, payload);
+    PurgeMask mask = deadItems(event, payload);
     if (payload.mask().containsAll(mask)) {
       return false;
     }
@@ -323,7 +341,7 @@ final class PurgePlan {
     Payload payload = readPayload(stored, opener);
     Payload blank =
         payload.blank(
-            name.documentId(), blanked.get(event) ? dead.of(event, payload) : PurgeMask.NONE);
+            name.documentId(), blanked.get(event) ? deadItems(event, payload) : PurgeMask.NONE);
     return Optional.of(new PurgeRecord.Row(key, stored.height(), blank.mask(), blank.bytes()));
   }
 }

@@ -72,8 +72,8 @@ public record ScopeReport(
      */
     REDIRECT,
     /**
-     * The sender has seen the attachment in a document, and no document references it any more.
-     * With KEEP, the whole scope is erased.
+     * A purge has removed the last reference to the attachment that the sender knows. With KEEP,
+     * the whole scope is erased.
      */
     UNREFERENCED,
     /** The receiver downloads the attachment before it answers, if the receiver has the space. */

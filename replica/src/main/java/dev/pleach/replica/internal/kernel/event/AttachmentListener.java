@@ -21,8 +21,11 @@ public interface AttachmentListener extends ReplicaListener {
   /** Called when a peer requests a chunk of an attachment. */
   default void chunkRequested(PeerId peer) {}
 
-  /** Called when a document references an attachment of this device that another scope has used. */
-  default void attachmentCopied(ScopeId scope) {}
+  /**
+   * Called when a document references an attachment of this device that another document has used,
+   * or when such a reference has moved into the history of its document.
+   */
+  default void attachmentReferenceChanged(ScopeId scope) {}
 
   /**
    * Called when a host keeps unreferenced attachments, because this admin device has other

@@ -18,11 +18,11 @@ import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Downloads the attachments of which a host has the last copy, before the host deletes a database.
@@ -37,7 +37,7 @@ final class LastCopyKeeper {
   private final AttachmentUploader uploader;
   private final AttachmentInventory inventory;
 
-  /** The current references whose content may exist only on the host. */
+  /** The references whose content may exist only on the host. */
   private final List<Reference> remaining = new ArrayList<>();
 
   LastCopyKeeper(
@@ -82,26 +82,18 @@ final class LastCopyKeeper {
                     : questions.askWhetherDeclined(host, commonScope));
   }
 
-  /** Includes the references that have moved from the given scopes into another local database. */
+  /** Includes the references of other local databases to the attachments of the given scopes. */
   private CompletableFuture<Void> findReferences(Set<ScopeId> all) {
-    Set<Digest> former = new HashSet<>();
     List<Reference> elsewhere = new ArrayList<>();
     return jobs.run(
             JobRunner.Policy.CONTINUOUS,
-            inventory.visitJob(
-                reference -> {
-                  boolean isInside = all.contains(reference.scope());
-                  if (reference.isCurrent()) {
-                    (isInside ? remaining : elsewhere).add(reference);
-                  } else if (isInside) {
-                    former.add(reference.id());
-                  }
-                }))
+            inventory.visitJob(one -> (all.contains(one.scope()) ? remaining : elsewhere).add(one)))
         .thenRun(
             () -> {
-              remaining.forEach(reference -> former.remove(reference.id()));
+              remaining.removeIf(one -> !one.isCurrent() && inventory.isErased(one.id()));
+              Set<Digest> ids = remaining.stream().map(Reference::id).collect(Collectors.toSet());
               elsewhere.stream()
-                  .filter(one -> former.contains(one.id()) && scopes.find(one.scope()).isPresent())
+                  .filter(one -> ids.contains(one.id()) && scopes.find(one.scope()).isPresent())
                   .forEach(remaining::add);
             });
   }

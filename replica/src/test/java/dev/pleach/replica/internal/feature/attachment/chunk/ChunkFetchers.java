@@ -14,7 +14,11 @@ final class ChunkFetchers {
 
   static ChunkFetcher create(Scheduler scheduler, ChunkTable table) {
     return new ChunkFetcher(
-        scheduler, table, (peer, name) -> Optional.empty(), name -> Optional.empty());
+        scheduler,
+        table,
+        (peer, name) -> Optional.empty(),
+        name -> Optional.empty(),
+        name -> false);
   }
 
   static ChunkExchange newExchange(ChunkFetcher fetcher, int frameBytes) {
