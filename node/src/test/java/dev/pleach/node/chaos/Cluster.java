@@ -38,7 +38,9 @@ final class Cluster implements AutoCloseable {
     List<String> webRtc =
         List.of("--topic", "chaos", "--signal", "ws://" + signalAddress, "--transport", "webrtc");
     folderOnly = new ClusterNode(folder.resolve("folder-only"), List.of(via, List.of("--no-p2p")));
-    rocksDb = new ClusterNode(folder.resolve("rocksdb"), List.of(via, tcp()));
+    rocksDb =
+        new ClusterNode(
+            folder.resolve("rocksdb"), List.of(via, tcp(), List.of("--store", "rocksdb")));
     postgres =
         new ClusterNode(
             folder.resolve("postgres"),

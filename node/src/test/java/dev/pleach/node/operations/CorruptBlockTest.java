@@ -46,7 +46,7 @@ class CorruptBlockTest {
     return NodeProcess.start(
         folder.resolve(name),
         folder.resolve(name + "-" + ++starts + ".log"),
-        List.of("--listen", "/ip4/127.0.0.1/tcp/0"));
+        List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--store", "rocksdb"));
   }
 
   private List<String> messages(String name) throws IOException {

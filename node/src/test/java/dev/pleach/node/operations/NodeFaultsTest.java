@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests a node process under system faults: termination signals, a full disk, corrupt files and an
@@ -50,7 +52,11 @@ class NodeFaultsTest {
   }
 
   private NodeProcess start() {
-    List<String> options = List.of("--no-p2p", "--metrics", "127.0.0.1:0");
+    return start("auto");
+  }
+
+  private NodeProcess start(String store) {
+    List<String> options = List.of("--no-p2p", "--metrics", "127.0.0.1:0", "--store", store);
     NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), options);
     if (node.client().call("status", Json.node()).path("scopes").asInt() == 0) {
       node.client().call("database/create", Json.node("private", false));
@@ -183,7 +189,7 @@ class NodeFaultsTest {
   @Test
   void fullDisk_isReported_keepsAcknowledgedWrites_andRecoversOnRestart() throws Exception {
     List<String> acknowledged = new ArrayList<>();
-    try (NodeProcess node = start()) {
+    try (NodeProcess node = start("rocksdb")) {
       limitFiles(node);
       String text = "x".repeat(20_000);
       assertThatThrownBy(
@@ -211,9 +217,11 @@ class NodeFaultsTest {
   }
 
   @Tag("long")
-  @Test
-  void fullDisk_isInStatus_andWritesResumeWhenSpaceIsFree() throws Exception {
-    try (NodeProcess node = start()) {
+  @ParameterizedTest
+  @CsvSource({"sqlite, is full", "rocksdb, File too large"})
+  void fullDisk_isInStatus_andWritesResumeWhenSpaceIsFree(String store, String reason)
+      throws Exception {
+    try (NodeProcess node = start(store)) {
       assertThat(status(node).has("writesRefused")).isFalse();
       limitFiles(node);
       String text = "x".repeat(20_000);
@@ -224,7 +232,7 @@ class NodeFaultsTest {
                 }
               })
           .isInstanceOf(Failures.FailedException.class);
-      assertThat(status(node).path("writesRefused").asText()).contains("File too large");
+      assertThat(status(node).path("writesRefused").asText()).contains(reason);
       OperatorClient operatorClient = OperatorClient.fromLog(folder.resolve("node.log"));
       assertThat(operatorClient.get("/health")).startsWith("503 writes_refused: ");
       List<String> before = found(node);
@@ -292,7 +300,7 @@ class NodeFaultsTest {
   @Test
   @Tag("long")
   void verify_corruptByteInStore_failsWithOneLine() throws IOException {
-    try (NodeProcess node = start()) {
+    try (NodeProcess node = start("rocksdb")) {
       for (int i = 0; i < 20; i++) {
         insert(node, "d" + i, "text " + i);
       }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests sync between two nodes that store their documents in one PostgreSQL database and a node
- * that uses RocksDB.
+ * that uses the default store.
  */
 @Tag("integration")
 @Tag("extended")
@@ -31,7 +31,7 @@ class PostgresNodesTest {
 
   @Tag("long")
   @Test
-  void postgresAndRocksDbNodes_killedOneAfterAnother_converge() throws IOException {
+  void postgresAndDefaultNodes_killedOneAfterAnother_converge() throws IOException {
     try (EmbeddedPostgres server = server()) {
       String url = server.getJdbcUrl("postgres", "postgres");
       List<NodeProcess> nodes = new ArrayList<>();

@@ -66,10 +66,10 @@ class ArchiveTest {
   }
 
   @Test
-  void runtime_supportsSqliteFileEncodingsAndCollations() throws IOException {
+  void runtime_supportsRocksDbFileEncodingsAndCollations() throws IOException {
     Path plants = folder.resolve("plants.csv");
     Files.writeString(plants, "name\nÄpfel\nZucker\n", Charset.forName("x-MacRoman"));
-    try (NodeProcess node = start(pleach, "--store", "sqlite")) {
+    try (NodeProcess node = start(pleach, "--store", "rocksdb")) {
       node.assertWritesAndReads();
       node.client("doc", "import", "todos", plants.toString(), "--encoding", "x-MacRoman");
       assertThat(node.client("doc", "find", "todos", "--sort", "name", "--collation", "de"))

@@ -21,6 +21,7 @@ import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.StoreOpener;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.PeerAddress;
@@ -274,8 +275,11 @@ abstract class AbstractStartCommand implements Callable<Integer> {
   }
 
   private NodeAdapters parts() {
-    return new NodeAdapters(
-        storeOptions.store(), network.transports(), network.listen(), network::relayTokens);
+    NodeAdapters.AdapterSpec store = storeOptions.store();
+    if (hosting.isEnabled(network.isServer())) {
+      store = new StoreOpener(DataDirectory.of(folder()), store).specForHost();
+    }
+    return new NodeAdapters(store, network.transports(), network.listen(), network::relayTokens);
   }
 
   private Path folder() {

@@ -169,25 +169,11 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * @throws dev.pleach.port.WrongPasswordException if the password is wrong; nothing is changed
    */
   public DataDirectory withPassword(byte[] password) {
-    if (isInSqlite() && !isEncrypted()) {
-      throw new Failures.BadInputException(
-          "the documents in '"
-              + path
-              + "' are stored in SQLite, which this command cannot encrypt: encrypt the disk,"
-              + " or export the documents and import the archive into an encrypted directory");
-    }
-    if (!isEncrypted() && Files.isDirectory(path.resolve("store"))) {
+    if (!isEncrypted() && !StoreOpener.ofDefaultStore(this).existingStores().isEmpty()) {
       restrictWriteAccess();
       openStore().close(); // detects a running node or corruption before any change
     }
     return new DataDirectory(path, Optional.of(FileKeyStore.in(path, password)));
-  }
-
-  /**
-   * Returns true if the directory has the SQLite store that {@code Pleach.open(folder)} creates.
-   */
-  boolean isInSqlite() {
-    return Files.exists(path.resolve("pleach.db")) && !Files.exists(path.resolve("store"));
   }
 
   /** Opens or creates the default store of the directory. */

@@ -30,10 +30,13 @@ public record NodeAdapters(
     List<AdapterSpec> transports,
     List<PeerAddress> listen,
     Function<SigningKey, List<String>> relayTokens) {
-  public static final String STORE = "rocksdb";
+  /** Selects the store that the data directory has, or the default store for a new directory. */
+  public static final String STORE = "auto";
+
   public static final String TRANSPORT = "libp2p";
   public static final String WEBRTC = "webrtc";
   static final String SQLITE = "sqlite";
+  static final String ROCKSDB = "rocksdb";
 
   /** Matches a setting that ends within the hosts of a JDBC URL, which commas separate. */
   private static final Pattern JDBC_HOSTS = Pattern.compile("\\w+=jdbc:\\w+://[^/]+");
@@ -49,7 +52,7 @@ public record NodeAdapters(
     this(store, transports, listen, _ -> List.of());
   }
 
-  /** Returns the default adapters, which are RocksDB and libp2p. */
+  /** Returns the default adapters, which are the directory's store and libp2p. */
   public static NodeAdapters defaults(List<PeerAddress> listen) {
     return new NodeAdapters(
         new AdapterSpec(STORE, Settings.NONE),
@@ -130,7 +133,7 @@ public record NodeAdapters(
 
   /** Returns true if the store keeps the documents in the data directory. */
   boolean isInDirectory() {
-    return store.name().equals(STORE) || store.name().equals(SQLITE);
+    return List.of(STORE, SQLITE, ROCKSDB).contains(store.name());
   }
 
   List<Transport> transports(KeyStore keys) {

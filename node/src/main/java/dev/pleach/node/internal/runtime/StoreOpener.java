@@ -1,18 +1,22 @@
 package dev.pleach.node.internal.runtime;
 
+import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Provider;
 import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
 import dev.pleach.port.StoreProvider;
 import dev.pleach.replica.internal.StoredMarks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +24,8 @@ import org.slf4j.LoggerFactory;
 public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
   private static final String POSTGRES = "postgres";
+  private static final List<String> DIRECTORY_STORES =
+      List.of(NodeAdapters.ROCKSDB, NodeAdapters.SQLITE);
 
   /**
    * An open store, and the keys for opening a replica on the store.
@@ -33,9 +39,56 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
         directory, new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE));
   }
 
+  /**
+   * Returns the store for a node that hosts the databases of users. A new host on Linux gets
+   * RocksDB, which is cheaper than SQLite with many databases. On Windows, a virus scanner can make
+   * RocksDB read-only.
+   */
+  public NodeAdapters.AdapterSpec specForHost() {
+    boolean isNew = spec.name().equals(NodeAdapters.STORE) && existingStores().isEmpty();
+    return isNew && System.getProperty("os.name", "").equals("Linux")
+        ? new NodeAdapters.AdapterSpec(NodeAdapters.ROCKSDB, spec.settings())
+        : spec;
+  }
+
+  /** Returns the names of the stores in the directory. The first one is the directory's default. */
+  List<String> existingStores() {
+    return DIRECTORY_STORES.stream()
+        .filter(name -> Files.exists(directory.path().resolve(entryOf(name))))
+        .toList();
+  }
+
+  /** Returns the entry that a node with the given store creates in its data directory. */
+  private static String entryOf(String store) {
+    return switch (store) {
+      case NodeAdapters.ROCKSDB -> "store";
+      case NodeAdapters.SQLITE -> "pleach.db";
+      default -> "keys";
+    };
+  }
+
   /** Opens or creates the store for a node, which may wait as a standby. */
   Store openForNode(StoreProvider.StandbyListener listener) {
-    return provider().open(settings(), listener);
+    return openEncrypting(() -> provider().open(settings(), listener));
+  }
+
+  /**
+   * Encrypts an SQLite store that is older than the directory's password, as RocksDB does by
+   * itself. This also completes an encryption that a crash has interrupted.
+   */
+  private Store openEncrypting(Supplier<Store> opener) {
+    try {
+      return opener.get();
+    } catch (StoreException e) {
+      if (directory.keyStore().isEmpty() || !name().equals(NodeAdapters.SQLITE)) {
+        throw e;
+      }
+      // The call changes nothing if the store is in use or already encrypted.
+      SqliteStore.encrypt(
+          directory.path().resolve(entryOf(NodeAdapters.SQLITE)),
+          directory.keyStore().get().storeKey());
+      return opener.get();
+    }
   }
 
   /** Opens or creates the store for a command, which never waits as a standby. */
@@ -45,7 +98,7 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
       values.remove("standby");
       values.remove("silenceSeconds");
     }
-    return provider().open(new Settings(values));
+    return openEncrypting(() -> provider().open(new Settings(values)));
   }
 
   /** Opens a store that a node has used before, for reading. Also works on a read-only disk. */
@@ -82,13 +135,7 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
     if (!Files.isDirectory(path)) {
       throw new Failures.BadInputException("no data directory '" + path + "'");
     }
-    String required =
-        switch (name()) {
-          case NodeAdapters.STORE -> "store";
-          case NodeAdapters.SQLITE -> "pleach.db";
-          default -> "keys";
-        };
-    if (!Files.exists(path.resolve(required))) {
+    if (!Files.exists(path.resolve(entryOf(name())))) {
       throw new Failures.BadInputException(
           ("'%s' is not the data directory of a node with the store '%s': pass the same --data,"
                   + " and the same --store or --config, as to 'pleach start'")
@@ -124,10 +171,21 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
     return name().equals(POSTGRES) || !Files.isWritable(directory.path());
   }
 
+  /** Refuses a second store in one directory, because the node would seem to have lost its data. */
   private String name() {
-    return spec.name().equals(NodeAdapters.STORE) && directory.isInSqlite()
-        ? NodeAdapters.SQLITE
-        : spec.name();
+    List<String> existing = existingStores();
+    if (spec.name().equals(NodeAdapters.STORE)) {
+      return existing.isEmpty() ? NodeAdapters.SQLITE : existing.getFirst();
+    }
+    if (DIRECTORY_STORES.contains(spec.name())
+        && !existing.isEmpty()
+        && !existing.contains(spec.name())) {
+      throw new Failures.BadInputException(
+          ("'%s' has the store '%s', not '%s': omit --store and the setting 'store', or export the"
+                  + " data and import the archive into a new directory")
+              .formatted(directory.path(), existing.getFirst(), spec.name()));
+    }
+    return spec.name();
   }
 
   private StoreProvider provider() {

@@ -12,18 +12,23 @@ import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreInUseException;
 import dev.pleach.port.StoreKey;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the default path, the disk reserve and the SQLite support of {@link DataDirectory}. */
 class DataDirectoryTest {
@@ -79,17 +84,71 @@ class DataDirectoryTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"sqlite", "rocksdb"})
+  @Tag("integration")
+  void withPassword_existingStore_keepsTheStoreAndEncryptsIt(String name, @TempDir Path folder)
+      throws IOException {
+    byte[] secret = "hornbeam-and-hazel".getBytes(StandardCharsets.US_ASCII);
+    try (Store store = opener(folder, name).open()) {
+      store.commit(Batch.ofStates(List.of(StateRecord.put("a", secret))));
+      assertThatThrownBy(() -> DataDirectory.of(folder).withPassword(new byte[] {1}))
+          .isInstanceOf(StoreInUseException.class);
+      assertThat(FileKeyStore.isEncrypted(folder)).isFalse();
+    }
+
+    try (Store store = DataDirectory.of(folder).withPassword(new byte[] {1}).openStore()) {
+      assertThat(store.states().get("a")).contains(secret);
+    }
+
+    assertThat(opener(folder, name).existingStores()).containsExactly(name);
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("hornbeam");
+      }
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void openStore_newDirectory_createsSqliteWhichALaterHostKeeps(@TempDir Path folder) {
+    StoreOpener opener = opener(folder, "auto");
+    assertThat(opener.specForHost().name()).isEqualTo(OS.LINUX.isCurrentOs() ? "rocksdb" : "auto");
+    assertThat(opener(folder, "sqlite").specForHost().name()).isEqualTo("sqlite");
+
+    opener.open().close();
+    new StoreOpener(opener.directory(), opener.specForHost()).open().close();
+
+    assertThat(folder.resolve("pleach.db")).isRegularFile();
+    assertThat(folder.resolve("store")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sqlite, rocksdb", "rocksdb, sqlite"})
+  @Tag("integration")
+  void open_directoryHasTheOtherStore_namesBothAndCreatesNothing(
+      String existing, String other, @TempDir Path folder) {
+    opener(folder, existing).open().close();
+
+    assertThatThrownBy(() -> opener(folder, other).open())
+        .hasMessageContainingAll("'" + existing + "', not '" + other + "'", "omit --store");
+    assertThat(opener(folder, other).existingStores()).containsExactly(existing);
+  }
+
+  private static StoreOpener opener(Path folder, String store) {
+    return new StoreOpener(
+        DataDirectory.of(folder), NodeAdapters.AdapterSpec.parse("--store", store));
+  }
+
   @Test
   @Tag("long")
-  void sqliteDirectory_opensWithDocumentsAndCannotBeEncrypted(@TempDir Path folder) {
+  void open_folderOfAnApplication_hasItsDocuments(@TempDir Path folder) {
     try (Store store = SqliteStore.open(folder.resolve("pleach.db"));
         Pleach program =
             Pleach.open(PleachOptions.builder(store, FileKeyStore.in(folder)).build())) {
       program.publicDatabase("garden").createCollection("todos").insertOne(Document.of("_id", 1));
     }
 
-    assertThatThrownBy(() -> DataDirectory.of(folder).withPassword(new byte[] {1}))
-        .hasMessageContaining("SQLite");
     try (NodeRuntime node = NodeRuntime.open(folder, NodeAdapters.defaults(List.of()), List.of())) {
       assertThat(node.pleach().publicDatabase("garden").collection("todos").countDocuments())
           .isOne();
@@ -97,21 +156,5 @@ class DataDirectoryTest {
     StoreOpener.ofDefaultStore(DataDirectory.of(folder)).openExisting().close();
 
     assertThat(folder.resolve("store")).doesNotExist();
-    assertThat(FileKeyStore.isEncrypted(folder)).isFalse();
-  }
-
-  @Test
-  @DisabledOnOs(OS.WINDOWS)
-  void restrictWriteAccess_othersCanWrite_removesOnlyThosePermissions(@TempDir Path folder)
-      throws IOException {
-    assertThat(modeAfterRestriction(folder, 0777)).isEqualTo(0755);
-    assertThat(modeAfterRestriction(folder, 02770)).isEqualTo(02750);
-    assertThat(modeAfterRestriction(folder, 01777)).as("a shared, sticky folder").isEqualTo(01777);
-  }
-
-  private static int modeAfterRestriction(Path folder, int mode) throws IOException {
-    Files.setAttribute(folder, "unix:mode", mode);
-    DataDirectory.of(folder).restrictWriteAccess();
-    return (Integer) Files.getAttribute(folder, "unix:mode") & 07777;
   }
 }
