@@ -30,9 +30,12 @@ final class StubReplacer {
   private final VerifiedRows verified;
   private boolean hasVerified;
 
+  /** True once this device has decrypted the record. */
+  private boolean isReadable;
+
   /**
-   * Thrown if this device can read an original, but cannot decrypt the record that would replace
-   * it.
+   * Thrown if this device can read an original or a row, but cannot decrypt the record that would
+   * replace it.
    */
   static final class MissingKeyException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -50,7 +53,7 @@ final class StubReplacer {
   /** Returns the block unchanged if the record does not list the block, or changes its content. */
   SignedBlock toStub(SignedBlock stored) {
     Block block = stored.block();
-    if (block.isStub() && verified.isEmpty()) {
+    if (block.isStub() && verified.isEmpty() && entries.size() == 1) {
       return stored;
     }
     StubKey key = StubKey.of(block);
@@ -59,6 +62,7 @@ final class StubReplacer {
       return stored;
     }
     if (block.isStub()) {
+      requireStillReadable(block, key);
       verifyAgainstEarlierRows(block, key, mask.get());
       return stored;
     }
@@ -73,6 +77,19 @@ final class StubReplacer {
       return stored;
     }
     return new SignedBlock(stub, stored.signature());
+  }
+
+  /**
+   * An applied record replaces the rows of other records. A removed device lacks the key of a later
+   * record, and would lose the content that those rows still show.
+   */
+  private void requireStillReadable(Block stub, StubKey key) {
+    isReadable = isReadable || open(record, stub, key).isPresent();
+    if (!isReadable
+        && purges.listing(entries, stub, key).stream()
+            .anyMatch(other -> open(other.record(), stub, key).isPresent())) {
+      throw new MissingKeyException();
+    }
   }
 
   /** A verified row stands for the original, because a later purge only blanks more items. */
