@@ -89,8 +89,19 @@ final class TwinChecks {
   }
 
   MergedHistory twinOf(Copy copy) {
+    return twinOf(copy, Set.of());
+  }
+
+  /** Returns the twin without the content of the commits for which the device has no key. */
+  private MergedHistory twinOf(Copy copy, Set<Cid> unreadable) {
     return MergedHistory.of(
-        copy.history().stream().map(one -> run.recorder.original(copy.scope(), one.cid())).toList(),
+        copy.history().stream()
+            .map(
+                one ->
+                    unreadable.contains(one.cid())
+                        ? one
+                        : run.recorder.original(copy.scope(), one.cid()))
+            .toList(),
         copy.hidden());
   }
 
@@ -103,7 +114,7 @@ final class TwinChecks {
         .map(any -> visibleCopy(view, visible))
         .filter(
             copy -> MergedHistory.of(copy.history(), copy.hidden()).state().lacksPurgedContent())
-        .map(copy -> twinOf(copy).state().snapshot())
+        .map(copy -> twinOf(copy, run.visibility.unreadableBlocks(view)).state().snapshot())
         .filter(DocumentSnapshot::exists);
   }
 
