@@ -21,7 +21,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CloudDrive {
   private final SortedMap<String, byte[]> files = new TreeMap<>();
+  private final boolean needsReader;
   private int folders;
+
+  /** Creates a drive whose folders count as a second copy at once. */
+  public CloudDrive() {
+    this(false);
+  }
+
+  /**
+   * Creates a drive.
+   *
+   * @param needsReader true if a folder is a second copy only after another device has read it
+   */
+  public CloudDrive(boolean needsReader) {
+    this.needsReader = needsReader;
+  }
 
   /** The local folder of one device. */
   public final class Folder {
@@ -33,7 +48,7 @@ public final class CloudDrive {
 
     public RemoteStorage open() {
       return new RemoteStorage(
-          "folder:/cloud", new FolderContentStore(this), new FolderNameSystem(this));
+          "folder:/cloud", new FolderContentStore(this, needsReader), new FolderNameSystem(this));
     }
 
     /** Corrupts some files, by truncating a file or by flipping a bit. */
@@ -105,12 +120,7 @@ public final class CloudDrive {
     }
   }
 
-  private record FolderContentStore(Folder folder) implements ContentStore {
-    @Override
-    public boolean isOnThisDevice() {
-      return false; // The tests check the exchange of logs, not the saved state.
-    }
-
+  private record FolderContentStore(Folder folder, boolean isOnThisDevice) implements ContentStore {
     @Override
     public synchronized Digest put(byte[] content) {
       Digest name = Digest.sha256(content);

@@ -66,12 +66,17 @@ class FolderErasureTest extends AlbumFixture {
     drive.setOnline(laptop, false);
     insertLarge(laptop, "new");
     laptop.stop();
+    eraseWithoutReader(id);
+  }
+
+  /** Erases a note, and lets the day pass after which Ann deletes the old logs. */
+  private void eraseWithoutReader(String id) {
     notes(ann).eraseById(id);
-    network.settle();
+    network.pass(Duration.ofHours(25));
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {200, 600})
+  @ValueSource(ints = {200, 600, 1_500, 2_000})
   void upload_logWasDeletedAMomentAgo_reportsNoProblem(int millisAfterErasure) {
     notes(ann).eraseById("first");
     network.pass(Duration.ofMillis(millisAfterErasure));
@@ -139,8 +144,7 @@ class FolderErasureTest extends AlbumFixture {
   void join_writerHasContinuedADeletedLog_findsARepairedLog() {
     drive.setOnline(laptop, false);
     insertLarge(laptop, "new");
-    notes(ann).eraseById("first");
-    network.settle();
+    eraseWithoutReader("first");
     drive.setOnline(laptop, true);
     network.settle();
     Invite invite = ownInvite();

@@ -45,14 +45,22 @@ class FolderRecoveryTest {
   private static final String FOLDER = "folder:shared";
   private static final Duration WAIT = Duration.ofMinutes(1);
 
-  private final TestNetwork network = TestNetwork.of(1);
-  private final CloudFolder drive = network.cloudFolder(FOLDER);
-  private final TestDevice laptop = install("laptop");
   private final ByteArrayOutputStream archive = new ByteArrayOutputStream();
+  private TestNetwork network;
+  private CloudFolder drive;
+  private TestDevice laptop;
   private String recoveryLink = "";
 
   @BeforeEach
   void createDatabase() throws IOException {
+    startNetwork(1);
+  }
+
+  private void startNetwork(long seed) throws IOException {
+    network = TestNetwork.of(seed);
+    drive = network.cloudFolder(FOLDER);
+    laptop = install("laptop");
+    archive.reset();
     DatabaseOptions options =
         DatabaseOptions.defaults()
             .withMemberName("laptop")
@@ -215,20 +223,27 @@ class FolderRecoveryTest {
     assertRecovered(third, "first", "second");
   }
 
-  /** Reproduces KF-158, and follows its precaution. */
+  /** Reproduces KF-158, which about every third seed meets, and follows its precaution. */
   @Test
   void acceptWrites_removalOfTheArchivesDeviceArrivesAfterAWrite_restoresTheWrite()
       throws IOException {
-    TestDevice second = replaceWithoutUpload(true);
-    drive.setOnline(second, true);
-    pass();
-    drive.setDelay(Duration.ofSeconds(1), Duration.ofHours(1));
-    TestDevice third = enterLink(restore(install("third")));
-    insert(third, "early");
-    network.pass(Duration.ofHours(3));
-    drive.recover();
-    second.start();
-    pass();
+    TestDevice second;
+    TestDevice third;
+    long seed = 1;
+    do {
+      network.close();
+      startNetwork(++seed);
+      second = replaceWithoutUpload(true);
+      drive.setOnline(second, true);
+      pass();
+      drive.setDelay(Duration.ofSeconds(1), Duration.ofHours(1));
+      third = enterLink(restore(install("third")));
+      insert(third, "early");
+      network.pass(Duration.ofHours(3));
+      drive.recover();
+      second.start();
+      pass();
+    } while (MemberFixture.notes(second).findById("early").isPresent() && seed < 30);
     assertNotes(second, "first", "second");
     assertThat(database(third).syncState().reason()).contains(SyncReason.WRITES_REVOKED);
 

@@ -158,7 +158,8 @@ class ErasureOnDiskTest {
     Device offline = new Device();
     Database database = ApiBridge.createDatabase(alice.pleach);
     Collection people = insertMarkers(alice, database);
-    RemoteStorage shared = RemoteStorageProvider.openAny("folder:" + folder.resolve("shared"));
+    RemoteStorage shared =
+        RemoteStorageProvider.openAny("folder:" + folder.resolve("shared") + "?saved=written");
     StorageSync sync = alice.pleach.replica().viaPublic(shared);
     sync.sync().toCompletableFuture().join();
     for (Device other : List.of(bob, offline)) {

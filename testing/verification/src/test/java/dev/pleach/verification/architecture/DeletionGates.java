@@ -25,7 +25,9 @@ final class DeletionGates {
           entry("HostedChunks.delete", Set.of("AttachmentHost")),
           entry("HostedChunks.deleteAny", Set.of("AttachmentHost")),
           entry("ScopeDiscarder.record", Set.of("ErasureApplier", "ErasureBatch")),
-          entry("NameSystem.delete", Set.of("ErasureSweep", "IncompleteLogs", "LogFiles")),
+          entry(
+              "NameSystem.delete",
+              Set.of("ErasureSweep", "IncompleteLogs", "LogFiles", "ManifestWriter")),
           // These classes ask other holders.
           entry(
               "Receipt.<init>",

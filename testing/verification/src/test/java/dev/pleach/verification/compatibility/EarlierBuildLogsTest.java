@@ -207,8 +207,10 @@ class EarlierBuildLogsTest {
     ann.start(Build.CURRENT).write().run(removal, "secret");
     ann.write().stop();
 
-    assertThat(files("shared", secret::containsKey)).isEmpty();
+    // The new device confirms the new log, which permits the deletion.
     assertNewDeviceHas(removal.equals("erase") ? "[kept]" : "[kept, secret]", paper);
+    ann.start(Build.CURRENT).write().stop();
+    assertThat(files("shared", secret::containsKey)).isEmpty();
   }
 
   private void assertNewDeviceHas(String ids, String recoveryLink) throws IOException {

@@ -60,6 +60,7 @@ final class LocalLog {
   private final BlockingEngineCalls engineCalls;
   private final Entropy entropy;
   private final WallClock clock;
+  private final ManifestWriter manifests;
 
   private Optional<OwnLog> own = Optional.empty();
   private LogPage page = LogPage.EMPTY;
@@ -97,6 +98,7 @@ final class LocalLog {
     this.engineCalls = folder.engineCalls();
     this.entropy = entropy;
     this.clock = clock;
+    this.manifests = new ManifestWriter(folder, clock);
   }
 
   OwnLog own() {
@@ -237,11 +239,14 @@ final class LocalLog {
         new ArrayList<>(own().replaced().stream().map(ReplacedObject::content).toList());
     Predicate<LogEntry> collect = entry -> entry.address().map(former::add).orElse(true);
     page.walk(folder, collect, former::add);
-    reset(own().name(), own().number());
+    List<Digest> unlisted = former.subList(Math.min(former.size(), REPLACED_MAX), former.size());
+    if (storage.contents().isOnThisDevice()) {
+      reset(name(), manifests.retain(name(), own().number(), former));
+    } else {
+      reset(name(), own().number());
+      unlisted.forEach(storage.contents()::drop);
+    }
     long now = clock.millis() / 1_000;
-    former
-        .subList(Math.min(former.size(), REPLACED_MAX), former.size())
-        .forEach(storage.contents()::drop);
     persist(
         own()
             .withReplaced(
@@ -484,6 +489,17 @@ final class LocalLog {
     }
   }
 
+  /**
+   * Updates the manifests in the folder of a sync tool, after a record with a new entry was
+   * written.
+   *
+   * @param confirmed the newest number of this log that another device has read
+   */
+  void updateManifests(LogRecord record, long confirmed) {
+    List<Digest> replaced = own().replaced().stream().map(ReplacedObject::content).toList();
+    manifests.update(record, replaced, confirmed);
+  }
+
   /** Returns true if a restore or a sync tool has brought an older record of a log back. */
   private boolean isOlder(NameSystem.Named stored, OwnLog log) {
     try {
@@ -523,17 +539,21 @@ final class LocalLog {
 
   /**
    * Deletes the objects that were merged long ago, and returns the updated list of replaced
-   * objects.
+   * objects. While the merged objects may be only on this device, nothing is deleted: an object
+   * that no longer fits into the list is left to the {@link ManifestWriter}.
+   *
+   * @param confirmed the newest number of this log that another device has read
    */
-  List<ReplacedObject> expireReplaced(List<Digest> more) {
+  List<ReplacedObject> expireReplaced(List<Digest> more, long confirmed) {
+    boolean isSaved = !storage.contents().isOnThisDevice() || isFullyReadAt(confirmed);
     List<ReplacedObject> before = own().replaced();
     long now = clock.millis() / 1_000;
     List<ReplacedObject> kept = new ArrayList<>();
     for (ReplacedObject one : before) {
       boolean isTooMany = before.size() - before.indexOf(one) > REPLACED_MAX;
-      if (one.seconds() + REPLACED_RETENTION_SECONDS < now || isTooMany) {
+      if (isSaved && (one.seconds() + REPLACED_RETENTION_SECONDS < now || isTooMany)) {
         storage.contents().drop(one.content());
-      } else {
+      } else if (!isTooMany) {
         kept.add(one);
       }
     }

@@ -107,6 +107,11 @@ final class LogReadState {
     return !reachesBase;
   }
 
+  /** Returns the entries of the added pages that are not known from an earlier record. */
+  List<LogEntry> entries() {
+    return entries;
+  }
+
   /** Returns the entries that remain to be ingested, oldest first. */
   List<LogEntry> remaining() {
     List<LogEntry> remaining = new ArrayList<>();
@@ -149,6 +154,11 @@ final class LogReadState {
       }
     }
     reachesBase |= isKnown;
+  }
+
+  /** Returns false if a page is missing that may have entries which remain to be ingested. */
+  boolean hasAllPages() {
+    return reachesBase;
   }
 
   boolean isComplete() {

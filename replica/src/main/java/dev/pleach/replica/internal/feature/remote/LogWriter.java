@@ -23,6 +23,12 @@ final class LogWriter {
   static final int SMALL_OBJECT_BYTES = 1 << 18;
 
   /**
+   * That size in the folder of a sync tool. Each merge copies the oldest small object, and such a
+   * folder may retain the copies for a month.
+   */
+  static final int SMALL_LOCAL_OBJECT_BYTES = 1 << 15;
+
+  /**
    * The number of small objects at which the oldest {@link #MERGE_COUNT} of them are merged into
    * one.
    */
@@ -42,14 +48,6 @@ final class LogWriter {
   private final int smallObjectBytes;
   private final int entriesMax;
 
-  LogWriter(ScopeId scope, ContentStore contents, LogCipher cipher) {
-    this(scope, contents, cipher, SMALL_OBJECT_BYTES, ENTRIES_MAX);
-  }
-
-  /**
-   * Creates a writer with custom limits, so that tests need not write gigabytes to get a log of
-   * many pages.
-   */
   LogWriter(
       ScopeId scope,
       ContentStore contents,

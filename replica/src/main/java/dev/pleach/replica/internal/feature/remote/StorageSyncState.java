@@ -19,8 +19,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Persists what this device knows about one scope in one remote storage. All of this state can be
@@ -37,6 +39,7 @@ import java.util.TreeMap;
  *       reading again
  *   <li>2 document id (32) → {@link RangeSet} of the ordinals of the blocks that are in the storage
  *   <li>3 → {@link SweepMark}, as erasures (8) discards (8)
+ *   <li>3 1 → {@link DeletionTimer}
  *   <li>4 SHA-256 (32) of a record → {@link AbandonedLog}, as discards (8) and the record
  * </ul>
  */
@@ -218,6 +221,53 @@ final class StorageSyncState {
     ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES);
     value.putLong(swept.erasures()).putLong(swept.discards());
     return IndexRow.put(TABLE, key(SWEPT, new byte[0]), value.array());
+  }
+
+  Optional<DeletionTimer> deletionTimer() {
+    return store.indexes().get(TABLE, timerKey()).map(StorageSyncState::readTimer);
+  }
+
+  IndexRow put(DeletionTimer timer) {
+    List<Value> starts = new ArrayList<>();
+    new TreeMap<>(timer.starts())
+        .forEach(
+            (record, start) -> {
+              starts.add(Value.of(record.bytes()));
+              starts.add(Value.of(start));
+            });
+    List<Value> logs = new ArrayList<>();
+    new TreeSet<>(timer.logs()).forEach(log -> logs.add(Value.of(log)));
+    Value value =
+        Value.of(
+            List.of(
+                Value.of(timer.sweep().erasures()),
+                Value.of(timer.sweep().discards()),
+                Value.of(logs),
+                Value.of(timer.checkedSeconds()),
+                Value.of(timer.elapsedSeconds()),
+                Value.of(starts)));
+    return IndexRow.put(TABLE, timerKey(), DagCbor.encode(value));
+  }
+
+  IndexRow deleteTimer() {
+    return IndexRow.delete(TABLE, timerKey());
+  }
+
+  private byte[] timerKey() {
+    return key(SWEPT, new byte[] {1});
+  }
+
+  private static DeletionTimer readTimer(byte[] row) {
+    List<Value> fields = fields(row);
+    Set<String> logs = new TreeSet<>();
+    ((Value.ListValue) fields.get(2)).values().forEach(log -> logs.add(text(log)));
+    List<Value> pairs = ((Value.ListValue) fields.get(5)).values();
+    Map<Digest, Long> starts = new TreeMap<>();
+    for (int i = 0; i < pairs.size(); i += 2) {
+      starts.put(Digest.of(bytes(pairs.get(i))), number(pairs.get(i + 1)));
+    }
+    SweepMark sweep = new SweepMark(number(fields.get(0)), number(fields.get(1)));
+    return new DeletionTimer(sweep, logs, number(fields.get(3)), number(fields.get(4)), starts);
   }
 
   /**

@@ -44,7 +44,7 @@ class StorageErasureProperties {
   private final Map<String, Integer> fieldCounts = new TreeMap<>();
 
   private void setUp(Random random) {
-    drive = new CloudDrive();
+    drive = new CloudDrive(random.nextBoolean());
     folders.clear();
     devices.clear();
     fieldCounts.clear();

@@ -13,6 +13,9 @@ import java.util.Set;
 
 /** Decodes the individual files of a remote storage, as anyone who has the scope's secret could. */
 public final class StorageFiles {
+  /** The first byte of a manifest, which has no blocks. */
+  private static final byte MANIFEST_TAG = 0x08;
+
   private StorageFiles() {}
 
   /** Returns the documents that have blocks in these records, pages and messages. */
@@ -21,6 +24,9 @@ public final class StorageFiles {
     Set<DocumentId> found = new HashSet<>();
     for (byte[] file : files) {
       byte[] plain = cipher.decrypt(file);
+      if (plain[0] == MANIFEST_TAG) {
+        continue;
+      }
       List<LogEntry> entries = LogPage.read(plain).entries();
       List<byte[]> messages = entries.stream().flatMap(entry -> entry.data().stream()).toList();
       for (byte[] message :
