@@ -120,6 +120,26 @@ class InspectorTest {
   }
 
   @Test
+  void statusAndList_unsavedDatabasesAreNotInMemory_coverThem() throws IOException {
+    var options = PleachOptions.builder(InMemStore.create(), InMemKeyStore.create());
+    try (Pleach first = Pleach.open(options.build())) {
+      for (int i = 0; i < 70; i++) {
+        ApiBridge.createDatabase(first).setName("customer-" + i).createCollection("orders");
+      }
+    }
+    try (Pleach restarted = Pleach.open(options.build())) {
+      Inspector inspector =
+          Inspector.start(restarted, InspectorOptions.defaults().withWrites(true));
+
+      assertThat(call(inspector, "database/list", "{\"unsaved\":true}"))
+          .contains("\"customer-0\"", "\"customer-69\"");
+      assertThat(restarted.loadedDatabases()).isEmpty();
+      assertThat(call(inspector, "page/status", "{}"))
+          .contains("\"saved\":false", "\"unlistedUnsaved\":6");
+    }
+  }
+
+  @Test
   void documents_collectionThatIsNotSynced_startsNoDownload() throws IOException {
     try (Pleach other = open(network)) {
       Database shared = ApiBridge.createDatabase(other);
