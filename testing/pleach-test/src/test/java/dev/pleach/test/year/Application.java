@@ -5,6 +5,7 @@ import java.util.function.Function;
 /** The applications of the year test. */
 enum Application {
   NOTES(2, NotesYear::new),
+  PHONE_NOTES(1, PhoneNotesYear::new),
   FIELD(1 + Rates.Field.TECHNICIANS, FieldYear::new),
   FARM(1 + Rates.Farm.WORKERS, FarmYear::new),
   TILLS(3, TillYear::new),

@@ -1,24 +1,17 @@
 package dev.pleach.test.year;
 
-import static dev.pleach.test.year.Operation.ABSENT;
-import static dev.pleach.test.year.Operation.EXISTS;
-import static dev.pleach.test.year.Operation.ONCE;
-
 import dev.pleach.test.CloudFolder;
 import dev.pleach.test.year.NotesApp.Note;
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One person uses a phone and a laptop each morning and evening. The devices sync through a cloud
  * drive, and on some evenings also in one network. The person keeps the recovery link on paper.
  */
-class NotesYear extends Year<NotesApp> {
+class NotesYear extends NotesScreens {
   private static final int MORNING = 9;
   private static final int EVENING = 20;
   private static final int SECONDS_TO_WRITE = 5;
@@ -273,36 +266,5 @@ class NotesYear extends Year<NotesApp> {
     for (Device<NotesApp> device : devices.all()) {
       work.ids().forEach(id -> read(device, id));
     }
-  }
-
-  @Override
-  public Map<String, String> facts(NotesApp app, String id) {
-    Map<String, String> facts = new HashMap<>();
-    app.find(id)
-        .ifPresent(
-            note -> {
-              facts.putAll(Map.of(EXISTS, ONCE, "title", note.title()));
-              NotesWork.words(note.body()).forEach(word -> Screens.countCopy(facts, word.group(1)));
-              note.photos().forEach(photo -> Screens.countCopy(facts, Photo.of(photo).field()));
-            });
-    return facts;
-  }
-
-  @Override
-  public long countDocuments(NotesApp app) {
-    return app.count();
-  }
-
-  @Override
-  public Set<String> allowedPresence(Ledger ledger, Device<NotesApp> device, String id) {
-    Set<String> erasure = ledger.allowed(device.copy, id, NotesWork.ERASED);
-    if (!erasure.contains(ABSENT)) {
-      return Set.of(ABSENT);
-    }
-    Set<String> allowed = ledger.allowed(device.copy, id, EXISTS);
-    if (erasure.contains(ONCE)) {
-      allowed.add(ABSENT);
-    }
-    return allowed;
   }
 }
