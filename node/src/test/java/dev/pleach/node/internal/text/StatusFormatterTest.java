@@ -19,6 +19,13 @@ class StatusFormatterTest {
   }
 
   @Test
+  void of_attachmentsInHistories_namesTheCommandsThatFreeThem() {
+    assertThat(text("{'room': {'attachments': 900, 'unnamed': 700, 'inHistory': 600}}"))
+        .anyMatch(line -> line.matches(" +600 .* in earlier versions and deleted documents"))
+        .anyMatch(line -> line.contains("'client collection retention'"));
+  }
+
+  @Test
   void of_peersAndReplicators_printsRouteTimeAndLag() {
     assertThat(
             text(

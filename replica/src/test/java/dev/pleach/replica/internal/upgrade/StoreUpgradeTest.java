@@ -183,6 +183,19 @@ class StoreUpgradeTest {
   }
 
   @Test
+  void run_retentionHasPassedDeletedDocuments_startsAgainWithTheSameSetting() {
+    Store store = formerStore();
+    String name = "retention/" + SCOPE;
+    byte[] setting = ByteBuffer.allocate(17).putLong(3_600).put((byte) 1).putLong(9).array();
+    byte[] position = ByteBuffer.allocate(Long.BYTES).putLong(2).array();
+    store.commit(Batch.ofStates(List.of(StateRecord.put(name, RowKeys.concat(setting, position)))));
+
+    upgrade(store);
+
+    assertThat(store.states().get(name).orElseThrow()).isEqualTo(setting);
+  }
+
+  @Test
   void run_formerRows_givesTheCurrentLayouts() {
     Store store = formerStore();
 
