@@ -27,6 +27,7 @@ async function checkDatabase() {
   await POST('/v2/database/share', { body: { database } });
   await POST('/v2/database/keep', { body: { database } });
   await POST('/v2/collection/create', { body: todos });
+  await POST('/v2/collection/restore', { body: todos });
   await POST('/v2/collection/list', { body: { database } });
   assert.equal((await POST('/v2/collection/declare-complete', { body: todos })).data?.state, 'here');
   assert.equal((await POST('/v2/database/declare-complete', { body: { database } })).data?.complete, true);

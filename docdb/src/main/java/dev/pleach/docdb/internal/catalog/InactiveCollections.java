@@ -174,8 +174,8 @@ public final class InactiveCollections {
   }
 
   /**
-   * Joins all dropped collections. Their documents return if a name is used again, so a device
-   * needs the collections before a host may free any attachment or delete the database.
+   * Joins all dropped collections. Their documents return with restoreCollection, so a device needs
+   * the collections before a host may free any attachment or delete the database.
    */
   public CompletionStage<Void> joinAllDropped() {
     return !catalogue.isOpen()

@@ -17,7 +17,7 @@ record Reason(State state, String code, String remedy) {
       new Reason(
           State.HIDDEN,
           "collection_dropped",
-          "A device has dropped the collection, but this device still stores its documents. Create the collection again to restore the documents, or evict the collection.");
+          "A device has dropped the collection, but this device still stores its documents. Call restoreCollection to get the documents back, or evict the collection.");
 
   static final Reason NO_NETWORK =
       new Reason(

@@ -21,7 +21,7 @@ import java.util.Optional;
 /**
  * Recognizes the first blocks of a catalogue's entries that only list a collection. No decision
  * revokes such a block, because other members may have written in the collection since. The block
- * can neither drop nor rename a collection. A creation after a drop has links, and stays revocable.
+ * can neither drop nor rename a collection. A restore after a drop has links, and stays revocable.
  * Must be used only on the engine thread.
  */
 final class CollectionCreations {
