@@ -87,6 +87,7 @@ class CostCountersTest {
   @Test
   @Tag("long")
   @Tag("integration")
+  @Tag("extended")
   void host_amongManyTenants_worksAsAmongFew() throws Exception {
     runJava("-Dpleach.signatures.remembered=10000", TenantScenarios.class.getName());
     System.out.println(Files.readString(folder.resolve("output.log")));

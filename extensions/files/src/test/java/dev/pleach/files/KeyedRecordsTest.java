@@ -152,6 +152,7 @@ class KeyedRecordsTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void wildcard_objectAboveTheLimitOfADocument_yieldsAllRecords() {
     String record = "{'text': '" + "x".repeat(Json.CHARS_MAX / 100) + "'}";
     String json =

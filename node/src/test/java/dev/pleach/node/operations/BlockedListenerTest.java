@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@link BlockedListenerProgram} under a heap limit. */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class BlockedListenerTest {
   @Test
   void listeners_blockedWhileEventsExceedTheHeap_reachTheCurrentState(@TempDir Path folder)

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Updates a collection that is larger than the heap. */
 @Tag("integration")
 @Tag("long")
+@Tag("extended")
 class LargeUpdateTest {
   private static final int DOCUMENTS = 2_400;
   private static final int BATCH = 50;
