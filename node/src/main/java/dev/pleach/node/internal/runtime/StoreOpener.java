@@ -41,8 +41,8 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
 
   /**
    * Returns the store for a node that hosts the databases of users. A new host on Linux gets
-   * RocksDB, which is cheaper than SQLite with many databases. On Windows, a virus scanner can make
-   * RocksDB read-only.
+   * RocksDB, which needs less disk space than SQLite. On Windows, a virus scanner can make RocksDB
+   * read-only.
    */
   public NodeAdapters.AdapterSpec specForHost() {
     boolean isNew = spec.name().equals(NodeAdapters.STORE) && existingStores().isEmpty();
