@@ -83,6 +83,14 @@ final class DiaryApp extends App {
             new Entry(id, text, photo.map(Photo::bytes).map(this::storePhoto).stream().toList()));
   }
 
+  void removePhotos(String id) {
+    entries().updateOne(Filter.eq("_id", id), Update.set("photos", List.of()));
+  }
+
+  List<Attachment> photosOfAllVersions(String id) {
+    return PhotoVersions.of(database().collection(ENTRIES), id);
+  }
+
   void edit(String id, String text) {
     entries().updateOne(Filter.eq("_id", id), Update.set("text", text));
   }

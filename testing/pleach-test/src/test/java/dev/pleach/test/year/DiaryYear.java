@@ -1,5 +1,6 @@
 package dev.pleach.test.year;
 
+import static dev.pleach.test.year.Operation.ABSENT;
 import static dev.pleach.test.year.Operation.EXISTS;
 import static dev.pleach.test.year.Operation.ONCE;
 
@@ -119,7 +120,18 @@ final class DiaryYear extends Year<DiaryApp> {
     photo.ifPresent(one -> add.set(id, one.field(), ONCE));
     ids.add(id);
     operations.add(add);
-    write(phone, add, () -> phone.app.add(id, text, photo));
+    if (write(phone, add, () -> phone.app.add(id, text, photo))) {
+      photo.filter(one -> one.length() % 2 == 0).ifPresent(one -> removePhoto(id, one));
+    }
+  }
+
+  /**
+   * Removes a photo before its upload. The earlier version must still have the photo after a loss.
+   */
+  private void removePhoto(String id, Photo photo) {
+    Operation removal = new Operation("remove a photo").replace(id, photo.field(), ONCE, ABSENT);
+    operations.add(removal);
+    write(phone, removal, () -> phone.app.removePhotos(id));
   }
 
   /** Checks that "saved" needs the paper or the backup, and lets the user follow the remedy. */
@@ -203,7 +215,7 @@ final class DiaryYear extends Year<DiaryApp> {
 
   private void openAllPhotos() {
     for (String id : ids) {
-      phone.app.find(id).ifPresent(entry -> data.openPhotos(phone, id, entry.photos()));
+      data.openPhotos(phone, id, phone.app.photosOfAllVersions(id));
     }
   }
 

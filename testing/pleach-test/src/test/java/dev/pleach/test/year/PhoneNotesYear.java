@@ -149,7 +149,7 @@ final class PhoneNotesYear extends NotesScreens {
     if (accounts.checkJoined(next, "after a loss during an upload")) {
       reportUnlessLate(() -> data.compare(next, work.ids()));
       for (String id : work.ids()) {
-        next.app.find(id).ifPresent(note -> data.openPhotos(next, id, note.photos()));
+        data.openPhotos(next, id, PhotoVersions.of(next.app.database().collection("notes"), id));
       }
     }
     devices.discard(next);
