@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests purges that reach a device or a folder by different routes. */
 @Tag("long")
@@ -38,9 +40,13 @@ class FolderPurgeTest extends MemberFixture {
     sync.close();
   }
 
-  @Test
-  void sync_removedDeviceReadsALaterPurge_keepsItsPurgedDocument() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sync_removedDeviceReadsALaterPurge_keepsItsPurgedDocument(boolean isFirstPurgeRevoked) {
     TestDevice admin = add("admin", Role.ADMIN);
+    if (isFirstPurgeRevoked) {
+      network.disconnectAll();
+    }
     overwriteAndPurge(admin, "pin");
     network.settle();
     network.disconnectAll();

@@ -62,10 +62,21 @@ public final class BlockOpener {
     List<PurgeIndex.Listing> records = listings(stub, key);
     if (records.size() > 1 && !records.get(0).isApplied()) {
       List<PurgeIndex.Listing> all = List.copyOf(records);
-      StubTrust best = trustIn(stub, key, all);
+      // A removed device lacks the key of a later record, and keeps the rows that it can read.
+      if (all.stream()
+          .anyMatch(
+              one ->
+                  isReadable(stub, key, one) && trustIn(stub, key, one, all) != StubTrust.NONE)) {
+        records.removeIf(one -> !isReadable(stub, key, one));
+      }
+      StubTrust best = trustIn(stub, key, records, all);
       records.removeIf(one -> trustIn(stub, key, one, all) != best);
     }
     return records;
+  }
+
+  private boolean isReadable(Block stub, StubKey key, PurgeIndex.Listing one) {
+    return one.record().open(stub, key, access::decrypt).isPresent();
   }
 
   private List<PurgeIndex.Listing> listings(Block stub, StubKey key) {
@@ -91,12 +102,14 @@ public final class BlockOpener {
       return StubTrust.ADMIN;
     }
     StubKey key = StubKey.of(block);
-    return trustIn(block, key, listings(block, key));
+    List<PurgeIndex.Listing> all = listings(block, key);
+    return trustIn(block, key, all, all);
   }
 
-  private StubTrust trustIn(Block stub, StubKey key, List<PurgeIndex.Listing> records) {
+  private StubTrust trustIn(
+      Block stub, StubKey key, List<PurgeIndex.Listing> records, List<PurgeIndex.Listing> all) {
     return records.stream()
-        .map(one -> trustIn(stub, key, one, records))
+        .map(one -> trustIn(stub, key, one, all))
         .min(Comparator.naturalOrder())
         .orElse(StubTrust.ADMIN); // A stub without a record has no ops.
   }
