@@ -1,5 +1,7 @@
 package dev.pleach.test.year;
 
+import dev.pleach.crdt.DocumentState;
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -22,8 +24,11 @@ final class PhotoVersions {
         .toList();
   }
 
+  /** A purge replaces a removed photo with a placeholder in the earlier versions. */
   private static Stream<Attachment> photosOf(Document version) {
-    return IntStream.range(0, version.list(FIELD).orElse(List.of()).size())
+    List<Value> photos = version.list(FIELD).orElse(List.of());
+    return IntStream.range(0, photos.size())
+        .filter(index -> !photos.get(index).equals(DocumentState.PURGED_VALUE))
         .mapToObj(index -> version.attachment(FIELD + "." + index).orElseThrow());
   }
 }
