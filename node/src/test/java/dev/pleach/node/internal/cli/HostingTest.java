@@ -115,7 +115,7 @@ class HostingTest {
             NodeProcess.start(folder.resolve("host"), folder.resolve("host.log"), hosting);
         NodeProcess alice =
             NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), List.of())) {
-      alice.client().call("database/create", Json.node("private", true, "name", "Alice"));
+      alice.client().call("database/create", Json.node("recoverable", true, "name", "Alice"));
       run(alice, "collection", "create", "jobs");
       run(alice, "doc", "insert", "jobs", "{\"n\": 1}");
       assertThat(run(alice, "database", "host", host.address(), SECRET).exitCode()).isZero();
@@ -185,7 +185,7 @@ class HostingTest {
   private String uploadJobs(NodeProcess host, int count) {
     try (NodeProcess office =
         NodeProcess.start(folder.resolve("office"), folder.resolve("office.log"), List.of())) {
-      office.client().call("database/create", Json.node("private", true, "name", "Office"));
+      office.client().call("database/create", Json.node("recoverable", true, "name", "Office"));
       run(office, "collection", "create", "jobs");
       List<JsonNode> jobs = IntStream.range(0, count).mapToObj(HostingTest::job).toList();
       office.client().call("doc/insert", Json.node("collection", "jobs", "document", jobs));

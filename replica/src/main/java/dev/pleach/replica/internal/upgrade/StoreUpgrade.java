@@ -81,6 +81,7 @@ public final class StoreUpgrade {
     UpgradeStore store = new UpgradeStore(source, firstRecords(source.states()), progress::onRow);
     boolean hasDocuments = store.hasRows(StoreSchema.Tables.COMMIT_SEQUENCE);
     if (hasDocuments) {
+      progress.isLogged = true;
       LOG.info("upgrading the store to format {}", StoreFormat.VERSION);
     }
     for (Conversion conversion : conversions) {
@@ -165,6 +166,10 @@ public final class StoreUpgrade {
   private static final class Progress {
     private final Ticker ticker;
     private final List<Conversion> conversions;
+
+    /** False for a new store, which has nothing to upgrade even on a slow machine. */
+    private boolean isLogged;
+
     private long loggedNanos;
     private int step;
     private long rows;
@@ -183,7 +188,7 @@ public final class StoreUpgrade {
     void onRow() {
       rows++;
       long now = ticker.nanos();
-      if (now - loggedNanos >= LOG_INTERVAL.toNanos()) {
+      if (isLogged && now - loggedNanos >= LOG_INTERVAL.toNanos()) {
         loggedNanos = now;
         LOG.info(
             "upgrading the store: step {} of {} ({}), {} rows so far",
