@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,7 +82,9 @@ class EncryptedBackupTest {
       pleach.privateDatabase("ann").createCollection("days").insertOne(DAY);
       pleach.privateDatabase("bob").createCollection("days").insertOne(DAY);
       FolderEncryption.changePassword(root.resolve("phone"), PASSWORD, changed);
-      pleach.backup(folder, BackupOptions.defaults().withDatabasesPerArchive(1));
+      BackupOptions options = BackupOptions.defaults().withDatabasesPerArchive(1);
+      assertThatThrownBy(() -> pleach.backup(folder, options)).hasMessageContaining("has changed");
+      pleach.backup(folder, options.withPassword(changed));
     }
 
     try (Pleach pleach = openPlain()) {
@@ -89,6 +92,23 @@ class EncryptedBackupTest {
           .isInstanceOf(WrongPasswordException.class);
       assertHasTheDay(pleach.restore(folder, changed));
       assertThat(pleach.databases()).hasSize(2);
+    }
+  }
+
+  @Test
+  void backup_folderWithARandomKey_needsAPasswordThatTheUserKeeps() throws IOException {
+    byte[] key = new byte[32];
+    new Random(1).nextBytes(key);
+    Path file = root.resolve("diary.car");
+    try (Pleach pleach = Pleach.open(root.resolve("phone"), key, PleachOptions.Builder::offline)) {
+      pleach.privateDatabase("diary").createCollection("days").insertOne(DAY);
+      assertThatThrownBy(() -> pleach.backup(file)).hasMessageContaining("withPassword");
+      assertThat(file).doesNotExist();
+      pleach.backup(file, BackupOptions.defaults().withPassword(PASSWORD));
+    }
+
+    try (Pleach pleach = openPlain()) {
+      assertHasTheDay(pleach.restore(file, PASSWORD));
     }
   }
 }

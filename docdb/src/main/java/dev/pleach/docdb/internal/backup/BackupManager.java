@@ -21,6 +21,7 @@ import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.docdb.internal.store.UserRecord;
 import dev.pleach.port.BackupCipher;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.KeyStore;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
@@ -82,15 +83,12 @@ public final class BackupManager {
   }
 
   public BackupManager(
-      Replica replica,
-      EngineInvoker executor,
-      BackupOptions options,
-      Optional<BackupCipher> cipher) {
+      Replica replica, EngineInvoker executor, BackupOptions options, KeyStore keys) {
     executor.requireNotOnEngineThread();
     this.replica = replica;
     this.executor = executor;
     this.options = options;
-    this.cipher = cipher;
+    this.cipher = options.cipher().or(keys::backupCipher);
     this.archives = new Archives(replica);
   }
 

@@ -13,6 +13,7 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.HostingRecord;
 import dev.pleach.docdb.internal.store.UserRecord;
 import dev.pleach.port.BackupCipher;
+import dev.pleach.port.KeyStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.TransferProgress;
@@ -94,12 +95,12 @@ public final class BackupRestorer {
   /**
    * Restores the archives of a stream, which may be in any order, and checks that none is missing.
    */
-  public RestoreResult restore(InputStream source, Optional<BackupCipher> cipher)
-      throws IOException {
+  public RestoreResult restore(InputStream source, KeyStore keys) throws IOException {
     try {
       InputStream plain =
           BackupEncryption.decryptIfEncrypted(
-              source, in -> cipher.orElseThrow(BackupRestorer::missingPassword).decrypt(in));
+              source,
+              in -> keys.backupCipher().orElseThrow(BackupRestorer::missingPassword).decrypt(in));
       return restore(new BufferedInputStream(plain, BUFFER_BYTES));
     } catch (BackupCipher.CorruptBackupException e) {
       throw rejection(String.valueOf(e.getMessage()));

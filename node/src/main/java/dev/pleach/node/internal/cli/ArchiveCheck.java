@@ -21,7 +21,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,9 +42,7 @@ final class ArchiveCheck {
     try (InputStream file = ApiBridge.openBackup(archive)) {
       InputStream in = password.decrypt(file, defaults);
       DataDirectory plain = DataDirectory.of(temporary.resolve("data"));
-      // A random password keeps the documents of an encrypted backup unreadable on the disk.
-      DataDirectory directory =
-          password.isEncrypted() ? plain.withPassword(new SecureRandom().generateSeed(32)) : plain;
+      DataDirectory directory = password.password().map(plain::withPassword).orElse(plain);
       try (Store store = directory.openStore();
           Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
         return report(pleach, pleach.restore(in, new ProgressLine("restored")));

@@ -97,7 +97,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private int importArchive(InputStream in) throws IOException {
-    DataDirectory directory = encryption.open(data);
+    DataDirectory directory = encryption.open(data, archivePassword.password());
     try (Store store = storeSelection.opener(directory).open();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
       RestoreResult result = pleach.restore(in, new ProgressLine("imported"));

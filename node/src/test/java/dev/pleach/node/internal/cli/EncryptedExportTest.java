@@ -48,5 +48,6 @@ class EncryptedExportTest {
     CommandRun imported =
         CommandRun.of("import", "--data", copy, "-i", archive, "--archive-password-file", password);
     assertThat(imported.output()).as(imported.messages()).contains("\"databases\":1");
+    assertThat(DataDirectory.of(Path.of(copy)).isEncrypted()).isTrue();
   }
 }

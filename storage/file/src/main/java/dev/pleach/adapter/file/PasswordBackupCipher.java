@@ -4,7 +4,6 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.SealingKey;
 import dev.pleach.port.BackupCipher;
 import dev.pleach.port.Entropy;
-import dev.pleach.port.StoreKey;
 import dev.pleach.port.WrongPasswordException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,13 +13,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Paths;
 import java.util.Arrays;
-import java.util.function.Supplier;
 
 /**
- * Implements the format in docs/spec/archives.md, section "Encryption". Each archive begins with
- * the encrypted store key as it is on disk, so a backup always has the folder's current password,
- * even if another process has changed that password. Thread-safe.
+ * Implements the format in docs/spec/archives.md, section "Encryption". The archives of one
+ * instance share a random key, which is independent of the key of the store. Thread-safe.
  */
 final class PasswordBackupCipher implements BackupCipher {
   private static final byte[] HEADER_BYTES = HEADER.getBytes(StandardCharsets.US_ASCII);
@@ -29,15 +27,15 @@ final class PasswordBackupCipher implements BackupCipher {
   /** The length of each segment of plaintext. Only the last segment is shorter. */
   private static final int SEGMENT_BYTES = 1 << 16;
 
-  private final StoreKey storeKey;
-  private final Supplier<byte[]> encryptedStoreKey;
   private final PasswordKeyEncoding password;
+  private final byte[] backupKey = new byte[KeyEncoding.SEED_BYTES];
 
-  PasswordBackupCipher(
-      StoreKey storeKey, Supplier<byte[]> encryptedStoreKey, PasswordKeyEncoding password) {
-    this.storeKey = storeKey;
-    this.encryptedStoreKey = encryptedStoreKey;
-    this.password = password;
+  /** Empty until the first archive, because the encryption with the password is slow. */
+  private byte[] encryptedBackupKey = {};
+
+  PasswordBackupCipher(byte[] password) {
+    this.password = new PasswordKeyEncoding(Paths.get(""), password.clone(), Entropy.system());
+    Entropy.system().fill(backupKey);
   }
 
   @Override
@@ -45,22 +43,25 @@ final class PasswordBackupCipher implements BackupCipher {
     byte[] salt = new byte[SALT_BYTES];
     Entropy.system().fill(salt);
     out.write(HEADER_BYTES);
-    out.write(encryptedStoreKey.get());
+    out.write(encryptedBackupKey());
     out.write(salt);
-    return new EncryptingStream(new DataOutputStream(out), archiveKey(storeKey.bytes(), salt));
+    return new EncryptingStream(new DataOutputStream(out), archiveKey(backupKey, salt));
+  }
+
+  private synchronized byte[] encryptedBackupKey() {
+    if (encryptedBackupKey.length == 0) {
+      encryptedBackupKey = password.encode(KeyRole.STORE, backupKey);
+    }
+    return encryptedBackupKey;
   }
 
   @Override
   public InputStream decrypt(InputStream in) {
-    return decrypt(in, password);
-  }
-
-  static InputStream decrypt(InputStream in, PasswordKeyEncoding password) {
     return new DecryptingStream(new DataInputStream(in), password);
   }
 
-  private static SealingKey archiveKey(byte[] storeKey, byte[] salt) {
-    return SealingKey.of(Digest.hmacSha256(storeKey, HEADER_BYTES, salt).bytes());
+  private static SealingKey archiveKey(byte[] backupKey, byte[] salt) {
+    return SealingKey.of(Digest.hmacSha256(backupKey, HEADER_BYTES, salt).bytes());
   }
 
   private static byte[] nonce(long segment) {
@@ -114,10 +115,10 @@ final class PasswordBackupCipher implements BackupCipher {
     private final DataInputStream in;
     private final PasswordKeyEncoding password;
 
-    /** The archives of a backup have the same store key, whose decryption is slow. */
-    private byte[] encryptedStoreKey = {};
+    /** The archives of a backup have the same key, whose decryption is slow. */
+    private byte[] encryptedBackupKey = {};
 
-    private byte[] storeKey = {};
+    private byte[] backupKey = {};
     private byte[] salt = {};
     private ByteBuffer segment = ByteBuffer.allocate(0);
     private long number;
@@ -169,8 +170,8 @@ final class PasswordBackupCipher implements BackupCipher {
       byte[] encrypted = readBytes(password.encodedLength());
       salt = readBytes(SALT_BYTES);
       number = 0;
-      if (!Arrays.equals(encrypted, encryptedStoreKey)) {
-        storeKey =
+      if (!Arrays.equals(encrypted, encryptedBackupKey)) {
+        backupKey =
             password
                 .tryDecode(KeyRole.STORE, encrypted)
                 .orElseThrow(
@@ -178,7 +179,7 @@ final class PasswordBackupCipher implements BackupCipher {
                         new WrongPasswordException(
                             "this is not the password of the backup; give the password that its"
                                 + " folder had when the backup was written"));
-        encryptedStoreKey = encrypted;
+        encryptedBackupKey = encrypted;
       }
       return true;
     }
@@ -191,7 +192,7 @@ final class PasswordBackupCipher implements BackupCipher {
       byte[] ciphertext = readBytes(length + SealingKey.TAG_BYTES);
       segment =
           ByteBuffer.wrap(
-              archiveKey(storeKey, salt)
+              archiveKey(backupKey, salt)
                   .open(nonce(number), ciphertext)
                   .orElseThrow(this::corruptSegment));
       number++;

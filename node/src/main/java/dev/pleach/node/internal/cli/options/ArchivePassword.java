@@ -21,21 +21,24 @@ public final class ArchivePassword {
               + " PLEACH_PASSWORD, or a prompt on the terminal.")
   private @Nullable Path file;
 
-  private boolean isEncrypted;
+  private Optional<byte[]> password = Optional.empty();
 
-  /** Returns true if {@link #decrypt} has found an encrypted backup. */
-  public boolean isEncrypted() {
-    return isEncrypted;
+  /** Returns the password, if {@link #decrypt} has found an encrypted backup. */
+  public Optional<byte[]> password() {
+    return password;
   }
 
   /** Returns the plain archives of a stream, and asks for the password only if it is needed. */
   public InputStream decrypt(InputStream in, PasswordOptions directory) throws IOException {
     return ApiBridge.decryptIfEncrypted(
-        in, encrypted -> FileKeyStore.decryptBackup(encrypted, read(directory)));
+        in,
+        encrypted -> {
+          password = Optional.of(read(directory));
+          return FileKeyStore.backupCipher(password.orElseThrow()).decrypt(encrypted);
+        });
   }
 
   private byte[] read(PasswordOptions directory) {
-    isEncrypted = true;
     return Optional.ofNullable(file)
         .map(Secrets::read)
         .or(directory::configuredPassword)

@@ -4,7 +4,9 @@ import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.Secrets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +25,15 @@ public final class EncryptOptions {
               + " disk space until the encryption is complete. The option is needed only once:"
               + " later starts ask for the password automatically.")
   private boolean encrypt;
+
+  /** Returns the directory for a restore. A new directory gets the password of the backup. */
+  public DataDirectory open(Path data, Optional<byte[]> backupPassword) {
+    if (encrypt || backupPassword.isEmpty() || Files.exists(data)) {
+      return open(data);
+    }
+    Log.report(Level.WARN, "'" + data + "' is encrypted with the password of the backup");
+    return DataDirectory.of(data).withPassword(backupPassword.orElseThrow());
+  }
 
   public PasswordOptions passwords() {
     return passwords;
