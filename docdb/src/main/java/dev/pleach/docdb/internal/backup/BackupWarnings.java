@@ -79,7 +79,7 @@ final class BackupWarnings {
                 + (names.size() - ids.size())
                 + " document(s) of '"
                 + collection
-                + "'; fetch the attachments, or back up their host or remote storage too; a purge or an erasure removes such versions");
+                + "'; fetch the attachments, or back up their host too; a purge or an erasure removes such versions");
       }
     }
     return Collections.unmodifiableList(warnings);

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Evicts the attachments that only the histories of documents reference, with a receipt of a host
- * or a remote storage. Databases have different hosts, so an attachment needs a receipt for each
- * scope that references it. Must be used only on the engine thread.
+ * Evicts the attachments that only the histories of documents reference, with a receipt of a host.
+ * Databases have different hosts, so an attachment needs a receipt for each scope that references
+ * it. Must be used only on the engine thread.
  */
 final class HistoryEvictor {
   /** The uptime for which an undo needs no download. */
@@ -127,7 +127,7 @@ final class HistoryEvictor {
       for (ScopeId scope : byScope.keySet()) {
         List<StoredCopy> offered = List.copyOf(byScope.getOrDefault(scope, Map.of()).values());
         all =
-            all.thenCompose(_ -> receipts.requestFromHostOrStorage(scope, offered))
+            all.thenCompose(_ -> receipts.requestFromHosts(scope, offered))
                 .thenAccept(receipt -> offered.forEach(copy -> onAnswer(copy.id(), receipt)));
       }
       return all.thenCompose(
