@@ -60,7 +60,7 @@ class UserRecipesTest {
   void userCommands_asPrinted_findLimitBlockAndDeleteAUser() throws IOException {
     try (NodeProcess bob = start("bob", List.of())) {
       try (NodeProcess host = start("host", HOST_OPTIONS)) {
-        JsonNode database = bob.client().call("database/create", Json.node("private", true));
+        JsonNode database = bob.client().call("database/create", Json.node("recoverable", true));
         bob.client().call("collection/create", Json.node("collection", "notes"));
         assertThat(hostAt(bob, host).exitCode()).isZero();
 
