@@ -88,7 +88,7 @@ public final class BackupManager {
     this.replica = replica;
     this.executor = executor;
     this.options = options;
-    this.cipher = options.cipher().or(keys::backupCipher);
+    this.cipher = BackupEncryption.selectCipher(options, keys);
     this.archives = new Archives(replica);
   }
 

@@ -14,6 +14,7 @@ import dev.pleach.node.internal.cli.options.ArchivePassword;
 import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.StandardOutput;
+import dev.pleach.port.BackupCipher;
 import dev.pleach.port.Store;
 import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -45,7 +48,8 @@ final class ArchiveCheck {
       DataDirectory directory = password.password().map(plain::withPassword).orElse(plain);
       try (Store store = directory.openStore();
           Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
-        return report(pleach, pleach.restore(in, new ProgressLine("restored")));
+        RestoreResult restored = pleach.restore(in, new ProgressLine("restored"));
+        return report(pleach, restored, directory.keys().backupCipher());
       }
     } finally {
       try (Stream<Path> files = Files.walk(temporary)) {
@@ -62,7 +66,8 @@ final class ArchiveCheck {
     return Json.node("name", database.name().orElse(""), "collections", counts);
   }
 
-  private static int report(Pleach pleach, RestoreResult restored) throws IOException {
+  private static int report(Pleach pleach, RestoreResult restored, Optional<BackupCipher> cipher)
+      throws IOException {
     List<String> findings = new ArrayList<>(restored.warnings());
     List<JsonNode> databases = new ArrayList<>();
     ApiBridge.forEachDatabase(pleach, restored.databases(), one -> databases.add(describe(one)));
@@ -70,7 +75,7 @@ final class ArchiveCheck {
     pleach
         .backup(
             OutputStream.nullOutputStream(),
-            BackupOptions.defaults().withProgress(new ProgressLine("checked")))
+            new BackupOptions(true, new ProgressLine("checked"), OptionalInt.empty(), cipher))
         .warnings()
         .stream()
         .filter(warning -> warning.startsWith("the archive lacks attachments"))
