@@ -149,6 +149,20 @@ final class LocalLog {
   }
 
   /**
+   * Returns true if the stored log has counted as a second copy without a reader, but the storage
+   * now needs a reader. Returns false once {@link #verifyOrRestart} has loaded the log.
+   */
+  boolean hasOutdatedConfirmation() {
+    return own.isEmpty()
+        && storage.contents().isOnThisDevice()
+        && engineCalls
+            .call(syncState::own)
+            .filter(log -> log.added() > 0 && log.record().length > 0)
+            .filter(log -> folder.decodeRecord(log.record()).request().number() == 0)
+            .isPresent();
+  }
+
+  /**
    * Checks that the log is as this device left it, and otherwise starts a new log.
    *
    * @param names the records in the folder, with their versions

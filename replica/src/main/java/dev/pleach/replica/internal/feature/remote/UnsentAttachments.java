@@ -30,6 +30,9 @@ public interface UnsentAttachments {
   /** Records that a storage has a second copy of some attachments. */
   void onDelivered(List<Digest> ids);
 
+  /** Reverts {@link #onDelivered} for the attachments of a scope. */
+  void withdrawDeliveries(ScopeId scope);
+
   /** Records which attachments are in a folder on this device, and wait for another device. */
   void onWrittenToLocalFolder(List<Digest> ids);
 }

@@ -111,12 +111,20 @@ public final class LastAgreements {
 
   /** Records that a peer may no longer have the data of a scope. */
   void withdraw(PublicKey peer, ScopeId scope) {
-    lastSync(peer, scope)
-        .ifPresent(
-            entry -> {
-              put(name(peer, scope), new Entry(NEVER, NEVER, entry.millis));
-              unwritten.add(name(peer, scope));
-            });
+    withdraw(name(peer, scope));
+  }
+
+  /** Records that the remote storages may not be a second copy of a scope. */
+  void withdrawUpload(ScopeId scope) {
+    withdraw(STORAGE + scope.hex());
+  }
+
+  private void withdraw(String name) {
+    Entry entry = byScope.getOrDefault(scopeOf(name), Map.of()).get(name);
+    if (entry != null) {
+      put(name, new Entry(NEVER, NEVER, entry.millis));
+      unwritten.add(name);
+    }
   }
 
   void recordUpload(ScopeId scope, long sequence, long millis) {
