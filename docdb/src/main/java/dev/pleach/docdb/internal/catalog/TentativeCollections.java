@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.catalog;
 
+import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
@@ -11,6 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Decides about the collections that this device has created before it knew all collections of the
@@ -23,9 +26,17 @@ final class TentativeCollections {
 
   private TentativeCollections() {}
 
-  /** Decides about a collection once the catalogue is complete. */
+  /**
+   * Decides about a collection once the catalogue is complete.
+   *
+   * @param drop drops the collection again if the creation has undone a drop
+   */
   static CompletionStage<Void> decide(
-      Replica replica, ScopeId catalogue, DocumentId entry, ScopeId scope) {
+      Replica replica,
+      ScopeId catalogue,
+      DocumentId entry,
+      ScopeId scope,
+      Supplier<CompletionStage<Void>> drop) {
     SyncStates states = replica.internal().syncStates();
     // The first sync renews the author key if this device has deleted its own blocks before.
     // An earlier creation may then have the same former key, so that key must be the only creator.
@@ -41,11 +52,29 @@ final class TentativeCollections {
                     .history(entry)
                     .thenCompose(
                         history ->
-                            states.isTentative(scope)
-                                    && (isFirstCreator(replica.authorId(), history)
-                                        || isOnlyCreator(creator, history))
-                                ? states.setComplete(scope, true)
-                                : CompletableFuture.completedFuture(null))));
+                            hasOverriddenDelete(creator, history)
+                                ? drop.get()
+                                : states.isTentative(scope)
+                                        && (isFirstCreator(replica.authorId(), history)
+                                            || isOnlyCreator(creator, history))
+                                    ? states.setComplete(scope, true)
+                                    : CompletableFuture.completedFuture(null))));
+  }
+
+  /**
+   * Returns true if the entry would be deleted without the creation of an author. Protocol level 1
+   * has recorded a drop as a delete, which a concurrent creation overrides.
+   */
+  private static boolean hasOverriddenDelete(AuthorId author, List<Block> history) {
+    var linked =
+        history.stream().flatMap(block -> block.links().stream()).collect(Collectors.toSet());
+    List<Block> heads = history.stream().filter(block -> !linked.contains(block.cid())).toList();
+    List<Block> writes =
+        heads.stream().filter(block -> !DeleteOverride.isDelete(Payload.of(block))).toList();
+    return heads.size() > 1
+        && writes.size() == 1
+        && writes.get(0).links().isEmpty()
+        && writes.get(0).author().equals(author);
   }
 
   /**

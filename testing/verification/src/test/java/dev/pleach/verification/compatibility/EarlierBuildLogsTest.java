@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -168,6 +169,28 @@ class EarlierBuildLogsTest {
   }
 
   @ParameterizedTest
+  @EnumSource(Build.class)
+  void isSaved_storageNeedsAReaderAfterARestart_isFalseUntilARead(Build first) throws IOException {
+    Device ann = new Device("ann", "ann-drive", "written").start(first);
+    String paper = ann.run("create");
+    ann.write("a1").run("attach", "a1");
+    assertThat(ann.write().run("isSaved")).isEqualTo("true");
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(ann.restart("read").write().run("countUnsent")).isEqualTo("1, 1");
+      assertThat(ann.run("isSaved")).isEqualTo("false");
+      assertThat(ann.restart("written").write().run("isSaved")).isEqualTo("true");
+    }
+
+    ann.restart("read").write();
+    copy("ann-drive", "bob-drive", _ -> true);
+    Device bob = new Device("bob", "bob-drive", "read").start(Build.CURRENT);
+    bob.run("join", paper);
+    awaitSaved(ann, bob);
+    assertThat(ann.restart("read").write().run("isSaved")).isEqualTo("true");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"older records", "lost records", "lost objects"})
   void sync_earlierLogIsDamaged_writesItsDataAgain(String damage) throws IOException {
     Device ann = new Device("ann", "shared", "read").start(Build.EARLIER);
@@ -211,6 +234,28 @@ class EarlierBuildLogsTest {
     assertNewDeviceHas(removal.equals("erase") ? "[kept]" : "[kept, secret]", paper);
     ann.start(Build.CURRENT).write().stop();
     assertThat(files("shared", secret::containsKey)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void createCollection_beforeTheFirstSync_keepsTheResultOfAnEarlierDrop(boolean isCreatedAgain)
+      throws IOException {
+    Device ann = new Device("ann", "shared", "written").start(Build.EARLIER);
+    String link = ann.run("createPublic");
+    ann.run("createNotes");
+    ann.write("a1").run("drop");
+    if (isCreatedAgain) {
+      ann.run("createNotes");
+    }
+    ann.write().stop().start(Build.CURRENT);
+    Device bob = new Device("bob", "shared", "written").startWithoutFolder(Build.CURRENT);
+    bob.run("join", link);
+    bob.run("createNotes");
+
+    bob.stop().start(Build.CURRENT).write();
+
+    awaitComplete(ann, bob);
+    awaitAll("collections", isCreatedAgain ? "[notes]" : "[]", ann, bob);
   }
 
   private void assertNewDeviceHas(String ids, String recoveryLink) throws IOException {
@@ -297,17 +342,24 @@ class EarlierBuildLogsTest {
   /** A data folder that either build can open. */
   private final class Device {
     private final String name;
-    private final String address;
+    private final String sharedAddress;
+    private String saved;
     private final List<Path> written = new ArrayList<>();
     private Build build = Build.EARLIER;
 
     Device(String name, String sharedFolder, String saved) {
       this.name = name;
-      this.address = "folder:" + folder.resolve(sharedFolder) + "?saved=" + saved;
+      this.sharedAddress = "folder:" + folder.resolve(sharedFolder);
+      this.saved = saved;
+    }
+
+    Device restart(String nextSaved) throws IOException {
+      saved = nextSaved;
+      return stop().start(Build.CURRENT);
     }
 
     Device start(Build next) throws IOException {
-      startWithoutFolder(next).run("syncThrough", address);
+      startWithoutFolder(next).run("syncThrough", sharedAddress + "?saved=" + saved);
       return this;
     }
 

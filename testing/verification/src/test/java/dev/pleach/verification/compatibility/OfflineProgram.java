@@ -72,6 +72,7 @@ final class OfflineProgram implements AutoCloseable {
   private static Object execute(Pleach pleach, String command, String argument) throws IOException {
     return switch (command) {
       case "create" -> create(pleach);
+      case "createPublic" -> pleach.publicDatabase("db").invite().link();
       case "invite" -> database(pleach).members().inviteOwnDevice(Optional.empty()).link();
       case "syncThrough" -> pleach.syncThrough(argument).status().address();
       case "join" -> pleach.join(argument).address();
@@ -96,7 +97,17 @@ final class OfflineProgram implements AutoCloseable {
                   .sorted()
                   .toList()
               : List.of();
+      case "drop" -> {
+        database(pleach).dropCollectionEverywhere(NOTES);
+        yield "";
+      }
+      case "createNotes" -> database(pleach).createCollection(NOTES).name();
+      case "collections" -> database(pleach).collectionNames();
       case "isSaved" -> database(pleach).syncState().isSaved();
+      case "countUnsent" -> {
+        var state = database(pleach).syncState();
+        yield state.unsentDocuments() + ", " + state.unsentAttachments();
+      }
       case "isComplete" -> database(pleach).syncState().isComplete();
       case "isCurrent" -> database(pleach).syncState().isCurrent();
       case "countDatabases" -> pleach.databases().size();
