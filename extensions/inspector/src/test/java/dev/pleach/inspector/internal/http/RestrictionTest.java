@@ -102,6 +102,15 @@ class RestrictionTest {
   }
 
   @Test
+  void create_privateDatabase_hasARecoveryLinkUnlessDeclined() throws IOException {
+    call("create", "'databaseName':'linked'");
+    call("create", "'databaseName':'declined','recoverable':false");
+
+    assertThat(pleach.findDatabase("linked").orElseThrow().members().isRecoverable()).isTrue();
+    assertThat(pleach.findDatabase("declined").orElseThrow().members().isRecoverable()).isFalse();
+  }
+
+  @Test
   void addReplicator_databaseWithoutCollections_isRejected() {
     assertThatThrownBy(() -> send("p2p/replicator/add", "'address':'a','database':'club'"))
         .hasMessageContaining("syncs all databases");
