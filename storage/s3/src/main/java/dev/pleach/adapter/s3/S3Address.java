@@ -18,6 +18,9 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
   private static final Pattern FORMAT =
       Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([^?#]*))?(?:\\?([^#]*))?");
 
+  /** Matches an HTTP endpoint whose host name may have underscores, as in Docker Compose. */
+  private static final String PLAIN_HTTP = "http://[\\w.-]+(:\\d{1,5})?(/.*)?";
+
   /**
    * Parses an address.
    *
@@ -62,17 +65,22 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
           "'" + text + "' is not an endpoint, such as http://127.0.0.1:9000");
     }
     URI server = URI.create(text.replaceAll("/+$", ""));
-    if (server.getHost() == null) {
+    if (server.getHost() == null && !server.toString().matches(PLAIN_HTTP)) {
       throw new IllegalArgumentException(
           "'"
               + text
               + "' has an invalid host name or port: use a name of letters, digits, hyphens and"
-              + " dots, or the IP address");
+              + " dots, or the IP address. Only an http:// endpoint may have underscores");
     }
     boolean isDefaultPort = server.getPort() == (server.getScheme().equals("https") ? 443 : 80);
     return isDefaultPort
         ? URI.create(server.getScheme() + "://" + server.getHost() + server.getRawPath())
         : server;
+  }
+
+  /** Returns the host of an endpoint. {@link URI#getHost} rejects a name with an underscore. */
+  static String hostOf(URI endpoint) {
+    return endpoint.getRawAuthority().replaceFirst(":\\d*$", "");
   }
 
   /** Returns the address of the same storage without the region. */

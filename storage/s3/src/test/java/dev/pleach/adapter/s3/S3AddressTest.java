@@ -79,9 +79,9 @@ class S3AddressTest {
   }
 
   @Test
-  void parse_underscoreInHostName_throwsWithRemedy() {
-    assertThatThrownBy(() -> S3Address.parse("s3://hedge?endpoint=http://minio_1:9000"))
-        .hasMessageContainingAll("'http://minio_1:9000'", "IP address");
+  void parse_underscoreInHostNameWithTls_throwsWithRemedy() {
+    assertThatThrownBy(() -> S3Address.parse("s3://hedge?endpoint=https://minio_1:9000"))
+        .hasMessageContainingAll("'https://minio_1:9000'", "IP address");
   }
 
   @ParameterizedTest
