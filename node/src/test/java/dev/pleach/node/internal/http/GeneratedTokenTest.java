@@ -8,9 +8,15 @@ import dev.pleach.inspector.internal.text.HostPort;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.inspector.internal.text.NodeUrl;
 import dev.pleach.node.CommandRun;
+import dev.pleach.node.Main;
 import dev.pleach.node.internal.process.NodeProcess;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -45,6 +51,40 @@ class GeneratedTokenTest {
       assertThat(client.call("p2p/info", Json.node()).toString()).contains(node.peerId());
     }
     assertThat(folder.resolve("log")).content().contains("http-token").doesNotContain(token);
+  }
+
+  @Test
+  @Tag("integration")
+  void start_wildcardAddressWithoutToken_answers401() throws Exception {
+    Process node =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--add-opens=jdk.httpserver/sun.net.httpserver=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "start",
+                "--data=" + folder.resolve("data"),
+                "--no-p2p",
+                "--http=0.0.0.0:0")
+            .redirectError(folder.resolve("log").toFile())
+            .start();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      String address = Json.parse("the line", node.inputReader().readLine()).path("http").asText();
+      URI url = URI.create(address.replaceFirst(".*:", "http://127.0.0.1:") + "/v2/p2p/info");
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(url)
+              .header("Content-Type", "application/json")
+              .POST(BodyPublishers.ofString("{}"));
+      assertThat(http.send(request.build(), BodyHandlers.discarding()).statusCode()).isEqualTo(401);
+
+      String token = Files.readString(folder.resolve("data/http-token")).strip();
+      request.header("Authorization", "Bearer " + token);
+      assertThat(http.send(request.build(), BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+    } finally {
+      node.destroy();
+      node.waitFor();
+    }
   }
 
   @Test
