@@ -13,7 +13,7 @@ const READ_ONLY = new Set([
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'joinFailure', 'revokedLocalWrites', 'share',
   'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
-  'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
+  'unsavedDatabases', 'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
   'findDatabase', 'hasKeyPerCollection', 'diagnose', 'sync', 'scansHosts', 'scanProgress', 'inspect',
   'preparePrivateDatabase' // A receipt would store the secret in the result of this call.
 ])

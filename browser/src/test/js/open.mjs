@@ -169,8 +169,10 @@ test('the sync state reports unsent documents and attachments, and a removal', {
   await todos.insertOne({ _id: 2, photo: await bob.putAttachment('a photo') })
   const withPhoto = await awaitSyncState(joined, state => state.unsentDocuments === 0)
   assert.deepEqual([withPhoto.isSaved, withPhoto.unsentAttachments], [false, 1])
+  assert.deepEqual((await bob.unsavedDatabases()).map(one => one.address), [joined.address])
   await alice.getAttachment((await owned.collection('todos').findOne({ _id: 2 })).photo)
   await awaitSyncState(joined, state => state.isSaved)
+  assert.deepEqual(await bob.unsavedDatabases(), [])
 
   await network.disconnect(bob)
   await todos.insertOne({ _id: 3 })
