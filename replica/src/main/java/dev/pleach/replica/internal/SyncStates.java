@@ -7,7 +7,6 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.support.internal.Stages;
-import dev.pleach.replica.OngoingProblem;
 import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
@@ -24,7 +23,6 @@ import dev.pleach.replica.internal.kernel.event.ReplicaListener;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
-import dev.pleach.replica.internal.kernel.ingest.BlockRefusal;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.kernel.scope.ScopeCompleteness;
@@ -304,9 +302,7 @@ public final class SyncStates {
   }
 
   private Set<ScopeId> findScopesOverQuota() {
-    return problems.ongoing().stream()
-        .map(OngoingProblem::problem)
-        .filter(BlockRefusal::isOverQuota)
+    return problems.quotaRefusals().stream()
         .flatMap(problem -> problem.scope().stream())
         .collect(Collectors.toSet());
   }

@@ -82,7 +82,7 @@ final class StoreFailureTracker {
     if (isFailing && (smallestFailedBytes == 0 || isLongAfterLastFailure())) {
       isFailing = false;
       ongoing.end(this);
-      ongoing.endIf(BlockRefusal.STORE::describes);
+      ongoing.endAll(BlockRefusal.STORE::isReasonOf);
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.OngoingProblem;
 import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.internal.kernel.commit.DocumentCache;
@@ -11,7 +11,6 @@ import dev.pleach.replica.internal.kernel.commit.LocalAuthor;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.commit.PinnedDocuments;
 import dev.pleach.replica.internal.kernel.dial.Replicators;
-import dev.pleach.replica.internal.kernel.ingest.BlockRefusal;
 import dev.pleach.replica.internal.kernel.ingest.OrphanBuffer;
 import dev.pleach.replica.internal.kernel.peers.PeerFaultLog;
 import dev.pleach.replica.internal.kernel.peers.PeerLinks;
@@ -68,12 +67,10 @@ public final class StatusReporter {
     this.faultLog = faultLog;
   }
 
-  /** Collects the status. The ongoing problems tell whose writes a quota refuses. */
-  public ReplicaStatus status(List<OngoingProblem> problems) {
+  /** Collects the status. A peer whose writes a quota refuses is not in sync. */
+  public ReplicaStatus status(List<Problem> quotaRefusals) {
     Set<PeerId> refused =
-        problems.stream()
-            .map(OngoingProblem::problem)
-            .filter(BlockRefusal::isOverQuota)
+        quotaRefusals.stream()
             .flatMap(problem -> problem.peer().stream())
             .collect(Collectors.toSet());
     long count = statistics.totalDocumentCount();

@@ -9,7 +9,6 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.kernel.access.BlockAdmission;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -40,6 +39,13 @@ public enum BlockRefusal {
       "this device refuses an attachment, because the quota or the disk is full. Raise the quota, or"
           + " free space";
 
+  /**
+   * Identifies a refusal among the ongoing problems.
+   *
+   * @param subject the source of the blocks, or the member log of the attachment's database
+   */
+  private record Key(BlockRefusal reason, PeerId from, Object subject) {}
+
   private final String message;
 
   BlockRefusal(String reasonAndRemedy) {
@@ -54,7 +60,7 @@ public enum BlockRefusal {
     // The status of a remote storage tells which parts of its logs still wait.
     boolean isCovered = this == STORE || source == BlockAdmission.Source.STORAGE;
     events.reportOngoing(
-        List.of(this, from, source),
+        new Key(this, from, source),
         Problem.of(Problem.Kind.EXCHANGE_FAILED, message)
             .withPeer(from, Direction.PULL)
             .withDocument(delivery.scope(), delivery.document()),
@@ -67,7 +73,7 @@ public enum BlockRefusal {
    */
   public static void reportAttachment(
       ReplicaEvents events, PeerId from, ScopeId log, boolean isRefused) {
-    List<Object> key = List.of(ATTACHMENT_MESSAGE, from, log);
+    Key key = new Key(QUOTA, from, log);
     if (isRefused) {
       events.reportOngoing(
           key,
@@ -79,14 +85,9 @@ public enum BlockRefusal {
     }
   }
 
-  /** Returns true if a problem is a refusal of blocks or of an attachment for lack of quota. */
-  public static boolean isOverQuota(Problem problem) {
-    return QUOTA.describes(problem) || problem.message().endsWith(ATTACHMENT_MESSAGE);
-  }
-
-  /** Returns true if a problem is a refusal for this reason. */
-  public boolean describes(Problem problem) {
-    return problem.message().endsWith(message);
+  /** Returns true if the key of an ongoing problem identifies a refusal for this reason. */
+  public boolean isReasonOf(Object key) {
+    return key instanceof Key refusal && refusal.reason() == this;
   }
 
   /** Returns true if a problem is a refusal of incoming blocks of a document. */
