@@ -77,12 +77,8 @@ final class IpfsRecordStore implements NameSystem {
   }
 
   private Optional<String> findKey() {
-    // Kubo 0.40 has added "key/ls", and has deprecated "key/list".
-    KuboClient.Response keys = node.call("key/ls", "ipns-base", "base36");
-    if (!keys.isSuccess()) {
-      keys = node.callOrThrow("key/list", "ipns-base", "base36");
-    }
-    return keys.objects().stream()
+    // Kubo 0.40 has deprecated "key/list", but earlier versions lack its successor "key/ls".
+    return node.callOrThrow("key/list", "ipns-base", "base36").objects().stream()
         .filter(keyInfo -> key.equals(keyInfo.get("Name")))
         .flatMap(keyInfo -> Optional.ofNullable(keyInfo.get("Id")).stream())
         .findFirst();

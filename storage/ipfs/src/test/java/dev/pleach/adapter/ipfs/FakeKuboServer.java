@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,7 +64,6 @@ final class FakeKuboServer implements AutoCloseable {
           Map.entry("block/stat", this::statBlock),
           Map.entry("pin/rm", this::unpin),
           Map.entry("cat", this::cat),
-          Map.entry("key/ls", command -> json("{\"Keys\":[" + listKeys() + "]}")),
           Map.entry("key/list", command -> json("{\"Keys\":[" + listKeys() + "]}")),
           Map.entry("key/gen", this::generateKey),
           Map.entry("files/mkdir", command -> json("")),
@@ -79,11 +77,7 @@ final class FakeKuboServer implements AutoCloseable {
           Map.entry("name/resolve", this::resolve),
           Map.entry("ls", this::listFolder));
 
-  private final Set<String> unknownCommands;
-
-  /** Starts a server that lacks the given commands, as another version of Kubo may. */
-  FakeKuboServer(String... unknownCommands) throws IOException {
-    this.unknownCommands = Set.of(unknownCommands);
+  FakeKuboServer() throws IOException {
     System.setProperty(
         "sun.net.httpserver.nodelay", "true"); // Without this setting, each response takes 40 ms.
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -118,12 +112,7 @@ final class FakeKuboServer implements AutoCloseable {
     int status = 200;
     byte[] response;
     try {
-      if (unknownCommands.contains(name)) {
-        status = 404;
-        response = json("404 page not found");
-      } else {
-        response = handlers.get(name).apply(new Command(args, options, form));
-      }
+      response = handlers.get(name).apply(new Command(args, options, form));
     } catch (CommandException e) {
       status = 500;
       response = json("{\"Message\":\"" + e.getMessage() + "\",\"Code\":0,\"Type\":\"error\"}");

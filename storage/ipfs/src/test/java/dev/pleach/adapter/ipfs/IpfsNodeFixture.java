@@ -46,7 +46,7 @@ final class IpfsNodeFixture implements AutoCloseable {
 
   static String nameOf(String api, String key) {
     return new KuboClient(URI.create(api))
-        .callOrThrow("key/ls", "ipns-base", "base36").objects().stream()
+        .callOrThrow("key/list", "ipns-base", "base36").objects().stream()
             .filter(keyInfo -> key.equals(keyInfo.get("Name")))
             .map(keyInfo -> keyInfo.getOrDefault("Id", ""))
             .findFirst()

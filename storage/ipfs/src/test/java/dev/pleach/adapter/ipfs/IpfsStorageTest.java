@@ -15,8 +15,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests IPFS storage with devices that read each other's records through IPNS names. */
 @Tag("integration")
@@ -103,16 +101,6 @@ class IpfsStorageTest {
         assertThat(reader.names().read("f/a")).isEmpty();
         assertThat(reader.names().unreachableWriters("f")).containsOnlyKeys(name);
       }
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"key/ls", "key/list"})
-  void write_nodeLacksOneCommandForListingKeys_succeeds(String command) throws Exception {
-    try (FakeKuboServer kubo = new FakeKuboServer(command);
-        RemoteStorage storage =
-            IpfsStorageProvider.open("ipfs:?api=" + kubo.api(), Duration.ZERO)) {
-      assertThat(storage.names().write("f/a", BYTES, Optional.empty())).isPresent();
     }
   }
 
