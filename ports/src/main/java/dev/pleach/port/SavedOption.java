@@ -9,16 +9,13 @@ import java.util.regex.Pattern;
 
 /**
  * Implements the option {@code saved} of storage addresses, which overrides {@link
- * ContentStore#isOnThisDevice}. Providers never see the option.
+ * ContentStore#isOnThisDevice}. Providers never see the option, and refuse each option that they do
+ * not know.
  */
 final class SavedOption {
-  /**
-   * Matches the text before the option, the option, and the later options. Also matches a misspelt
-   * name, which would otherwise silently select another folder.
-   */
+  /** Matches the text before the option, the separator, the value, and the later options. */
   private static final Pattern ADDRESS =
-      Pattern.compile(
-          "(?i)(.*?(?=\\s*\\?)|.*?\\?.*?)\\s*([?&])(sa[vf]\\w*\\s*=[^/\\\\&]*)(?:&(.*)|[/\\\\]?\\s*)");
+      Pattern.compile("(?i)([^?]*(?=\\?)|.*?\\?.*?)([?&])saved=([^/\\\\&]*)(?:&(.*)|[/\\\\]?\\s*)");
 
   private SavedOption() {}
 
@@ -33,9 +30,9 @@ final class SavedOption {
       return opener.apply(address);
     }
     boolean needsReader =
-        switch (parts.group(3).replaceAll("\\s", "").toLowerCase(Locale.ROOT)) {
-          case "saved=read" -> true;
-          case "saved=written" -> false;
+        switch (parts.group(3).trim().toLowerCase(Locale.ROOT)) {
+          case "read" -> true;
+          case "written" -> false;
           default ->
               throw new IllegalArgumentException(
                   "'" + address + "' has an unknown option: write ?saved=read or ?saved=written");

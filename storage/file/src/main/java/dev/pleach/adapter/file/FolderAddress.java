@@ -17,9 +17,12 @@ final class FolderAddress {
    * @throws IllegalArgumentException if the address does not specify a folder
    */
   static Path parse(String address) {
-    if (address.contains("?saved=")) {
+    if (address.matches(".*\\?[^/\\\\]*=[^/\\\\]*[/\\\\]?\\s*")) {
       throw invalidAddress(
-          address, "has an option that only RemoteStorageProvider.openAny accepts");
+          address,
+          "has an unknown option: only RemoteStorageProvider.openAny accepts ?saved=read or"
+              + " ?saved=written. If the text belongs to the name of the folder, append /. to the"
+              + " address");
     }
     String path = address.startsWith(SCHEME) ? address.substring(SCHEME.length()).strip() : "";
     if (path.isEmpty()) {

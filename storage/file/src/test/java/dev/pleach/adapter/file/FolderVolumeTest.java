@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,16 +44,25 @@ class FolderVolumeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"?saved=yes", "?save=read"})
+  @ValueSource(strings = {"?saved=yes", "?save=read", "?svaed=read", "?region=a&saved=read"})
   void open_unknownOption_namesTheValidOptions(String option) {
     assertThatThrownBy(() -> open(tempDir, option))
-        .hasMessageContainingAll(option, "?saved=read", "?saved=written");
+        .hasMessageContainingAll(option.replaceFirst("&.*", ""), "?saved=read", "?saved=written");
   }
 
   @Test
   void open_nameResemblesTheOption_usesTheWholeName() {
     Path folder = tempDir.resolve("sent&saved=2");
     try (RemoteStorage storage = open(folder, "")) {
+      assertThat(storage.address()).isEqualTo("folder:" + folder);
+    }
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a file name cannot have a question mark")
+  void open_nameWithTheFormOfAnOption_isAcceptedBeforeADot() {
+    Path folder = tempDir.resolve("notes?year=2");
+    try (RemoteStorage storage = open(folder, "/.")) {
       assertThat(storage.address()).isEqualTo("folder:" + folder);
     }
   }
