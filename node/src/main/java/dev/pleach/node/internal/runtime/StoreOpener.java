@@ -7,7 +7,6 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Provider;
 import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
-import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
 import dev.pleach.port.StoreProvider;
 import dev.pleach.replica.internal.StoredMarks;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,25 +67,19 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
 
   /** Opens or creates the store for a node, which may wait as a standby. */
   Store openForNode(StoreProvider.StandbyListener listener) {
-    return openEncrypting(() -> provider().open(settings(), listener));
+    encryptSqliteStore();
+    return provider().open(settings(), listener);
   }
 
   /**
    * Encrypts an SQLite store that is older than the directory's password, as RocksDB does by
-   * itself. This also completes an encryption that a crash has interrupted.
+   * itself. This also completes an encryption that a crash has interrupted. An encrypted store
+   * stays unchanged.
    */
-  private Store openEncrypting(Supplier<Store> opener) {
-    try {
-      return opener.get();
-    } catch (StoreException e) {
-      if (directory.keyStore().isEmpty() || !name().equals(NodeAdapters.SQLITE)) {
-        throw e;
-      }
-      // The call changes nothing if the store is in use or already encrypted.
-      SqliteStore.encrypt(
-          directory.path().resolve(entryOf(NodeAdapters.SQLITE)),
-          directory.keyStore().get().storeKey());
-      return opener.get();
+  private void encryptSqliteStore() {
+    Path file = directory.path().resolve(entryOf(NodeAdapters.SQLITE));
+    if (name().equals(NodeAdapters.SQLITE) && Files.exists(file)) {
+      directory.keyStore().ifPresent(keys -> SqliteStore.encrypt(file, keys.storeKey()));
     }
   }
 
@@ -98,7 +90,8 @@ public record StoreOpener(DataDirectory directory, NodeAdapters.AdapterSpec spec
       values.remove("standby");
       values.remove("silenceSeconds");
     }
-    return openEncrypting(() -> provider().open(new Settings(values)));
+    encryptSqliteStore();
+    return provider().open(new Settings(values));
   }
 
   /** Opens a store that a node has used before, for reading. Also works on a read-only disk. */
