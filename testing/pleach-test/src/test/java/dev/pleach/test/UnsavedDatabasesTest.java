@@ -10,10 +10,12 @@ import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Diagnosis;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.SyncReason;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,6 +129,22 @@ class UnsavedDatabasesTest {
     network.settle();
 
     assertThat(unsaved(shop)).containsExactly(diary.id());
+  }
+
+  @Test
+  void unsavedDatabases_afterABackupOrADeletion_omitsTheDatabase() throws IOException {
+    Database diary = shop.pleach().privateDatabase("diary");
+    diary.hostAt(host.address().text(), "bob");
+    DatabaseId draft = create("draft", false).id();
+    network.settle();
+    assertThat(unsaved(shop)).containsExactlyInAnyOrder(diary.id(), draft);
+
+    diary.backup(OutputStream.nullOutputStream());
+    network.settle();
+    assertThat(unsaved(shop)).containsExactly(draft);
+
+    shop.pleach().deleteDatabase(draft, UnsentChanges.DISCARD);
+    assertThat(unsaved(shop)).isEmpty();
   }
 
   @ParameterizedTest

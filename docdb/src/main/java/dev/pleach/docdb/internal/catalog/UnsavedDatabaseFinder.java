@@ -7,6 +7,7 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.Archives;
 import dev.pleach.replica.internal.SyncStates;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,12 @@ public final class UnsavedDatabaseFinder {
   private final Lock lock = new ReentrantLock();
 
   /**
-   * The databases that were found to be saved, each with a watcher that removes the entry when the
-   * sync state may have changed. A repeated call therefore examines only the other databases.
+   * The examined databases. Each watcher removes its entry when the sync state may have changed, so
+   * a repeated call examines only the other databases.
    */
-  private final Map<DatabaseId, Subscription> saved = new ConcurrentHashMap<>();
+  private final Map<DatabaseId, Examined> examined = new ConcurrentHashMap<>();
+
+  private record Examined(Subscription watcher, boolean isSaved) {}
 
   public UnsavedDatabaseFinder(Replica replica, EngineInvoker executor, DatabaseRegistry registry) {
     this.replica = replica;
@@ -48,8 +51,15 @@ public final class UnsavedDatabaseFinder {
         .forEach(scope -> registry.databaseOf(scope).ifPresent(found::add));
     lock.lock();
     try {
+      Map<DatabaseId, Examined> known = new HashMap<>(examined);
+      known.forEach(
+          (id, result) -> {
+            if (!result.isSaved() && registry.contains(id)) {
+              found.add(id);
+            }
+          });
       registry
-          .findScopesOfReadable(id -> !saved.containsKey(id))
+          .findScopesOfReadable(id -> !known.containsKey(id))
           .forEach(
               (id, scopes) -> {
                 if (!isSaved(id, scopes)) {
@@ -67,20 +77,21 @@ public final class UnsavedDatabaseFinder {
     Set<ScopeId> all = new HashSet<>(scopes);
     all.addAll(executor.await(() -> new PendingRemovals(replica).scopesOf(id)));
     // The watcher starts first, so that a change during the examination is noticed.
-    saved.put(id, states.watch(JoinedDatabase.commonScopeOf(id), () -> forget(id)));
-    boolean isSaved = false;
+    Subscription watcher = states.watch(JoinedDatabase.commonScopeOf(id), () -> forget(id));
+    examined.put(id, new Examined(watcher, false));
     try {
-      isSaved = executor.await(() -> states.isSaved(id, all));
+      boolean isSaved = executor.await(() -> states.isSaved(id, all));
+      examined.replace(id, new Examined(watcher, isSaved));
       return isSaved;
+    } catch (RuntimeException e) {
+      forget(id);
+      throw e;
     } finally {
-      if (!isSaved) {
-        forget(id);
-      }
       new Archives(replica).releaseMemberLogs(List.of(id));
     }
   }
 
   private void forget(DatabaseId id) {
-    Optional.ofNullable(saved.remove(id)).ifPresent(Subscription::close);
+    Optional.ofNullable(examined.remove(id)).map(Examined::watcher).ifPresent(Subscription::close);
   }
 }
