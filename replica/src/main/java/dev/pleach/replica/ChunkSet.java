@@ -22,6 +22,9 @@ public record ChunkSet(Digest id, long length, Part top) {
     /** Returns true if the chunk has no children. */
     boolean isLeaf();
 
+    /** Returns the length of the chunk in bytes. Must be called only for a leaf. */
+    int leafBytes();
+
     /**
      * Returns the children that the chunk's bytes refer to, or empty if the bytes are not a chunk
      * of this set.

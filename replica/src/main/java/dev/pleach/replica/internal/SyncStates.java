@@ -421,6 +421,15 @@ public final class SyncStates {
         () -> syncState.attachments().uploader().keepLastCopies(host, commonScope, scopes));
   }
 
+  /**
+   * Tries to download the evicted attachments of the histories of some scopes, and keeps them until
+   * a backup has ended.
+   */
+  public CompletionStage<Void> recallAttachments(
+      Predicate<ScopeId> scopes, CompletionStage<?> backup) {
+    return executor.composeWait(() -> syncState.recall().recallForBackup(scopes, backup));
+  }
+
   /** Completes with true if a peer has every attachment of a database that this node stores. */
   public CompletionStage<Boolean> hasAllAttachments(
       PeerId peer, ScopeId commonScope, Set<ScopeId> scopes) {

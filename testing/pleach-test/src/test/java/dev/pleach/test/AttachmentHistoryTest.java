@@ -82,8 +82,6 @@ class AttachmentHistoryTest extends HostFixture {
     assertThat(List.of(isLocal(owner, current), isLocal(owner, photo)))
         .containsExactly(true, false);
     assertThat(owner.pleach().usage().inHistory()).isZero();
-    assertThat(database(owner).backup(new ByteArrayOutputStream()).warnings())
-        .anyMatch(warning -> warning.contains("deleted versions of 1 document(s) of 'notes'"));
     assertReads(owner, photo);
   }
 
@@ -134,15 +132,33 @@ class AttachmentHistoryTest extends HostFixture {
   }
 
   @Test
-  void compact_onlyABucketHasThePhoto_keepsThePhotoForAMemberWithoutTheBucket() throws IOException {
-    TestDevice bob = add("bob", Role.WRITE);
+  void compact_bucketHasThePhoto_evictsThePhoto() throws IOException {
     owner.pleach().syncThrough("s3://bucket");
     Attachment photo = attachAndDelete(owner);
     owner.pleach().sync(TIMEOUT);
 
     owner.pleach().compact();
 
+    assertThat(isLocal(owner, photo)).isFalse();
+    assertReads(owner, photo);
+  }
+
+  @Test
+  void compact_cloudFolder_evictsOnlyAfterAnotherDeviceHasReadTheFolder() throws IOException {
+    TestDevice bob = add("bob", Role.WRITE);
+    network.cloudFolder("folder:drive");
+    network.disconnectAll();
+    owner.pleach().syncThrough("folder:drive");
+    Attachment photo = attachAndDelete(owner);
+    network.pass(TIMEOUT);
+    owner.pleach().compact();
     assertThat(isLocal(owner, photo)).isTrue();
+
+    bob.pleach().syncThrough("folder:drive");
+    network.pass(TIMEOUT.multipliedBy(3));
+    owner.pleach().compact();
+
+    assertThat(isLocal(owner, photo)).isFalse();
     assertReads(bob, photo);
   }
 

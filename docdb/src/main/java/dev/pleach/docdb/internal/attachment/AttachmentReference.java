@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.SealingKey;
 import dev.pleach.replica.ChunkSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,6 +46,12 @@ public record AttachmentReference(Digest chunk, byte[] key, long length) {
     @Override
     public boolean isLeaf() {
       return level == 0;
+    }
+
+    @Override
+    public int leafBytes() {
+      long rest = reference.length() - number * AttachmentLayout.PIECE_BYTES;
+      return (int) Math.min(AttachmentLayout.PIECE_BYTES, rest) + SealingKey.TAG_BYTES;
     }
 
     @Override

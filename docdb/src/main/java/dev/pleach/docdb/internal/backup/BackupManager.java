@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -61,6 +62,9 @@ public final class BackupManager {
   private final Optional<BackupCipher> cipher;
   private final Archives archives;
   private final List<String> warnings = new ArrayList<>();
+
+  /** Completes when the archives are written, or have failed. */
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** The databases whose invites the archives contain. */
   private final List<DatabaseId> invited = new ArrayList<>();
@@ -103,6 +107,21 @@ public final class BackupManager {
 
   /** Writes one archive of one database. */
   public BackupResult backUp(Database database, OutputStream out) throws IOException {
+    try {
+      return writeOne(database, out);
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  /** Downloads the attachments of histories that this device has left to a host or a storage. */
+  private void recallAttachments(Predicate<ScopeId> scopes) {
+    if (options.hasAttachments()) {
+      executor.await(() -> replica.internal().syncStates().recallAttachments(scopes, ended));
+    }
+  }
+
+  private BackupResult writeOne(Database database, OutputStream out) throws IOException {
     executor.writes().awaitEarlierWrites();
     Summary summary = summarize(database);
     Set<ScopeId> scopes = new HashSet<>(summary.scopes());
@@ -138,8 +157,21 @@ public final class BackupManager {
       PleachOptions node,
       ArchiveTarget target)
       throws IOException {
-    executor.writes().awaitEarlierWrites();
     warnings.addAll(BackupWarnings.leavingDatabases(removals));
+    try {
+      return writeAll(registry, handles, node, target);
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  private BackupResult writeAll(
+      DatabaseRegistry registry,
+      Function<DatabaseId, Database> handles,
+      PleachOptions node,
+      ArchiveTarget target)
+      throws IOException {
+    executor.writes().awaitEarlierWrites();
     DatabaseVisitor visitor = new DatabaseVisitor(registry, archives);
     List<Summary> all = summarizeAll(registry, handles, visitor);
     List<List<Summary>> groups = distribute(all);
@@ -236,6 +268,7 @@ public final class BackupManager {
     List<ScopeId> incomplete = findIncomplete(database, own);
     Set<ScopeId> scopes = new HashSet<>(database.scopes());
     scopes.addAll(ApiBridge.otherStoredScopes(database));
+    recallAttachments(scopes::contains);
     boolean isBlind =
         database.isPrivate() && ApiBridge.metadataScopes(database).size() == 1 && isRelay(database);
     return new Summary(

@@ -7,17 +7,19 @@ import dev.pleach.replica.internal.kernel.store.DeletionPermit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Evicts the attachments that only the histories of documents reference, with a receipt of a host.
- * Databases have different hosts, so an attachment needs a receipt for each scope that references
- * it. Must be used only on the engine thread.
+ * Evicts the attachments that only the histories of documents reference, with a receipt of a host
+ * or a remote storage. Databases have different hosts, so an attachment needs a receipt for each
+ * scope that references it. Must be used only on the engine thread.
  */
 final class HistoryEvictor {
   /** The uptime for which an undo needs no download. */
@@ -27,6 +29,7 @@ final class HistoryEvictor {
   private final AttachmentSweeper sweeper;
   private final AttachmentInventory inventory;
   private final StoredCopies copies;
+  private final OffloadedAttachments offloaded;
   private final Function<BackgroundJob, CompletableFuture<Void>> jobs;
   private final ReceiptRequests receipts;
 
@@ -42,12 +45,14 @@ final class HistoryEvictor {
       AttachmentSweeper sweeper,
       AttachmentInventory inventory,
       StoredCopies copies,
+      OffloadedAttachments offloaded,
       Function<BackgroundJob, CompletableFuture<Void>> jobs,
       ReceiptRequests receipts) {
     this.refCounts = refCounts;
     this.sweeper = sweeper;
     this.inventory = inventory;
     this.copies = copies;
+    this.offloaded = offloaded;
     this.jobs = jobs;
     this.receipts = receipts;
   }
@@ -80,6 +85,10 @@ final class HistoryEvictor {
     private final Map<Digest, Integer> referenceCounts = new TreeMap<>();
 
     private final Map<Digest, DeletionPermit> permits = new HashMap<>();
+
+    /** The candidates of which this device has all chunks. */
+    private final Set<Digest> complete = new HashSet<>();
+
     private boolean needsRetry;
 
     Eviction(boolean isExplicit) {
@@ -102,6 +111,9 @@ final class HistoryEvictor {
                 copy -> {
                   byScope.computeIfAbsent(copy.scope(), _ -> new TreeMap<>()).put(id, copy);
                   referenceCounts.merge(id, 1, Integer::sum);
+                  if (inventory.canUpload(reference)) {
+                    complete.add(id);
+                  }
                 });
       }
     }
@@ -111,8 +123,12 @@ final class HistoryEvictor {
           refCounts
               .find(id)
               .filter(
-                  set -> set.historyBytes() > 0 && !inventory.attachments().isTakenFromHost(id));
-      Optional<ChunkSetRow> idle = found.filter(set -> !sweeper.isLeased(id) && isExpired(set));
+                  set ->
+                      set.historyBytes() > 0
+                          && !set.hasAnyFlag(ChunkSetRow.RECALLED)
+                          && !inventory.attachments().isTakenFromHost(id));
+      Optional<ChunkSetRow> idle =
+          found.filter(set -> !sweeper.isLeased(id) && isExpired(set) && offloaded.mayOffload(id));
       needsRetry |= found.isPresent() && idle.isEmpty();
       return idle;
     }
@@ -127,7 +143,7 @@ final class HistoryEvictor {
       for (ScopeId scope : byScope.keySet()) {
         List<StoredCopy> offered = List.copyOf(byScope.getOrDefault(scope, Map.of()).values());
         all =
-            all.thenCompose(_ -> receipts.requestFromHosts(scope, offered))
+            all.thenCompose(_ -> receipts.requestFromHostOrStorage(scope, offered))
                 .thenAccept(receipt -> offered.forEach(copy -> onAnswer(copy.id(), receipt)));
       }
       return all.thenCompose(
@@ -146,9 +162,14 @@ final class HistoryEvictor {
     }
 
     private Optional<DeletionPermit> permit(Digest id) {
-      return findEvictable(id)
-          .filter(set -> set.everReferencing == referenceCounts.getOrDefault(id, 0))
-          .map(_ -> permits.get(id));
+      Optional<DeletionPermit> permit =
+          findEvictable(id)
+              .filter(set -> set.everReferencing == referenceCounts.getOrDefault(id, 0))
+              .map(_ -> permits.get(id));
+      if (permit.isPresent() && complete.contains(id)) {
+        offloaded.add(id);
+      }
+      return permit;
     }
   }
 }

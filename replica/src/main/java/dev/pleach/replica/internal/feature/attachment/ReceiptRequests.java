@@ -15,9 +15,9 @@ public interface ReceiptRequests {
   CompletableFuture<DeletionPermit.Receipt> request(List<StoredCopy> copies);
 
   /**
-   * Asks the hosts of a scope. Completes with empty if no host is connected, or if this device is a
-   * host itself.
+   * Asks the hosts of a scope, or the remote storages if the scope has no host. Completes with
+   * empty if no such holder is connected, or if this device is a host itself.
    */
-  CompletableFuture<Optional<DeletionPermit.Receipt>> requestFromHosts(
+  CompletableFuture<Optional<DeletionPermit.Receipt>> requestFromHostOrStorage(
       ScopeId scope, List<StoredCopy> copies);
 }

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.kernel.event.AttachmentListener;
@@ -28,6 +29,7 @@ final class StorageReceipts implements AttachmentListener, AttachmentListener.Re
   private final Scheduler engineThread;
   private final Scheduler worker;
   private final BooleanSupplier isStopping;
+  private final Predicate<ScopeId> isSecondCopy;
 
   StorageReceipts(
       RemoteStorage storage,
@@ -35,7 +37,9 @@ final class StorageReceipts implements AttachmentListener, AttachmentListener.Re
       BlockingEngineCalls engineCalls,
       Scheduler engineThread,
       Scheduler worker,
-      BooleanSupplier isStopping) {
+      BooleanSupplier isStopping,
+      Predicate<ScopeId> isSecondCopy) {
+    this.isSecondCopy = isSecondCopy;
     this.storage = storage;
     this.chunks = chunks;
     this.engineCalls = engineCalls;
@@ -54,6 +58,13 @@ final class StorageReceipts implements AttachmentListener, AttachmentListener.Re
     CompletableFuture<Set<Digest>> result = new CompletableFuture<>();
     worker.run(() -> verifyNext(ids.iterator(), isUnsent, new HashSet<>(), result));
     return result;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isSecondCopy(ScopeId scope) {
+    return CompletableFuture.supplyAsync(() -> isSecondCopy.test(scope), worker::run)
+        .exceptionally(_ -> false)
+        .thenApplyAsync(is -> is, engineThread::run);
   }
 
   /** Verifies one attachment per task, so that the storage continues to sync meanwhile. */

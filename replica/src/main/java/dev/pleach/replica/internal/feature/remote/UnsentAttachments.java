@@ -2,11 +2,14 @@ package dev.pleach.replica.internal.feature.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The attachments that need a second copy. Must be used only on the engine thread. */
 public interface UnsentAttachments {
@@ -26,6 +29,21 @@ public interface UnsentAttachments {
 
   /** Returns a job that visits the ids of all attachments without a document. */
   BackgroundJob findWithoutDocumentJob(Consumer<Digest> visitor);
+
+  /**
+   * Returns a number that grows whenever {@link #findOffloadedJob} may find further attachments.
+   */
+  long offloadVersion();
+
+  /**
+   * Returns a job that visits the offloaded attachments, each with a function that reads its set.
+   */
+  BackgroundJob findOffloadedJob(BiConsumer<Digest, Supplier<Optional<ChunkSet>>> visitor);
+
+  boolean isOffloaded(Digest id);
+
+  /** Records which offloaded attachments a storage lacks. The storage is a source of the others. */
+  void onOffloadedChecked(List<Digest> missing);
 
   /** Records that a storage has a second copy of some attachments. */
   void onDelivered(List<Digest> ids);

@@ -18,6 +18,9 @@ public interface AttachmentListener extends ReplicaListener {
   /** Called after chunks were imported that any document may refer to. */
   default void chunksRestored() {}
 
+  /** Called when an offloaded attachment may need a download, or a source has appeared. */
+  default void recallRequested() {}
+
   /** Called when a peer requests a chunk of an attachment. */
   default void chunkRequested(PeerId peer) {}
 
@@ -46,7 +49,6 @@ public interface AttachmentListener extends ReplicaListener {
   default void receiptsRequested(Consumer<ReceiptSource> sources) {}
 
   /** A remote storage that can verify its copies of attachments. */
-  @FunctionalInterface
   interface ReceiptSource {
     /**
      * Completes on the engine thread with the attachments that the storage has intact. Never fails.
@@ -54,6 +56,12 @@ public interface AttachmentListener extends ReplicaListener {
      * @param isUnsent tests on the engine thread whether no other device has an attachment
      */
     CompletableFuture<Set<Digest>> verify(List<Digest> ids, Predicate<Digest> isUnsent);
+
+    /**
+     * Completes on the engine thread with true if the storage has a copy of a scope that would
+     * survive the loss of this device. Never fails.
+     */
+    CompletableFuture<Boolean> isSecondCopy(ScopeId scope);
   }
 
   /** Called when this device has taken over an attachment that a peer is about to delete. */
