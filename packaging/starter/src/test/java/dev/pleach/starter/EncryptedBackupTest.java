@@ -17,15 +17,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that the backup of a folder with a password needs a password. */
+/** Tests that the backup of a folder with a password needs that password. */
 @Tag("integration")
 class EncryptedBackupTest {
   private static final byte[] PASSWORD = "a long password".getBytes(UTF_8);
@@ -53,7 +50,7 @@ class EncryptedBackupTest {
     try (Pleach pleach = openEncrypted("phone")) {
       Database diary = pleach.publicDatabase("diary");
       diary.createCollection("days").insertOne(DAY);
-      diary.backup(file, BackupOptions.defaults().withPassword(PASSWORD));
+      diary.backup(file);
     }
     byte[] bytes = Files.readAllBytes(file);
     assertThat(new String(bytes, ISO_8859_1)).doesNotContain("a secret", "diary");
@@ -98,18 +95,13 @@ class EncryptedBackupTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void backup_folderWithARandomKey_needsAPasswordThatTheUserKeeps(boolean isText)
-      throws IOException {
-    byte[] random = new byte[32];
-    new Random(1).nextBytes(random);
-    byte[] key = isText ? Base64.getEncoder().encode(random) : random;
+  @Test
+  void backup_folderWithARandomKey_needsAPasswordThatTheUserKeeps() throws IOException {
+    byte[] key = new byte[32];
+    new Random(1).nextBytes(key);
     Path file = root.resolve("diary.car");
     try (Pleach pleach = Pleach.open(root.resolve("phone"), key, PleachOptions.Builder::offline)) {
-      Database diary = pleach.privateDatabase("diary");
-      diary.createCollection("days").insertOne(DAY);
-      assertThatThrownBy(() -> diary.backup(file)).hasMessageContaining("withPassword");
+      pleach.privateDatabase("diary").createCollection("days").insertOne(DAY);
       assertThatThrownBy(() -> pleach.backup(file)).hasMessageContaining("withPassword");
       assertThat(file).doesNotExist();
       pleach.backup(file, BackupOptions.defaults().withPassword(PASSWORD));

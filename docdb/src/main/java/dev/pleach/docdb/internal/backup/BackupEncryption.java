@@ -1,9 +1,7 @@
 package dev.pleach.docdb.internal.backup;
 
-import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.WholeFile;
 import dev.pleach.port.BackupCipher;
-import dev.pleach.port.KeyStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,22 +12,6 @@ import java.util.function.UnaryOperator;
 /** Applies the cipher of a device to the streams of its backups. */
 public final class BackupEncryption {
   private BackupEncryption() {}
-
-  /**
-   * Returns the cipher of a backup. The folder's password is never used implicitly, because that
-   * password may be a random key that is lost with the device.
-   *
-   * @throws IllegalStateException if the keys have a password, and the options have none
-   */
-  static Optional<BackupCipher> selectCipher(BackupOptions options, KeyStore keys) {
-    if (options.cipher().isEmpty() && keys.backupCipher().isPresent()) {
-      throw new IllegalStateException(
-          "the backup of an encrypted folder needs a password that survives the loss of this"
-              + " device: pass BackupOptions.defaults().withPassword(password), with the folder's"
-              + " password if the user knows that password");
-    }
-    return options.cipher();
-  }
 
   /** Writes one archive, which is encrypted if there is a cipher. */
   static <T> T write(Optional<BackupCipher> cipher, OutputStream out, WholeFile.Content<T> archive)

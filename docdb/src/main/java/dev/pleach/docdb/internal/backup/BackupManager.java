@@ -92,7 +92,7 @@ public final class BackupManager {
     this.replica = replica;
     this.executor = executor;
     this.options = options;
-    this.cipher = BackupEncryption.selectCipher(options, keys);
+    this.cipher = options.cipher().or(keys::backupCipher);
     this.archives = new Archives(replica);
   }
 

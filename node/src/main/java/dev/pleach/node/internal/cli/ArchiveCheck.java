@@ -14,7 +14,6 @@ import dev.pleach.node.internal.cli.options.ArchivePassword;
 import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.StandardOutput;
-import dev.pleach.port.BackupCipher;
 import dev.pleach.port.Store;
 import dev.pleach.port.support.internal.RetryingFiles;
 import java.io.IOException;
@@ -26,8 +25,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -48,8 +45,7 @@ final class ArchiveCheck {
       DataDirectory directory = password.password().map(plain::withPassword).orElse(plain);
       try (Store store = directory.openStore();
           Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
-        RestoreResult restored = pleach.restore(in, new ProgressLine("restored"));
-        return report(pleach, restored, directory.keys().backupCipher());
+        return report(pleach, pleach.restore(in, new ProgressLine("restored")));
       }
     } finally {
       try (Stream<Path> files = Files.walk(temporary)) {
@@ -66,8 +62,7 @@ final class ArchiveCheck {
     return Json.node("name", database.name().orElse(""), "collections", counts);
   }
 
-  private static int report(Pleach pleach, RestoreResult restored, Optional<BackupCipher> cipher)
-      throws IOException {
+  private static int report(Pleach pleach, RestoreResult restored) throws IOException {
     List<String> findings = new ArrayList<>(restored.warnings());
     List<JsonNode> databases = new ArrayList<>();
     ApiBridge.forEachDatabase(pleach, restored.databases(), one -> databases.add(describe(one)));
@@ -75,7 +70,7 @@ final class ArchiveCheck {
     pleach
         .backup(
             OutputStream.nullOutputStream(),
-            new BackupOptions(true, new ProgressLine("checked"), OptionalInt.empty(), cipher))
+            BackupOptions.defaults().withProgress(new ProgressLine("checked")))
         .warnings()
         .stream()
         .filter(warning -> warning.startsWith("the archive lacks attachments"))

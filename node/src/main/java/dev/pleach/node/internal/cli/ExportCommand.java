@@ -14,7 +14,6 @@ import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.cli.options.StoreSelection;
 import dev.pleach.node.internal.runtime.StoreOpener;
 import dev.pleach.node.internal.text.StandardOutput;
-import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +92,7 @@ public final class ExportCommand implements Callable<Integer> {
         storeSelection.opener(passwordOptions.open(data)).openExistingOrSnapshot();
     try (Store store = opened.store();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
-      BackupResult result = write(pleach, withCipher(options, opened.keys()));
+      BackupResult result = write(pleach, options);
       result.warnings().forEach(warning -> System.err.println("pleach: " + warning));
       String line = Json.object("blocks", result.blocks(), "documents", result.documents());
       (output == null ? System.err : StandardOutput.stream()).println(line);
@@ -106,15 +105,6 @@ public final class ExportCommand implements Callable<Integer> {
     return databasesPerArchive == null
         ? options
         : options.withDatabasesPerArchive(databasesPerArchive);
-  }
-
-  /** Selects the password of the data directory, which the operator has given to this command. */
-  private static BackupOptions withCipher(BackupOptions options, KeyStore keys) {
-    return new BackupOptions(
-        options.hasAttachments(),
-        options.progress(),
-        options.databasesPerArchive(),
-        keys.backupCipher());
   }
 
   private BackupResult write(Pleach pleach, BackupOptions options) {
