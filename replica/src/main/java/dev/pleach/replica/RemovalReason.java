@@ -16,7 +16,7 @@ public enum RemovalReason {
       "The connected peers only receive, or an admin could remove the peers before they pass the data on. Connect to an owner or a host that syncs all affected collections, or name a peer with setStoragePeers. After a sign-out, a member with the collections suffices while all admin devices are connected too; remove a lost admin device with removeDevice."),
   /** The host of a private database lacks attachments, or an upload to a remote storage is due. */
   UPLOAD_NEEDED(
-      "The host or the remote storage lacks some data. Call sync, and check the connection and the quota."),
+      "The host or the remote storage lacks some data. Call sync, and check the connection and the quota. After a change of the host or the storage, also connect to the former one."),
   /** The data is in a folder on this device, and no other device has read the folder. */
   FOLDER_NOT_READ(
       "The data is in the sync folder, but no other device has read the folder. Sync another device, or append ?saved=written to the address if the folder alone is a safe copy."),

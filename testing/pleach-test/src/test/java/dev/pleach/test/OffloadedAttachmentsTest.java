@@ -10,8 +10,10 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.DeleteResult;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
+import dev.pleach.replica.RemovalReason;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.SyncReason;
 import java.io.ByteArrayInputStream;
@@ -226,6 +228,43 @@ class OffloadedAttachmentsTest extends HostFixture {
     network.pass(Duration.ofMinutes(6));
     assertThat(hasPhoto(owner)).isFalse();
     assertReads(owner, photo);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictCollection_newBucketLacksThePhoto_waitsForTheFormerBucket(boolean isImmediate)
+      throws IOException {
+    StorageSync former = owner.pleach().syncThrough("s3://former");
+    deleteAndEvict();
+    former.close();
+    network.pass(TIMEOUT);
+    owner.pleach().syncThrough("s3://next");
+    network.pass(isImmediate ? Duration.ZERO : TIMEOUT);
+
+    database(owner).evictCollection("notes", UnsentChanges.KEEP);
+    network.pass(TIMEOUT.multipliedBy(5));
+    assertThat(owner.pleach().pendingRemovals())
+        .extracting(PendingRemoval::reason)
+        .containsExactly(RemovalReason.UPLOAD_NEEDED);
+
+    former = owner.pleach().syncThrough("s3://former");
+    network.pass(TIMEOUT.multipliedBy(5));
+    former.close();
+    assertThat(owner.pleach().pendingRemovals()).isEmpty();
+    owner.pleach().compact();
+    assertThat(hasPhoto(owner)).isFalse();
+    assertReads(owner, photo);
+  }
+
+  @Test
+  void sync_newBucketLacksThePhoto_deliversThePhoto() {
+    owner.pleach().syncThrough("s3://former");
+    deleteAndEvict();
+    owner.pleach().syncThrough("s3://next");
+
+    assertThat(owner.pleach().sync(TIMEOUT).isComplete()).isTrue();
+
+    assertThat(database(owner).syncState().isSaved()).isTrue();
   }
 
   @Test

@@ -79,7 +79,7 @@ final class BackupWarnings {
                 + (names.size() - ids.size())
                 + " document(s) of '"
                 + collection
-                + "'; this backup is incomplete; fetch the attachments or connect to their host or storage, and repeat the backup, or back up that host too; a purge or an erasure removes such versions");
+                + "'; this backup is incomplete; fetch the attachments from a peer, a host or a storage, and repeat the backup, or back up that host too; a purge or an erasure removes such versions");
       }
     }
     return Collections.unmodifiableList(warnings);

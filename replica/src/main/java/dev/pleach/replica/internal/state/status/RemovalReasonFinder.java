@@ -76,8 +76,9 @@ public final class RemovalReasonFinder {
     if (lacksKeyHolder) {
       return RemovalReason.NO_RECOVERY;
     }
-    if (attachments.hasPendingUploads(scope, false)
-        && attachments.uploader().mayUploadToHost(scope)) {
+    if (attachments.hasUnsentOffloaded(scope)
+        || (attachments.hasPendingUploads(scope, false)
+            && attachments.uploader().mayUploadToHost(scope))) {
       return RemovalReason.UPLOAD_NEEDED;
     }
     if (peers.stream().noneMatch(peer -> policy.countsForOnlyCopy(peer, scope))) {
