@@ -2,15 +2,10 @@ package dev.pleach.crdt;
 
 import java.util.Optional;
 
-/**
- * The target position of a tree node, relative to another node.
- *
- * @param side the position relative to the other node
- * @param node the id of the other node, or an empty optional for the top level of the tree
- */
-public record TreePlace(Side side, Optional<String> node) {
+/** The target position of a tree node, relative to another node. Immutable. */
+public sealed interface TreePlace permits TreePlaceImpl {
   /** A position relative to a node. */
-  public enum Side {
+  enum Side {
     /** The last child of the node, or the last top-level node if no node is given. */
     INTO,
     /** The sibling directly before the node. */
@@ -19,30 +14,29 @@ public record TreePlace(Side side, Optional<String> node) {
     AFTER
   }
 
-  /** Validates that a node is given unless the side is {@link Side#INTO}. */
-  public TreePlace {
-    if (side != Side.INTO && node.isEmpty()) {
-      throw new IllegalArgumentException(side + " requires a node");
-    }
-  }
+  /** Returns the position relative to the other node. */
+  Side side();
+
+  /** Returns the id of the other node, or an empty optional for the top level of the tree. */
+  Optional<String> node();
 
   /** Returns the position after all top-level nodes. */
-  public static TreePlace top() {
-    return new TreePlace(Side.INTO, Optional.empty());
+  static TreePlace top() {
+    return new TreePlaceImpl(Side.INTO, Optional.empty());
   }
 
   /** Returns the position after all children of a node. */
-  public static TreePlace into(String node) {
-    return new TreePlace(Side.INTO, Optional.of(node));
+  static TreePlace into(String node) {
+    return new TreePlaceImpl(Side.INTO, Optional.of(node));
   }
 
   /** Returns the position directly before a node. */
-  public static TreePlace before(String node) {
-    return new TreePlace(Side.BEFORE, Optional.of(node));
+  static TreePlace before(String node) {
+    return new TreePlaceImpl(Side.BEFORE, Optional.of(node));
   }
 
   /** Returns the position directly after a node. */
-  public static TreePlace after(String node) {
-    return new TreePlace(Side.AFTER, Optional.of(node));
+  static TreePlace after(String node) {
+    return new TreePlaceImpl(Side.AFTER, Optional.of(node));
   }
 }

@@ -1,13 +1,11 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.UntypedExpression.sourceOf;
+
 import dev.pleach.dag.CheckReturnValue;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.mapping.Template;
-import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.Fields;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -21,33 +19,25 @@ import java.util.List;
  *
  * <p>Immutable.
  */
-public final class Accumulator {
-  private final String field;
-  private final Template<Value> source;
-
-  private Accumulator(String field, Template<Value> source) {
-    this.field = ExpressionParser.requireFieldName(field);
-    this.source = source;
-  }
-
+public sealed interface Accumulator permits AccumulatorImpl {
   private static Accumulator of(String field, String operator, Value operand) {
     return of(field, operator, Template.constant(operand));
   }
 
   private static Accumulator of(String field, String operator, Template<Value> operand) {
-    return new Accumulator(field, operand.map(value -> Fields.of(operator, value)));
+    return new AccumulatorImpl(field, operand.map(value -> Fields.of(operator, value)));
   }
 
   /**
    * Returns any accumulator in MongoDB syntax, such as {@code {"$maxN": {"input": "$cost", "n":
    * 3}}}. The stage that receives the accumulator validates the syntax.
    */
-  public static Accumulator parse(String field, Document operator) {
-    return new Accumulator(field, Template.constant(operator.toValue()));
+  static Accumulator parse(String field, Document operator) {
+    return new AccumulatorImpl(field, Template.constant(operator.toValue()));
   }
 
   /** Returns an accumulator that counts the documents of the group. */
-  public static Accumulator count(String field) {
+  static Accumulator count(String field) {
     return of(field, "$sum", Value.of(1L));
   }
 
@@ -58,131 +48,130 @@ public final class Accumulator {
    * operand is a decimal or if the sum does not fit into 64 bits. Floating-point numbers are added
    * exactly and rounded once, so the result does not depend on their order.
    */
-  public static Accumulator sum(String field, String path) {
+  static Accumulator sum(String field, String path) {
     return sum(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #sum(String, String)} for a computed value. */
-  public static Accumulator sum(String field, Expression value) {
-    return of(field, "$sum", value.template());
+  static Accumulator sum(String field, Expression value) {
+    return of(field, "$sum", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that computes the arithmetic mean of the numbers at a path. The mean is
    * a decimal if any of the numbers is a decimal, and null if there are no numbers.
    */
-  public static Accumulator avg(String field, String path) {
+  static Accumulator avg(String field, String path) {
     return avg(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #avg(String, String)} for a computed value. */
-  public static Accumulator avg(String field, Expression value) {
-    return of(field, "$avg", value.template());
+  static Accumulator avg(String field, Expression value) {
+    return of(field, "$avg", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that selects the smallest non-null value at a path, in the order of
    * {@link Sort#ofValues}. The result is null if there is no such value.
    */
-  public static Accumulator min(String field, String path) {
+  static Accumulator min(String field, String path) {
     return min(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #min(String, String)} for a computed value. */
-  public static Accumulator min(String field, Expression value) {
-    return of(field, "$min", value.template());
+  static Accumulator min(String field, Expression value) {
+    return of(field, "$min", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that selects the largest non-null value at a path, in the order of
    * {@link Sort#ofValues}. The result is null if there is no such value.
    */
-  public static Accumulator max(String field, String path) {
+  static Accumulator max(String field, String path) {
     return max(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #max(String, String)} for a computed value. */
-  public static Accumulator max(String field, Expression value) {
-    return of(field, "$max", value.template());
+  static Accumulator max(String field, Expression value) {
+    return of(field, "$max", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that selects the value at a path in the first document of the group. The
    * result is null if that document has no value at the path.
    */
-  public static Accumulator first(String field, String path) {
+  static Accumulator first(String field, String path) {
     return first(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #first(String, String)} for a computed value. */
-  public static Accumulator first(String field, Expression value) {
-    return of(field, "$first", value.template());
+  static Accumulator first(String field, Expression value) {
+    return of(field, "$first", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that selects the value at a path in the last document of the group. The
    * result is null if that document has no value at the path.
    */
-  public static Accumulator last(String field, String path) {
+  static Accumulator last(String field, String path) {
     return last(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #last(String, String)} for a computed value. */
-  public static Accumulator last(String field, Expression value) {
-    return of(field, "$last", value.template());
+  static Accumulator last(String field, Expression value) {
+    return of(field, "$last", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that collects the values at a path into a list, in the order of the
    * documents. Missing values are omitted.
    */
-  public static Accumulator push(String field, String path) {
+  static Accumulator push(String field, String path) {
     return push(field, Expression.field(path));
   }
 
   /** Returns an accumulator like {@link #push(String, String)} for a computed value. */
-  public static Accumulator push(String field, Expression value) {
-    return of(field, "$push", value.template());
+  static Accumulator push(String field, Expression value) {
+    return of(field, "$push", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that collects the distinct values into a list. Missing values are
    * omitted.
    */
-  public static Accumulator addToSet(String field, Expression value) {
-    return of(field, "$addToSet", value.template());
+  static Accumulator addToSet(String field, Expression value) {
+    return of(field, "$addToSet", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that computes the population standard deviation, or null without
    * numbers.
    */
-  public static Accumulator stdDevPop(String field, Expression value) {
-    return of(field, "$stdDevPop", value.template());
+  static Accumulator stdDevPop(String field, Expression value) {
+    return of(field, "$stdDevPop", sourceOf(value));
   }
 
   /**
    * Returns an accumulator that computes the sample standard deviation, or null with fewer than two
    * numbers.
    */
-  public static Accumulator stdDevSamp(String field, Expression value) {
-    return of(field, "$stdDevSamp", value.template());
+  static Accumulator stdDevSamp(String field, Expression value) {
+    return of(field, "$stdDevSamp", sourceOf(value));
   }
 
   /** Returns an accumulator that lists a value of each of the first documents in a sort order. */
-  public static Accumulator topN(String field, int count, Sort order, Expression value) {
+  static Accumulator topN(String field, int count, Sort order, Expression value) {
     return of(field, "$topN", selection(count, order, value));
   }
 
   /** Returns an accumulator that lists a value of each of the last documents in a sort order. */
-  public static Accumulator bottomN(String field, int count, Sort order, Expression value) {
+  static Accumulator bottomN(String field, int count, Sort order, Expression value) {
     return of(field, "$bottomN", selection(count, order, value));
   }
 
   private static Template<Value> selection(int count, Sort order, Expression value) {
-    Value sortBy = order.order().toValue();
-    return value
-        .template()
+    Value sortBy = SortImpl.orderOf(order).toValue();
+    return sourceOf(value)
         .map(
             output ->
                 Fields.of(
@@ -190,12 +179,12 @@ public final class Accumulator {
   }
 
   /** Returns the rank in a window stage, with gaps after ties: 1, 2, 2, 4. */
-  public static Accumulator rank(String field) {
+  static Accumulator rank(String field) {
     return of(field, "$rank", Document.EMPTY.toValue());
   }
 
   /** Returns the rank in a window stage, without gaps after ties: 1, 2, 2, 3. */
-  public static Accumulator denseRank(String field) {
+  static Accumulator denseRank(String field) {
     return of(field, "$denseRank", Document.EMPTY.toValue());
   }
 
@@ -204,32 +193,12 @@ public final class Accumulator {
    * of the whole partition.
    */
   @CheckReturnValue
-  public Accumulator cumulative() {
-    return overDocuments(Integer.MIN_VALUE, 0);
-  }
+  Accumulator cumulative();
 
   /**
    * Returns a copy for a window stage that reads the documents between two inclusive offsets from
    * the current document. For example, -6 and 0 select the last seven documents.
    */
   @CheckReturnValue
-  public Accumulator overDocuments(int from, int to) {
-    Value offsets = ValueConverter.of(List.of(from, to));
-    return new Accumulator(
-        field, source.map(value -> Fields.with(value, List.of("window", "documents"), offsets)));
-  }
-
-  /** Returns the template of the map from the output fields to their accumulators. */
-  static Template<Value> template(Accumulator... accumulators) {
-    List<String> names = new ArrayList<>();
-    for (Accumulator one : accumulators) {
-      if (one.field.equals(Document.ID) || names.contains(one.field)) {
-        throw new InvalidQueryException(
-            "the group already has a field '" + one.field + "'; use another name");
-      }
-      names.add(one.field);
-    }
-    return Template.all(Arrays.stream(accumulators).map(one -> one.source).toList())
-        .map(sources -> Fields.of(names, sources.toArray(new Value[0])));
-  }
+  Accumulator overDocuments(int from, int to);
 }

@@ -1,5 +1,8 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.UntypedExpression.call;
+import static dev.pleach.docdb.UntypedExpression.operand;
+
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Template;
 
@@ -7,9 +10,11 @@ import dev.pleach.docdb.internal.mapping.Template;
  * An {@link Expression} that is a condition. False, null, a missing value and zero count as false.
  * Immutable and thread-safe.
  */
-public final class BooleanExpression extends Expression {
+public final class BooleanExpression implements Expression {
+  final Template<Value> source;
+
   BooleanExpression(Template<Value> source) {
-    super(source);
+    this.source = source;
   }
 
   /** Returns whether both conditions are true. */
@@ -34,6 +39,11 @@ public final class BooleanExpression extends Expression {
 
   @Override
   public BooleanExpression ifNull(Object fallback) {
-    return super.ifNull(fallback).asBoolean();
+    return Expression.super.ifNull(fallback).asBoolean();
+  }
+
+  @Override
+  public String toString() {
+    return UntypedExpression.toJson(source);
   }
 }

@@ -2,41 +2,38 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.CheckReturnValue;
 
-/**
- * The options that control the ordering and atomicity of {@link Collection#bulkWrite}.
- *
- * @param isOrdered if true, each write starts after the previous write has completed, and the first
- *     failure stops the remaining writes; if false, many writes run at once, which is faster, and a
- *     failure does not affect the other writes
- * @param isAtomic whether all writes form one {@linkplain Database#runInTransaction transaction};
- *     atomic writes are always ordered
- */
-public record BulkWriteOptions(boolean isOrdered, boolean isAtomic) {
+/** The options that control the ordering and atomicity of {@link Collection#bulkWrite}. */
+public sealed interface BulkWriteOptions permits BulkWriteMode {
   /**
-   * Creates non-atomic options, with which writes that completed before a failure remain in effect.
+   * Returns the default options. Each write starts after the previous write has completed. The
+   * first failure stops the remaining writes, and the completed writes remain in effect.
    */
-  public BulkWriteOptions(boolean isOrdered) {
-    this(isOrdered, false);
+  @CheckReturnValue
+  static BulkWriteOptions defaults() {
+    return BulkWriteMode.ORDERED;
   }
 
   /**
-   * Returns options with which either all writes take effect or none does, both locally and on
-   * peers.
+   * Returns options with which many writes run at once, in any order. That is faster, and a failure
+   * does not affect the other writes.
    */
   @CheckReturnValue
-  public static BulkWriteOptions atomic() {
-    return new BulkWriteOptions(true, true);
+  static BulkWriteOptions unordered() {
+    return BulkWriteMode.UNORDERED;
   }
 
-  /** Returns the default options, with which the writes run in order and are not atomic. */
+  /**
+   * Returns options with which the writes run in order in one {@linkplain Database#runInTransaction
+   * transaction}. Either all writes take effect or none does, both locally and on peers.
+   */
   @CheckReturnValue
-  public static BulkWriteOptions defaults() {
-    return new BulkWriteOptions(true);
+  static BulkWriteOptions atomic() {
+    return BulkWriteMode.ATOMIC;
   }
 
-  /** Returns options with which the writes may run in any order. */
-  @CheckReturnValue
-  public static BulkWriteOptions unordered() {
-    return new BulkWriteOptions(false);
-  }
+  /** Returns true unless these options are {@link #unordered}. */
+  boolean isOrdered();
+
+  /** Returns true if these options are {@link #atomic}. */
+  boolean isAtomic();
 }

@@ -67,8 +67,7 @@ public final class CollectionRequest {
 
   /** Replaces one document. */
   public UpdateResult replace() {
-    return collection.replaceOne(
-        filter(in), replacement(in), new UpdateOptions(in.isSet("upsert")));
+    return collection.replaceOne(filter(in), replacement(in), upsertOption(in));
   }
 
   /** Deletes one document, or all matching documents with {@code many}. */
@@ -107,8 +106,8 @@ public final class CollectionRequest {
       }
     }
     boolean isOrdered = !in.has("ordered") || in.isSet("ordered");
-    return collection.bulkWrite(
-        writes, in.isSet("atomic") ? BulkWriteOptions.atomic() : new BulkWriteOptions(isOrdered));
+    BulkWriteOptions order = isOrdered ? BulkWriteOptions.defaults() : BulkWriteOptions.unordered();
+    return collection.bulkWrite(writes, in.isSet("atomic") ? BulkWriteOptions.atomic() : order);
   }
 
   /** Returns the counts and ids of a bulk write in the form of MongoDB's drivers. */
@@ -193,8 +192,12 @@ public final class CollectionRequest {
     return in.document(in.has("document") ? "document" : "replacement");
   }
 
+  private static UpdateOptions upsertOption(RequestFields in) {
+    return in.isSet("upsert") ? UpdateOptions.upsert() : UpdateOptions.defaults();
+  }
+
   private static UpdateOptions options(RequestFields in) {
-    UpdateOptions options = new UpdateOptions(in.isSet("upsert"));
+    UpdateOptions options = upsertOption(in);
     return in.has("arrayFilters")
         ? options.withArrayFilters(in.documents("arrayFilters").toArray(new FilterLike[0]))
         : options;

@@ -1,5 +1,7 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.UntypedExpression.callNamed;
+
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Template;
 import java.time.ZoneId;
@@ -10,7 +12,7 @@ import java.util.Locale;
  * An {@link Expression} whose value is a date. Calendar operations use UTC, unless {@link #inZone}
  * selects another time zone. Immutable and thread-safe.
  */
-public final class DateExpression extends Expression {
+public final class DateExpression implements Expression {
   /** A unit of time. A week starts on Monday, as in ISO 8601. */
   public enum Unit {
     MILLISECOND,
@@ -28,6 +30,7 @@ public final class DateExpression extends Expression {
     }
   }
 
+  final Template<Value> source;
   private final String zone;
 
   DateExpression(Template<Value> source) {
@@ -35,7 +38,7 @@ public final class DateExpression extends Expression {
   }
 
   private DateExpression(Template<Value> source, String zone) {
-    super(source);
+    this.source = source;
     this.zone = zone;
   }
 
@@ -45,7 +48,7 @@ public final class DateExpression extends Expression {
   }
 
   private DateExpression withZone(String name) {
-    return new DateExpression(template(), name);
+    return new DateExpression(source, name);
   }
 
   /** Returns the year. */
@@ -146,6 +149,11 @@ public final class DateExpression extends Expression {
 
   @Override
   public DateExpression ifNull(Object fallback) {
-    return super.ifNull(fallback).asDate().withZone(zone);
+    return Expression.super.ifNull(fallback).asDate().withZone(zone);
+  }
+
+  @Override
+  public String toString() {
+    return UntypedExpression.toJson(source);
   }
 }

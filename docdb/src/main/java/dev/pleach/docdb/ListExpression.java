@@ -1,5 +1,9 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.UntypedExpression.call;
+import static dev.pleach.docdb.UntypedExpression.operandLike;
+import static dev.pleach.docdb.UntypedExpression.sourceOf;
+
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.value.Fields;
@@ -7,10 +11,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /** An {@link Expression} whose value is a list. Immutable and thread-safe. */
-public final class ListExpression extends Expression {
+public final class ListExpression implements Expression {
+  final Template<Value> source;
 
   ListExpression(Template<Value> source) {
-    super(source);
+    this.source = source;
   }
 
   /** Returns the number of elements. A missing list fails, so use {@link #ifNull} first. */
@@ -30,7 +35,7 @@ public final class ListExpression extends Expression {
 
   /** Returns whether an element equals a value. */
   public BooleanExpression contains(Object value) {
-    return call("$in", operandLikeThis(value), this).asBoolean();
+    return call("$in", operandLike(this, value), this).asBoolean();
   }
 
   /** Returns this list followed by another list. */
@@ -82,19 +87,24 @@ public final class ListExpression extends Expression {
       String operator, String option, Function<Expression, ? extends Expression> body) {
     // The name contains the number of nested loops, so that no nested variable can hide this one.
     String name =
-        "element" + body.apply(variable("element")).toString().split("\"as\":", -1).length;
+        "element"
+            + body.apply(Expression.variable("element")).toString().split("\"as\":", -1).length;
     return new ListExpression(
-        template()
-            .combine(
-                body.apply(variable(name)).template(),
-                (input, result) ->
-                    Fields.of(
-                        operator,
-                        Fields.of(List.of("input", "as", option), input, Value.of(name), result))));
+        source.combine(
+            sourceOf(body.apply(Expression.variable(name))),
+            (input, result) ->
+                Fields.of(
+                    operator,
+                    Fields.of(List.of("input", "as", option), input, Value.of(name), result))));
   }
 
   @Override
   public ListExpression ifNull(Object fallback) {
-    return super.ifNull(fallback).asList();
+    return Expression.super.ifNull(fallback).asList();
+  }
+
+  @Override
+  public String toString() {
+    return UntypedExpression.toJson(source);
   }
 }

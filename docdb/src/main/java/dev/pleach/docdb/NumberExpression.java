@@ -1,5 +1,8 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.UntypedExpression.call;
+import static dev.pleach.docdb.UntypedExpression.operandLike;
+
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Template;
 
@@ -7,9 +10,11 @@ import dev.pleach.docdb.internal.mapping.Template;
  * An {@link Expression} whose value is a number. A result is a decimal if an operand is a decimal.
  * Immutable and thread-safe.
  */
-public final class NumberExpression extends Expression {
+public final class NumberExpression implements Expression {
+  final Template<Value> source;
+
   NumberExpression(Template<Value> source) {
-    super(source);
+    this.source = source;
   }
 
   /** Returns this number plus another number. */
@@ -19,7 +24,7 @@ public final class NumberExpression extends Expression {
 
   /** Returns this number plus a constant. */
   public NumberExpression add(Number other) {
-    return call("$add", this, operandLikeThis(other)).asNumber();
+    return call("$add", this, operandLike(this, other)).asNumber();
   }
 
   /** Returns this number minus another number. */
@@ -29,7 +34,7 @@ public final class NumberExpression extends Expression {
 
   /** Returns this number minus a constant. */
   public NumberExpression subtract(Number other) {
-    return call("$subtract", this, operandLikeThis(other)).asNumber();
+    return call("$subtract", this, operandLike(this, other)).asNumber();
   }
 
   /** Returns this number times another number. */
@@ -84,6 +89,11 @@ public final class NumberExpression extends Expression {
 
   @Override
   public NumberExpression ifNull(Object fallback) {
-    return super.ifNull(fallback).asNumber();
+    return Expression.super.ifNull(fallback).asNumber();
+  }
+
+  @Override
+  public String toString() {
+    return UntypedExpression.toJson(source);
   }
 }

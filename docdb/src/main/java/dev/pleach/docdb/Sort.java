@@ -6,7 +6,6 @@ import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.SortReader;
 import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.value.DocumentOrder;
-import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.Comparator;
 import java.util.Locale;
 
@@ -18,73 +17,56 @@ import java.util.Locale;
  * different types sort in this order: null, numbers, strings, maps, lists, bytes, links, false,
  * true, UUIDs, ObjectIds, dates. Documents that are equal on all paths are ordered by {@code _id}.
  *
- * <p>Add further paths with the methods whose names begin with {@code then}. Java compiles {@code
- * Sort.ascending("a").descending("b")}, but discards the first path, because the method is static.
+ * <p>Add further paths with the methods whose names begin with {@code then}.
  *
  * <p>Immutable.
  */
-public final class Sort {
+public sealed interface Sort permits SortImpl {
   /** The maximum number of paths in one sort order. */
-  public static final int PATHS_MAX = 32;
+  int PATHS_MAX = 32;
 
   /** The default order, which is ascending by {@code _id}. */
-  public static final Sort BY_ID = new Sort(SortOrder.BY_ID);
-
-  private final SortOrder order;
-
-  Sort(SortOrder order) {
-    this.order = order;
-  }
+  Sort BY_ID = new SortImpl(SortOrder.BY_ID);
 
   /**
    * Returns the comparator that defines the order of values, for sorting values outside a query.
    */
-  public static Comparator<Value> ofValues() {
+  static Comparator<Value> ofValues() {
     return DocumentOrder.INSTANCE;
   }
 
   /** Returns the ascending order by a path. */
   @CheckReturnValue
-  public static Sort ascending(String path) {
+  static Sort ascending(String path) {
     return BY_ID.thenAscending(path);
   }
 
   /** Returns the descending order by a path. */
   @CheckReturnValue
-  public static Sort descending(String path) {
+  static Sort descending(String path) {
     return BY_ID.thenDescending(path);
   }
 
   /** Returns a copy of this order that breaks ties by another path, ascending. */
   @CheckReturnValue
-  public Sort thenAscending(String path) {
-    return then(new SortOrder.Key(FieldPath.parse(path), true));
-  }
+  Sort thenAscending(String path);
 
   /** Returns a copy of this order that breaks ties by another path, descending. */
   @CheckReturnValue
-  public Sort thenDescending(String path) {
-    return then(new SortOrder.Key(FieldPath.parse(path), false));
-  }
+  Sort thenDescending(String path);
 
   /**
    * Returns the order by relevance in the {@linkplain Filter#text text search} of the query, best
    * first.
    */
   @CheckReturnValue
-  public static Sort byTextScore() {
+  static Sort byTextScore() {
     return BY_ID.thenByTextScore();
   }
 
   /** Returns a copy of this order that breaks ties {@linkplain #byTextScore by relevance}. */
   @CheckReturnValue
-  public Sort thenByTextScore() {
-    return then(SortOrder.Key.SCORE);
-  }
-
-  private Sort then(SortOrder.Key key) {
-    return new Sort(order.then(key));
-  }
+  Sort thenByTextScore();
 
   /**
    * Returns a copy of this order that compares the strings at all of its paths by the rules of a
@@ -96,9 +78,7 @@ public final class Sort {
    * Java runtime, which falls back to its general rules for an unknown language.
    */
   @CheckReturnValue
-  public Sort in(Locale language) {
-    return new Sort(order.withCollation(Collation.of(language).strings()));
-  }
+  Sort in(Locale language);
 
   /**
    * Parses a JSON object that maps paths to 1 (ascending) or -1 (descending), such as {@code
@@ -108,7 +88,7 @@ public final class Sort {
    * @throws InvalidJsonException if the string is not such an object or list
    * @throws InvalidQueryException if a path is invalid
    */
-  public static Sort parse(String json) {
+  static Sort parse(String json) {
     return JsonReader.read(json, SortReader::read);
   }
 
@@ -118,11 +98,7 @@ public final class Sort {
    * @throws InvalidQueryException if a direction is invalid, or if the document has several paths
    *     and was copied from an unordered map
    */
-  public static Sort parse(Document order) {
-    return new Sort(SortOrder.parse(order.toValue()));
-  }
-
-  SortOrder order() {
-    return order;
+  static Sort parse(Document order) {
+    return new SortImpl(SortOrder.parse(order.toValue()));
   }
 }

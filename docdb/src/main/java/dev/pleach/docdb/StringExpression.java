@@ -1,5 +1,8 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.UntypedExpression.call;
+import static dev.pleach.docdb.UntypedExpression.callNamed;
+
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Template;
 import java.util.List;
@@ -8,9 +11,11 @@ import java.util.List;
  * An {@link Expression} whose value is a string. Positions count code points. Immutable and
  * thread-safe.
  */
-public final class StringExpression extends Expression {
+public final class StringExpression implements Expression {
+  final Template<Value> source;
+
   StringExpression(Template<Value> source) {
-    super(source);
+    this.source = source;
   }
 
   /** Returns this string followed by another string. */
@@ -70,6 +75,11 @@ public final class StringExpression extends Expression {
 
   @Override
   public StringExpression ifNull(Object fallback) {
-    return super.ifNull(fallback).asString();
+    return Expression.super.ifNull(fallback).asString();
+  }
+
+  @Override
+  public String toString() {
+    return UntypedExpression.toJson(source);
   }
 }

@@ -17,7 +17,8 @@ class DriverBuildersTest {
   private static void assertSelects(Filter filter, String matching, String other) {
     assertThat(filter.matches(json(matching))).as(matching).isTrue();
     assertThat(filter.matches(json(other))).as(other).isFalse();
-    Filter parsed = Filter.parse(Document.ofMerged((Value.MapValue) filter.toValue()));
+    Filter parsed =
+        Filter.parse(Document.ofMerged((Value.MapValue) FilterImpl.of(filter).toValue()));
     assertThat(parsed.matches(json(matching))).as("parsed, %s", matching).isTrue();
     assertThat(parsed.matches(json(other))).as("parsed, %s", other).isFalse();
   }

@@ -96,9 +96,11 @@ class JsonTest {
     Sort sort = Sort.parse("{\"bb\":-1,\"a\":1}");
     Document first = Document.of("a", 1).with("bb", 1);
     Document second = Document.of("a", 2).with("bb", 2);
-    assertThat(sort.order().compare(first, second)).isPositive();
-    assertThat(Sort.parse("{\"a\":1,\"bb\":-1}").order().compare(first, second)).isNegative();
-    assertThat(Sort.parse("[{\"bb\":-1},{\"a\":1}]").order().keys()).isEqualTo(sort.order().keys());
+    assertThat(SortImpl.orderOf(sort).compare(first, second)).isPositive();
+    assertThat(SortImpl.orderOf(Sort.parse("{\"a\":1,\"bb\":-1}")).compare(first, second))
+        .isNegative();
+    assertThat(SortImpl.orderOf(Sort.parse("[{\"bb\":-1},{\"a\":1}]")).keys())
+        .isEqualTo(SortImpl.orderOf(sort).keys());
     assertThatThrownBy(() -> Sort.parse("[1]")).isInstanceOf(InvalidJsonException.class);
     assertThatThrownBy(() -> Sort.parse("{\"a\":2}")).isInstanceOf(InvalidJsonException.class);
   }

@@ -21,7 +21,7 @@ public final class PackageAccess {
   }
 
   public static CollectionWriter.Change changeOf(Update update) {
-    return update::apply;
+    return UpdateImpl.of(update)::apply;
   }
 
   public static PlannedQuery planned(Find find) {

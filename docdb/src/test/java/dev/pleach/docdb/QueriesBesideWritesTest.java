@@ -100,7 +100,11 @@ class QueriesBesideWritesTest {
               .readLatest(
                   () -> {
                     AllPlans.assertResults(
-                        items.local(), filter(query), query.sort.order(), query.limit, expected);
+                        items.local(),
+                        filter(query),
+                        SortImpl.orderOf(query.sort),
+                        query.limit,
+                        expected);
                     return true;
                   });
     }
@@ -171,7 +175,9 @@ class QueriesBesideWritesTest {
 
   private Stream<Document> expected(Query query) {
     Filter filter = query.filter.contains("$text") ? Filter.eq("colour", "red") : filter(query);
-    return model.values().stream().filter(filter::matches).sorted(query.sort.order().comparator());
+    return model.values().stream()
+        .filter(filter::matches)
+        .sorted(SortImpl.orderOf(query.sort).comparator());
   }
 
   private void fill(Size size) {

@@ -89,7 +89,12 @@ final class TextCalls {
    */
   private static void write(Collection collection, Arguments in, Update update) {
     boolean mustExist = in.isSet("mustExist") || !in.optionalString("seen").orElse("").isEmpty();
-    if (change(collection, byId(in), update, new UpdateOptions(!mustExist)).isEmpty()) {
+    if (change(
+            collection,
+            byId(in),
+            update,
+            mustExist ? UpdateOptions.defaults() : UpdateOptions.upsert())
+        .isEmpty()) {
       throw deleted(in);
     }
   }

@@ -99,7 +99,11 @@ public final class TreeOperators {
     }
     for (TreePlace.Side side : TreePlace.Side.values()) {
       if (parts.size() == 2 && parts.get(name(side)) instanceof Value.Text other) {
-        return new TreePlace(side, Optional.of(other.value()));
+        return switch (side) {
+          case INTO -> TreePlace.into(other.value());
+          case BEFORE -> TreePlace.before(other.value());
+          case AFTER -> TreePlace.after(other.value());
+        };
       }
     }
     throw invalidOperand(operator, Value.of(parts));

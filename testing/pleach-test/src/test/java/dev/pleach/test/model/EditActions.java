@@ -469,6 +469,9 @@ final class EditActions {
         (write, change) ->
             transaction
                 .collection(write.location().collection())
-                .updateOne(write.location().filter(), change.update(), new UpdateOptions(upserts)));
+                .updateOne(
+                    write.location().filter(),
+                    change.update(),
+                    upserts ? UpdateOptions.upsert() : UpdateOptions.defaults()));
   }
 }
