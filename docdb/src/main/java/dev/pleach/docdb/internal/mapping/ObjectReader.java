@@ -84,6 +84,7 @@ public final class ObjectReader {
   private final List<Converter<?, ?>> converters;
   private final Class<?> root;
   private final Map<Class<?>, String> subtypeNames;
+  private final InitializerCheck initializers;
   private volatile @Nullable Subtypes subtypes;
 
   /** Creates a reader for a mapped class that uses the first matching converter for each type. */
@@ -92,6 +93,11 @@ public final class ObjectReader {
     this.root = root;
     this.converters = converters;
     this.subtypeNames = subtypeNames;
+    this.initializers = new InitializerCheck(converters);
+  }
+
+  InitializerCheck initializers() {
+    return initializers;
   }
 
   /**

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object is created by its {@link ObjectConstructor}. Fields that the constructor does not
  * take, including private fields, are set afterwards. A field that is missing from the map retains
- * the value that the constructor assigned. Static fields, transient fields and the fields of Kotlin
- * delegates are ignored.
+ * the value that the constructor assigned, if that value is {@linkplain InitializerCheck constant}.
+ * Static fields, transient fields and the fields of Kotlin delegates are ignored.
  *
  * <p>Immutable and thread-safe.
  */
@@ -198,10 +198,12 @@ public final class ObjectType {
 
   /** An initializer that creates an empty collection has the same result as a stored null. */
   private boolean hasDefault(Field field, @Nullable Object initial) {
-    boolean isEmpty =
-        (initial instanceof Collection<?> items && items.isEmpty())
-            || (initial instanceof Map<?, ?> map && map.isEmpty());
-    return !isAbsent(initial) && (!isEmpty || constructor.parameters().contains(field));
+    return !isAbsent(initial) && (!isEmpty(initial) || constructor.parameters().contains(field));
+  }
+
+  private static boolean isEmpty(@Nullable Object value) {
+    return (value instanceof Collection<?> items && items.isEmpty())
+        || (value instanceof Map<?, ?> map && map.isEmpty());
   }
 
   private static @Nullable Object get(Field field, Object object) {
@@ -224,6 +226,34 @@ public final class ObjectType {
     if (singleton != null) {
       return singleton;
     }
+    Object object = construct(reader, declared, values, path);
+    for (Field field : fields.values()) {
+      if (values.getOrDefault(field.getName(), Value.NULL).kind() == Value.Kind.NULL
+          && isInitialized(get(field, object))
+          && !isDocumentId(field, path)) {
+        reader
+            .initializers()
+            .requireConstant(
+                field, path, values, other -> get(field, construct(reader, declared, other, path)));
+      }
+    }
+    return object;
+  }
+
+  private static boolean isInitialized(@Nullable Object value) {
+    return !isAbsent(value)
+        && !Boolean.FALSE.equals(value)
+        && !(value instanceof Number number && number.doubleValue() == 0)
+        && !isEmpty(value);
+  }
+
+  /** Every stored document has an id, so only an object that is about to be inserted lacks one. */
+  private boolean isDocumentId(Field field, String path) {
+    return path.isEmpty() && field.getName().equals(hasField("_id") ? "_id" : "id");
+  }
+
+  private Object construct(
+      ObjectReader reader, JavaType declared, Map<String, Value> values, String path) {
     List<@Nullable Object> arguments = new ArrayList<>();
     BitSet missing = new BitSet();
     for (Field field : constructor.parameters()) {
