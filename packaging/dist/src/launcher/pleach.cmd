@@ -30,7 +30,7 @@ if "%PLEACH_REST%" == "%PLEACH_GIVEN%" set "PLEACH_DEFAULTS=%PLEACH_DEFAULTS% -X
 for %%c in (demo import replay simulate verify) do if "%~1" == "%%c" set "PLEACH_DEFAULTS="
 
 rem java.exe replaces the characters of an argument that the ANSI code page lacks. The environment
-rem keeps all characters, so the node restores the arguments from this variable. The assignment has
+rem keeps all characters, so the node detects a replacement with this variable. The assignment has
 rem no quotes of its own, which would invert the quoting of the arguments.
 set PLEACH_ARGUMENTS=%*
 

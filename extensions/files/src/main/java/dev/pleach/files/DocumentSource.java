@@ -50,10 +50,10 @@ interface DocumentSource {
    * Returns the source for a file. If the options specify no format, the format is detected from
    * the file extension or, failing that, from the first character.
    *
-   * @throws InvalidFileException if the file is a spreadsheet workbook
+   * @throws InvalidFileException if the file is not text
    */
   static DocumentSource of(InputFile file, ImportOptions options) throws IOException {
-    file.requireNoWorkbook();
+    file.requireText();
     char first = firstCharacter(file);
     Optional<DocumentForm> declared = options.form.or(file::form);
     DocumentForm format =

@@ -76,7 +76,7 @@ public final class ImportOptions {
       return this;
     }
 
-    /** Sets the encoding of a file without a byte-order mark. The default is UTF-8. */
+    /** Sets the encoding of the file. The default is UTF-8. */
     public Builder encoding(Charset given) {
       encoding = given;
       return this;

@@ -1,12 +1,17 @@
 package dev.pleach.files;
 
 import dev.pleach.docdb.WholeFile;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -14,13 +19,16 @@ import java.util.Optional;
  */
 final class InputFile implements AutoCloseable {
   /** The signature at the start of ZIP archives, which include spreadsheet workbooks. */
-  private static final byte[] ZIP_SIGNATURE = {'P', 'K', 3, 4};
+  private static final String ZIP_SIGNATURE = "504b0304";
+
+  private static final String UTF_8_BYTE_ORDER_MARK = "efbbbf";
+  private static final int SIGNATURE_LENGTH = 4;
 
   private final String name;
   private final Path path;
   private final Charset charset;
   private final boolean isTemporary;
-  private Optional<StrictTextReader> reader = Optional.empty();
+  private Optional<SeekableByteChannel> channel = Optional.empty();
 
   private InputFile(String name, Path path, Charset charset, boolean isTemporary) {
     this.name = name;
@@ -62,27 +70,52 @@ final class InputFile implements AutoCloseable {
   }
 
   /**
-   * Throws if the file is a spreadsheet workbook, which users often mistake for CSV. Without this
-   * check, a workbook would be reported as an encoding error.
+   * Throws if the start of the file shows a mistake that the decoder would accept or describe
+   * wrongly: a spreadsheet workbook, or UTF-8 or UTF-16 that is read in another encoding.
    */
-  void requireNoWorkbook() throws IOException {
+  void requireText() throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      if (Arrays.equals(in.readNBytes(ZIP_SIGNATURE.length), ZIP_SIGNATURE)) {
+      byte[] start = in.readNBytes(SIGNATURE_LENGTH);
+      String signature = HexFormat.of().formatHex(start);
+      if (signature.equals(ZIP_SIGNATURE)) {
         throw new InvalidFileException(
             name + " is a workbook (.xlsx, .ods) or another ZIP file: save it as CSV");
+      }
+      if (signature.startsWith(UTF_8_BYTE_ORDER_MARK) && !charset.equals(StandardCharsets.UTF_8)) {
+        throw new InvalidFileException(
+            name + " begins with the byte-order mark of UTF-8; remove --encoding");
+      }
+      if (new String(start, charset).indexOf('\0') >= 0) {
+        throw encodingError();
       }
     }
   }
 
-  /** Opens a reader at the start of the file. */
-  StrictTextReader open() throws IOException {
-    InputStream in = Files.newInputStream(path);
+  /** Returns the error for a file that is not valid in its encoding. */
+  InvalidFileException encodingError() {
+    return new InvalidFileException(
+        ("%s is not %s; save the file as UTF-8, or use --encoding NAME (Java: encoding(charset)),"
+                + " such as windows-1252 for Excel's CSV in Western Europe, UTF-16 for Excel's"
+                + " Unicode text, or UTF-16LE if such a file has no byte-order mark")
+            .formatted(name, charset));
+  }
+
+  /**
+   * Opens a reader at the start of the file, after a byte-order mark. The reader throws {@link
+   * java.nio.charset.CharacterCodingException} at an invalid byte.
+   */
+  Reader open() throws IOException {
+    SeekableByteChannel opened = Files.newByteChannel(path);
+    channel = Optional.of(opened);
     try {
-      StrictTextReader opened = new StrictTextReader(name, in, charset);
-      reader = Optional.of(opened);
-      return opened;
-    } catch (IOException | RuntimeException e) {
-      in.close();
+      Reader in = new BufferedReader(Channels.newReader(opened, charset));
+      in.mark(1);
+      if (in.read() != '\ufeff') {
+        in.reset();
+      }
+      return in;
+    } catch (IOException e) {
+      opened.close();
       throw e;
     }
   }
@@ -93,7 +126,8 @@ final class InputFile implements AutoCloseable {
    */
   public long percentRead() throws IOException {
     long size = Files.size(path);
-    return size == 0 ? 100 : reader.map(StrictTextReader::bytesRead).orElse(0L) * 100 / size;
+    Optional<SeekableByteChannel> open = channel.filter(SeekableByteChannel::isOpen);
+    return size == 0 || open.isEmpty() ? 100 : open.get().position() * 100 / size;
   }
 
   @Override

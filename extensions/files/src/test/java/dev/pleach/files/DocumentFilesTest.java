@@ -14,6 +14,8 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Update;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests importing and exporting files through {@link DocumentFiles}. */
@@ -52,6 +55,35 @@ class DocumentFilesTest {
     assertThat(result.refused()).extracting(ImportResult.Refusal::line).containsExactly(3L);
     assertThat(plants.countDocuments(Filter.eq("price", 1.5))).isEqualTo(1);
     assertThat(files.importFile(folder.resolve("plants.json"), plants).unchanged()).isEqualTo(2);
+  }
+
+  /** Java's x-UTF-16LE-BOM writes what Excel calls Unicode text. */
+  @ParameterizedTest
+  @CsvSource({"windows-1252, windows-1252", "x-UTF-16LE-BOM, UTF-16", "UTF-16LE, UTF-16LE"})
+  void importFile_otherEncoding_storesNothingUntilTheEncodingIsGiven(String written, String option)
+      throws IOException {
+    String table = "name,note\nRose," + "x".repeat(70_000) + "\nKohl,grün\n";
+    Path file = Files.writeString(folder.resolve("a.csv"), table, Charset.forName(written));
+    DocumentFiles files = DocumentFiles.of(pleach);
+    assertThatThrownBy(() -> files.importFile(file, plants))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContainingAll("is not UTF-8", "--encoding", option);
+    assertThat(plants.countDocuments()).isZero();
+
+    ImportOptions options = ImportOptions.builder().encoding(Charset.forName(option)).build();
+    files.importFile(file, plants, options);
+    assertThat(plants.countDocuments(Filter.eq("note", "grün"))).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, remove --encoding", "UTF-16LE, UTF-16"})
+  void importFile_byteOrderMarkContradictsTheEncoding_throws(String written, String remedy)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "\ufeffa\nü", Charset.forName(written));
+    ImportOptions options = ImportOptions.builder().encoding(StandardCharsets.ISO_8859_1).build();
+    assertThatThrownBy(() -> DocumentFiles.of(pleach).importFile(file, plants, options))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining(remedy);
   }
 
   @Test

@@ -183,22 +183,6 @@ class FileVariantsTest {
   }
 
   @Test
-  void csv_otherEncoding_usesBomOrOptionOrThrows() {
-    byte[] utf16 = ("\ufeff" + CLEAN).getBytes(StandardCharsets.UTF_16LE);
-    Charset windows = Charset.forName("windows-1252");
-    assertThat(read("a.csv", utf16, StandardCharsets.UTF_8, options()).documents())
-        .isEqualTo(clean());
-    assertThat(read("a.csv", CLEAN.getBytes(windows), windows, options()).documents())
-        .isEqualTo(clean());
-    assertInvalidFile(
-        () -> read("a.csv", CLEAN.getBytes(windows), StandardCharsets.UTF_8, options()),
-        "0xf6",
-        "line 3",
-        "--encoding",
-        "windows-1252");
-  }
-
-  @Test
   void csv_ambiguousNumbers_requireDecimalOption() {
     String ambiguous = "_id;price\n1;1.234\n";
     assertInvalidFile(() -> read("a.csv", ambiguous), "'1.234' in line 2, 'price'", "--decimal");

@@ -5,10 +5,11 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.inspector.internal.text.Json;
 import dev.pleach.node.internal.text.StandardOutput;
-import dev.pleach.node.internal.text.TextDecoder;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -32,7 +33,8 @@ public final class CodecCommand {
     @Override
     public Integer call() throws IOException {
       PrintStream out = StandardOutput.stream();
-      BufferedReader lines = TextDecoder.lines(System.in);
+      BufferedReader lines =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         out.println(validate(line.strip()));
       }

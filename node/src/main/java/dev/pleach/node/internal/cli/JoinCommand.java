@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.docdb.Invite;
-import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.node.internal.text.CommandInput;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ public final class JoinCommand extends AbstractStartCommand {
    */
   public static String readLink(List<String> link) {
     return link.equals(List.of("-"))
-        ? TextDecoder.standardInput(LINK_BYTES_MAX)
+        ? CommandInput.standardInput(LINK_BYTES_MAX)
         : String.join("", link);
   }
 

@@ -5,9 +5,9 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.inspector.internal.text.Failures;
-import dev.pleach.inspector.internal.text.StrictDecoder;
+import dev.pleach.inspector.internal.text.Texts;
 import dev.pleach.node.internal.log.Log;
-import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.node.internal.text.CommandInput;
 import dev.pleach.port.BackupCipher;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
@@ -43,7 +43,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     Path full = path.toAbsolutePath().normalize();
     String folder = path.isAbsolute() ? "" : System.getProperty("user.dir", "");
     boolean isUndecodable =
-        StrictDecoder.hasReplacementCharacter(folder) || !TextDecoder.isEncodableFileName(folder);
+        Texts.hasReplacementCharacter(folder) || !CommandInput.isEncodableFileName(folder);
     Optional<Path> misplaced = MisplacedDirectory.find(full, isUndecodable);
     if (misplaced.isPresent()) {
       return new DataDirectory(misplaced.get(), Optional.empty());
@@ -52,7 +52,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
       throw new Failures.BadInputException(
           ("Java cannot encode the name of the working directory in this locale, so '%s'"
                   + " cannot be resolved; %s")
-              .formatted(path, TextDecoder.LOCALE_REMEDY));
+              .formatted(path, CommandInput.LOCALE_REMEDY));
     }
     return new DataDirectory(full, Optional.empty());
   }

@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.runtime;
 
 import dev.pleach.node.internal.log.Log;
-import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.node.internal.text.CommandInput;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ final class MisplacedDirectory {
   static Optional<Path> find(Path intended, boolean isUndecodable) {
     File misplaced = new File(questionMarks(intended.toString()));
     boolean mayBeMisplaced =
-        isUndecodable || (!TextDecoder.isAscii(intended.toString()) && !Files.exists(intended));
+        isUndecodable || (!CommandInput.isAscii(intended.toString()) && !Files.exists(intended));
     if (!mayBeMisplaced || !misplaced.exists()) {
       return Optional.empty();
     }

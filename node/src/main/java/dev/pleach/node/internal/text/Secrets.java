@@ -1,10 +1,11 @@
 package dev.pleach.node.internal.text;
 
 import dev.pleach.inspector.internal.text.Failures;
-import dev.pleach.inspector.internal.text.StrictDecoder;
+import dev.pleach.inspector.internal.text.Texts;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,14 +51,26 @@ public final class Secrets {
     }
     String description = "the password file '" + file + "'";
     try {
-      return password(
-          description, StrictDecoder.decode(description, bytes).replaceFirst("[\r\n]+$", ""));
+      String text = Texts.decode(description, bytes, charsetOf(bytes));
+      if (text.indexOf('\0') >= 0) {
+        throw new Failures.BadInputException(description + " is not text; save the file as UTF-8");
+      }
+      return password(description, text.replaceFirst("[\r\n]+$", ""));
     } catch (Failures.BadInputException e) {
       if (bytes.length < KEY_FILE_BYTES_MIN) {
         throw e;
       }
       return bytes;
     }
+  }
+
+  /**
+   * Returns UTF-16 for a file with that byte-order mark. This rule is a part of the key derivation:
+   * without the rule, such a file would be taken as a key, and would not open its data.
+   */
+  private static Charset charsetOf(byte[] bytes) {
+    boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xff) + (bytes[1] & 0xff) == 0xfe + 0xff;
+    return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
   }
 
   /**
@@ -101,11 +114,11 @@ public final class Secrets {
     if (text.isEmpty()) {
       throw new Failures.BadInputException(description + " is empty");
     }
-    if (StrictDecoder.hasReplacementCharacter(text)) {
+    if (Texts.hasReplacementCharacter(text)) {
       throw new Failures.BadInputException(
           description
               + " contains characters that Java cannot read in this locale; "
-              + TextDecoder.LOCALE_REMEDY);
+              + CommandInput.LOCALE_REMEDY);
     }
     return Normalizer.normalize(text, Normalizer.Form.NFC).getBytes(StandardCharsets.UTF_8);
   }

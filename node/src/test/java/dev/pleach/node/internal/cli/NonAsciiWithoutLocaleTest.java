@@ -71,11 +71,18 @@ class NonAsciiWithoutLocaleTest {
   }
 
   private static ShellResult client(String arguments) throws IOException, InterruptedException {
-    return shell("pleach client --http $HTTP doc " + arguments);
+    return shell("export LC_ALL=C.UTF-8; pleach client --http $HTTP doc " + arguments);
   }
 
   @Test
-  void argument_utf8_isPreserved() throws IOException, InterruptedException {
+  void argument_withoutLocale_isRejectedWithTheRemedy() throws IOException, InterruptedException {
+    ShellResult result = shell("pleach client --http $HTTP doc delete notes \"" + ZOE + "\"");
+    assertThat(result.exitCode()).as(result.output()).isEqualTo(2);
+    assertThat(result.output()).contains("LC_ALL=C.UTF-8").hasLineCount(1);
+  }
+
+  @Test
+  void argument_utf8Locale_isPreserved() throws IOException, InterruptedException {
     ShellResult inserted = client("insert notes '{\"_id\":\"'\"" + ZOE + "\"'\"}'");
     assertThat(inserted.output()).contains("[\"Zo\u00eb\"]");
     ShellResult deleted = client("delete notes '{\"_id\":\"'\"" + ZOUE + "\"'\"}'");
@@ -84,17 +91,17 @@ class NonAsciiWithoutLocaleTest {
   }
 
   @Test
-  void argumentAndInput_notUtf8_areRejectedWithPosition() throws IOException, InterruptedException {
+  void argumentAndInput_notUtf8_areRejectedWithTheRemedy()
+      throws IOException, InterruptedException {
     ShellResult argument = client("insert notes \"$(printf '{\"_id\":\"Zo\\353\"}')\"");
     assertThat(argument.exitCode()).as(argument.output()).isEqualTo(2);
-    assertThat(argument.output()).contains("0xeb at line 1, column 11").hasLineCount(1);
+    assertThat(argument.output()).contains("cannot read as UTF-8", "@FILE").hasLineCount(1);
     ShellResult input =
         shell("printf '{\\n\"_id\":\"Zo\\353\"}' | pleach client --http $HTTP doc insert notes -");
     assertThat(input.exitCode()).as(input.output()).isEqualTo(2);
-    assertThat(input.output()).contains("0xeb at line 2, column 10").hasLineCount(1);
+    assertThat(input.output()).contains("is not UTF-8", "iconv").hasLineCount(1);
   }
 
-  /** With a Java argument file, the Linux command line contains only the name of the file. */
   @Test
   void arguments_fromJavaArgumentFile_arePreservedOrRejected()
       throws IOException, InterruptedException {

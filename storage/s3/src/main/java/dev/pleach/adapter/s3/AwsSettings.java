@@ -3,12 +3,12 @@ package dev.pleach.adapter.s3;
 import dev.pleach.port.StorageException;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -105,8 +105,8 @@ final class AwsSettings {
   private static Map<String, String> section(Path file, String name) {
     Map<String, String> found = new HashMap<>();
     boolean isInSection = false;
-    for (String line : readText(file).split("\\R", -1)) {
-      String clean = line.replaceAll("(^|\\s+)[#;].*", "").stripTrailing();
+    for (String line : readLines(file)) {
+      String clean = line.replace("\ufeff", "").replaceAll("(^|\\s+)[#;].*", "").stripTrailing();
       int equals = clean.indexOf('=');
       if (clean.startsWith("[")) {
         isInSection = clean.replaceAll("[\\[\\]\\s]+", " ").strip().equals(name);
@@ -117,19 +117,13 @@ final class AwsSettings {
     return found;
   }
 
-  /**
-   * Reads a text file. Editors on Windows start files with a byte order mark, and some of them
-   * write UTF-16.
-   */
-  private static String readText(Path file) {
+  private static List<String> readLines(Path file) {
     try {
-      byte[] bytes = Files.readAllBytes(file);
-      boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xff) == 0xfe;
-      Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-      String text = new String(bytes, charset);
-      return text.startsWith("\ufeff") ? text.substring(1) : text;
+      return Files.readAllLines(file);
     } catch (NoSuchFileException _) {
-      return "";
+      return List.of();
+    } catch (CharacterCodingException e) {
+      throw new StorageException("'" + file + "' is not UTF-8; save the file as UTF-8", e);
     } catch (IOException e) {
       throw new StorageException("'" + file + "' cannot be read: " + e.getMessage(), e);
     }

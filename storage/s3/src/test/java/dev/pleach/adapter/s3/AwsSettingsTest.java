@@ -59,14 +59,19 @@ class AwsSettingsTest {
   }
 
   @Test
-  void profiles_anyEncodingAndLineEnding_areRead() throws IOException {
-    for (Charset charset : new Charset[] {StandardCharsets.UTF_8, StandardCharsets.UTF_16LE}) {
-      write(charset, "\ufeff", "\r\n");
-      assertThat(settings(Map.of()).credentials())
-          .isEqualTo(new AwsSettings.Credentials("id", "a/b+c=", Optional.empty()));
-      assertThat(settings(Map.of()).region()).isEqualTo("eu-west-1");
-      assertThat(settings(Map.of()).endpoint()).isEmpty();
-    }
+  void profiles_notUtf8_throwWithTheRemedy() throws IOException {
+    write(StandardCharsets.UTF_16LE, "\ufeff", "\r\n");
+    assertThatThrownBy(() -> settings(Map.of()).credentials())
+        .hasMessageContaining("save the file as UTF-8");
+  }
+
+  @Test
+  void profiles_byteOrderMarkAndAnyLineEnding_areRead() throws IOException {
+    write(StandardCharsets.UTF_8, "\ufeff", "\r\n");
+    assertThat(settings(Map.of()).credentials())
+        .isEqualTo(new AwsSettings.Credentials("id", "a/b+c=", Optional.empty()));
+    assertThat(settings(Map.of()).region()).isEqualTo("eu-west-1");
+    assertThat(settings(Map.of()).endpoint()).isEmpty();
     write(StandardCharsets.UTF_8, "", "\n");
     AwsSettings work = settings(Map.of("AWS_PROFILE", "work"));
     assertThat(work.credentials())

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.RequestMemory;
 import dev.pleach.inspector.internal.text.Json;
-import dev.pleach.inspector.internal.text.StrictDecoder;
+import dev.pleach.inspector.internal.text.Texts;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,7 +78,7 @@ final class RequestBody {
     }
     long buffers = (DECODING_BYTES_PER_BYTE - 2L) * bytes.length;
     memory.reserve(buffers);
-    String decoded = StrictDecoder.decode(DESCRIPTION, bytes, charset);
+    String decoded = Texts.decode(DESCRIPTION, bytes, charset);
     memory.release(buffers);
     return Optional.of(decoded);
   }

@@ -208,7 +208,7 @@ class AdminServerTest {
     String ascii = HOST + "Content-Type: application/json; charset=us-ascii\r\n";
     String refused = post("echo", ascii, "{\"a\":\"Zo\u00eb\"}");
     assertStatus(refused, 400);
-    assertThat(refused).contains("0xc3 at line 1, column 9");
+    assertThat(refused).contains("is not US-ASCII at byte 9");
   }
 
   @Test

@@ -6,8 +6,8 @@ import dev.pleach.files.Existing;
 import dev.pleach.files.ImportOptions;
 import dev.pleach.files.ImportResult;
 import dev.pleach.inspector.internal.text.Failures;
+import dev.pleach.node.internal.text.CommandInput;
 import dev.pleach.node.internal.text.StandardOutput;
-import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -64,9 +64,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description =
-          "The encoding of a file without a byte-order mark, such as windows-1252."
-              + " Default: UTF-8.")
+      description = "The encoding of the file, such as windows-1252 or UTF-16. Default: UTF-8.")
   private @Nullable String encoding;
 
   @Option(
@@ -149,7 +147,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
       result =
           file.equals("-")
               ? DocumentFiles.importTo(System.in, "standard input", target, options)
-              : DocumentFiles.importTo(TextDecoder.readable(file), target, options);
+              : DocumentFiles.importTo(CommandInput.readable(file), target, options);
     } catch (RuntimeException | IOException e) {
       target.reportFailure();
       throw e;

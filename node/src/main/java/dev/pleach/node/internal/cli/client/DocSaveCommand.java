@@ -7,9 +7,9 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.WholeFile;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.node.internal.cli.console.ByteProgress;
+import dev.pleach.node.internal.text.CommandInput;
 import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.Terminal;
-import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -60,7 +60,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Optional<Path> file =
-        Optional.ofNullable(output).filter(name -> !name.equals("-")).map(TextDecoder::path);
+        Optional.ofNullable(output).filter(name -> !name.equals("-")).map(CommandInput::path);
     if (file.isPresent()) {
       requireWritableTarget(file.get());
     } else if (output == null && Terminal.isAvailable()) {

@@ -8,8 +8,8 @@ import dev.pleach.docdb.Document;
 import dev.pleach.inspector.internal.http.AdminServer;
 import dev.pleach.inspector.internal.text.Failures;
 import dev.pleach.inspector.internal.text.Json;
-import dev.pleach.inspector.internal.text.StrictDecoder;
-import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.inspector.internal.text.Texts;
+import dev.pleach.node.internal.text.CommandInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class JsonArguments {
 
   static JsonNode read(String description, String argument) {
     if (argument.equals("-")) {
-      return Json.parse(description, TextDecoder.standardInput(AdminServer.BODY_BYTES_MAX));
+      return Json.parse(description, CommandInput.standardInput(AdminServer.BODY_BYTES_MAX));
     }
     return argument.startsWith(FILE_PREFIX)
         ? Json.parse("'" + argument.substring(1) + "'", readFile(argument.substring(1)))
@@ -64,14 +64,14 @@ public final class JsonArguments {
   }
 
   private static String readFile(String name) {
-    Path file = TextDecoder.readable(name);
+    Path file = CommandInput.readable(name);
     try {
       if (Files.size(file) > AdminServer.BODY_BYTES_MAX) {
         throw new Failures.BadInputException(
             "'%s' is larger than %s bytes: use 'client doc import' for files of any size"
                 .formatted(name, AdminServer.BODY_BYTES_MAX));
       }
-      return StrictDecoder.decode("'" + name + "'", Files.readAllBytes(file));
+      return Texts.decode("'" + name + "'", Files.readAllBytes(file));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read '" + name + "': " + e.getMessage(), e);
     }

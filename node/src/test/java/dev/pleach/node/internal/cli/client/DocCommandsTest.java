@@ -369,7 +369,7 @@ class DocCommandsTest {
   @Test
   void insert_fileArgument_readsDocumentFromFile() throws IOException {
     Path file = folder.resolve("rose.json");
-    Files.write(file, "\ufeff{\"_id\": \"röschen\"}".getBytes(StandardCharsets.UTF_16LE));
+    Files.write(file, "\ufeff{\"_id\": \"röschen\"}".getBytes(StandardCharsets.UTF_8));
     values("insert", "@" + file);
     assertThat(values("find", "röschen")).hasSize(1);
     CommandRun missing = doc("insert", "@" + folder.resolve("none.json"));
