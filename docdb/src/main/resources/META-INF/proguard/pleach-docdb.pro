@@ -6,6 +6,10 @@
 # The stored name of a subtype is its simple name, which depends on the enclosing class.
 -keepattributes InnerClasses, EnclosingMethod, PermittedSubclasses
 
+# A mapping reads these annotations of the application's classes.
+-keepattributes RuntimeVisibleAnnotations
+-keep @interface dev.pleach.docdb.FallbackConstant
+
 # This class identifies the constructor that supplies the default values of a Kotlin class.
 -keepnames class kotlin.jvm.internal.DefaultConstructorMarker
 

@@ -22,7 +22,6 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.HashMap;
@@ -85,6 +84,7 @@ public final class ObjectReader {
   private final Class<?> root;
   private final Map<Class<?>, String> subtypeNames;
   private final InitializerCheck initializers;
+  private final Fallbacks fallbacks = new Fallbacks();
   private volatile @Nullable Subtypes subtypes;
 
   /** Creates a reader for a mapped class that uses the first matching converter for each type. */
@@ -94,6 +94,10 @@ public final class ObjectReader {
     this.converters = converters;
     this.subtypeNames = subtypeNames;
     this.initializers = new InitializerCheck(converters);
+  }
+
+  public Fallbacks fallbacks() {
+    return fallbacks;
   }
 
   InitializerCheck initializers() {
@@ -219,6 +223,7 @@ public final class ObjectReader {
             + JsonText.abbreviated(value)
             + " cannot be read as "
             + expectedType.getSimpleName()
+            + (expectedType.isEnum() ? "; an enum can have a @FallbackConstant" : "")
             + (TypedValue.number(value).isPresent() ? "; a BigDecimal can store every number" : "")
             + "; declare the field with the type Value, or exclude such documents with $type"
             + " in a filter");
@@ -321,6 +326,17 @@ public final class ObjectReader {
     if (type.raw().isInstance(text)) {
       return text;
     }
+    if (type.raw().isEnum() && !subtypes().hasConverter(type.raw())) {
+      return Fallbacks.named(type.raw(), Value.of(text))
+          .orElseThrow(
+              () ->
+                  new InvalidDocumentException(
+                      "at '"
+                          + path
+                          + "': the key cannot be read as "
+                          + type.raw().getSimpleName()
+                          + "; declare the keys as strings"));
+    }
     try {
       return Objects.requireNonNull(read(type, Value.of(text), path));
     } catch (InvalidDocumentException notText) {
@@ -332,9 +348,9 @@ public final class ObjectReader {
   private Object readObject(JavaType declared, Value value, String path) {
     Class<?> type = declared.raw();
     if (type.isEnum()) {
-      return Arrays.stream(type.getEnumConstants())
-          .filter(constant -> Value.of(((Enum<?>) constant).name()).equals(value))
-          .findFirst()
+      Optional<Enum<?>> fallback = fallbacks.constantOf(type);
+      return Fallbacks.named(type, value)
+          .or(() -> fallback.filter(_ -> value instanceof Value.Text))
           .orElseThrow(() -> typeMismatch(type, value, path));
     }
     if (Subtypes.isAbstract(type) && !subtypes().concreteTypes(type).isEmpty()) {
@@ -388,7 +404,15 @@ public final class ObjectReader {
         }
       }
     }
-    return objects;
+    // A fallback constant applies only to a value that no other subtype can read.
+    List<Object> exact =
+        objects.stream()
+            .filter(
+                one ->
+                    !(one instanceof Enum<?> constant
+                        && fallbacks.isFallback("", value, Value.of(constant.name()))))
+            .toList();
+    return exact.isEmpty() ? objects : exact;
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.mapping;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.ZoneIds;
 import java.net.URI;
+import java.time.DateTimeException;
 import java.time.MonthDay;
 import java.time.OffsetTime;
 import java.time.Period;
@@ -21,6 +22,8 @@ import java.util.function.Function;
  * so that the WebAssembly build does not contain them.
  */
 public final class StandardConverters {
+  static final String ZONE = "zone";
+
   private static final int NANOS_PER_MILLI = 1_000_000;
 
   public static final List<Converter<?, ?>> ALL =
@@ -49,7 +52,7 @@ public final class StandardConverters {
   }
 
   private static Document toDocument(ZonedDateTime time) {
-    Document stored = Document.of("at", time.toInstant(), "zone", time.getZone().getId());
+    Document stored = Document.of("at", time.toInstant(), ZONE, time.getZone().getId());
     int nanos = time.getNano() % NANOS_PER_MILLI;
     return nanos == 0 ? stored : stored.with("nanos", nanos);
   }
@@ -59,6 +62,15 @@ public final class StandardConverters {
         .instant("at")
         .orElseThrow()
         .plusNanos(stored.int64("nanos").orElse(0))
-        .atZone(ZoneIds.of(stored.text("zone").orElseThrow()));
+        .atZone(stored.text(ZONE).map(StandardConverters::zoneOrUtc).orElse(ZoneOffset.UTC));
+  }
+
+  /** Returns UTC for a zone that only newer time zone data contain. The moment stays right. */
+  static ZoneId zoneOrUtc(String name) {
+    try {
+      return ZoneIds.of(name);
+    } catch (DateTimeException _) {
+      return ZoneOffset.UTC;
+    }
   }
 }

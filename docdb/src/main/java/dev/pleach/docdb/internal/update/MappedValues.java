@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.update;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.SetLists;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -53,6 +54,26 @@ record MappedValues(SetLists sets) {
                   .orElse(element));
     }
     return result;
+  }
+
+  /** Returns true if a stored value has a field, at any depth, that the application ignores. */
+  static boolean hasUnknownFields(Value stored, Value mapped) {
+    if (stored instanceof Value.ListValue one && mapped instanceof Value.ListValue other) {
+      // A set may have another order, so an element is compared with every mapped element.
+      return !one.equals(other)
+          && one.values().stream()
+              .anyMatch(
+                  item -> other.values().stream().allMatch(read -> hasUnknownFields(item, read)));
+    }
+    return PathValues.isObject(stored)
+        && PathValues.isObject(mapped)
+        && ((Value.MapValue) stored)
+            .entries().entrySet().stream()
+                .anyMatch(
+                    field ->
+                        FieldPath.child(mapped, field.getKey())
+                            .map(known -> hasUnknownFields(field.getValue(), known))
+                            .orElse(!field.getValue().equals(Value.NULL)));
   }
 
   /**

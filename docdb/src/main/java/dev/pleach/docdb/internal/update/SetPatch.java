@@ -58,6 +58,7 @@ final class SetPatch {
     Map<Optional<Value>, Value> addedById = byId(added.values());
     Deque<Integer> removals = new ArrayDeque<>();
     List<Value> additions = new ArrayList<>();
+    List<Value> unidentified = new ArrayList<>();
     for (int at = 0; at < current.size(); at++) {
       Value member = current.get(at);
       Value key = sets.sorted(member);
@@ -67,8 +68,9 @@ final class SetPatch {
       if (seen == null) {
         continue;
       }
+      boolean needsGuess = id.isEmpty() && MappedValues.hasUnknownFields(stored.get(at), member);
       Optional<Value> successor =
-          id.isEmpty() && hasUnknownFields(stored.get(at), member)
+          needsGuess
               ? mostSimilar(seen, added.values())
               : Optional.ofNullable(addedById.remove(id));
       if (successor.isPresent()) {
@@ -85,7 +87,13 @@ final class SetPatch {
         }
       } else if (removed.containsKey(key)) {
         removals.push(at);
+        if (needsGuess) {
+          unidentified.add(seen);
+        }
       }
+    }
+    if (!unidentified.isEmpty() && added.values().stream().anyMatch(ElementPairs::lacksId)) {
+      throw ElementPairs.unidentified(target.name(), unidentified.get(0));
     }
     removals.forEach(at -> target.remove(at, 1));
     additions.addAll(added.values());
@@ -135,20 +143,9 @@ final class SetPatch {
     return byId;
   }
 
-  private static boolean hasUnknownFields(Value stored, Value mapped) {
-    return fields(stored).entrySet().stream()
-        .anyMatch(
-            field ->
-                FieldPath.child(mapped, field.getKey())
-                    .map(known -> hasUnknownFields(field.getValue(), known))
-                    .orElse(true));
-  }
-
   /** Returns the candidate with the most equal fields, if at least half of the fields are equal. */
   private static Optional<Value> mostSimilar(Value member, Collection<Value> candidates) {
-    ToLongFunction<Value> equalFields =
-        other ->
-            fields(other).entrySet().stream().filter(fields(member).entrySet()::contains).count();
+    ToLongFunction<Value> equalFields = other -> ElementPairs.countEqualFields(other, member);
     return candidates.stream()
         .max(Comparator.comparingLong(equalFields))
         .filter(best -> 2 * equalFields.applyAsLong(best) >= fields(member).size());

@@ -128,7 +128,7 @@ public final class TreePatch {
 
   private void findAddedOrMoved(String parent) {
     List<String> nodes = changed.childrenOf(parent);
-    int[] former = ListPatch.matchIndexes(values(nodes), values(original.childrenOf(parent)));
+    int[] former = ElementPairs.matchIndexes(values(nodes), values(original.childrenOf(parent)));
     for (int i = 0; i < former.length; i++) {
       if (former[i] < 0) {
         addedOrMoved.add(nodes.get(i));

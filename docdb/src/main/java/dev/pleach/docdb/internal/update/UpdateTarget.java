@@ -308,6 +308,11 @@ public final class UpdateTarget {
     throw invalidUpdate(operator + " needs a list, found " + JsonText.abbreviated(value.get()));
   }
 
+  /** Returns the dotted path, for messages. */
+  String name() {
+    return field.toString();
+  }
+
   InvalidQueryException invalidUpdate(String message) {
     return new InvalidQueryException("at '" + field + "': " + message);
   }
