@@ -24,6 +24,13 @@ const IDEMPOTENT_WRITES = new Set(['createIndex', 'compact', 'hostAt', 'stopHost
 /** The calls whose effect is outside the store, so that a receipt cannot record the effect. */
 const NEVER_RETRIED = new Set(['publish', 'writeAttachment', 'writeRestore'])
 
+/** The calls that change documents, and that the function of a transaction must therefore not make directly. */
+export const DOCUMENT_WRITES = new Set([
+  'insert', 'update', 'replace', 'delete', 'findOneAndUpdate', 'findOneAndReplace', 'findOneAndDelete', 'bulkWrite', 'restore',
+  'mergeText', 'editText', 'editTextAt', 'undo', 'redo', 'commitTransaction', 'erase', 'purgeHistory', 'eraseCollection',
+  'evictCollection', 'dropCollectionEverywhere', 'restoreCollection', 'finishRestore'
+])
+
 /** The observations that deliver one result in parts. A caller waits for the end of such an observation. */
 export const DOWNLOADS = new Set(['readAttachment', 'backup'])
 

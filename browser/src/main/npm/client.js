@@ -159,6 +159,9 @@ export class Client {
   /** Returns a unique name for an operation that runs until it is stopped or this tab is closed. */
   name () { return `${this.#self} ${++this.#last}` }
 
+  /** Runs the function of a transaction. A page cannot tell which calls come from that function, but `NodeClient` can. */
+  runTransactionFunction (work) { return work() }
+
   call (name, args = {}, observation) {
     return new Promise((resolve, reject) => {
       if (this.#closeReason) throw new PleachError(this.#closeReason.kind, this.#closeReason.message)

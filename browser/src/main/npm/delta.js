@@ -1,7 +1,7 @@
 // Operations on deltas. A delta is an array of { retain }, { insert } and { delete }, as `Text.edit` accepts. The text
 // after the last operation is retained, so an empty array changes nothing. The `attributes` of an insertion are all of
 // its marks. The `attributes` of a retain are the marks that change, and null removes a mark. Deltas are immutable.
-import { write } from './values.js'
+import { isSameValue } from './values.js'
 
 export const lengthOf = op => op.retain ?? op.delete ?? op.insert.length
 const typeOf = op => op.retain ? 'retain' : op.delete ? 'delete' : 'insert'
@@ -11,7 +11,7 @@ const isContainer = value => Array.isArray(value) || [Object.prototype, null].in
 export function isEqual (left, right) {
   if (left === right) return true
   if (!left || !right || typeof left !== 'object' || typeof right !== 'object') return false
-  if (!isContainer(left) || !isContainer(right)) return write({ value: left }) === write({ value: right })
+  if (!isContainer(left) || !isContainer(right)) return isSameValue(left, right)
   const keys = Object.keys(left)
   return Array.isArray(left) === Array.isArray(right) && keys.length === Object.keys(right).length &&
     keys.every(key => isEqual(left[key], right[key]))

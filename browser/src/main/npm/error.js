@@ -18,6 +18,7 @@ export function describe (value) {
   if (value instanceof Promise) return 'a promise (an await is missing)'
   if (value === null || typeof value !== 'object') return String(value)
   if (Array.isArray(value)) return 'an array'
+  if (value instanceof Date && Number.isNaN(value.getTime())) return 'an invalid date'
   return [Object, undefined].includes(value.constructor) ? 'an object' : `an object of ${value.constructor.name}`
 }
 
@@ -29,12 +30,3 @@ export const isBeforeCollection = error => ['NotAMember', 'NotAllowed', 'Unknown
 
 /** Reports a failure for which the caller gave no callback. Node has no `reportError`. */
 export const reportFailure = error => globalThis.reportError ? globalThis.reportError(error) : console.error(error)
-
-const warned = new Set()
-
-/** Warns about a call whose result differs from what a programmer expects. Warns once for each cause. */
-export function warnOnce (cause, message) {
-  if (warned.has(cause)) return
-  warned.add(cause)
-  console.warn(`Pleach: ${message}`)
-}

@@ -1,6 +1,6 @@
-import { projectionOf } from './conditions.js'
-import { describe, invalid, isBeforeCollection, reportFailure, warnOnce } from './error.js'
-import { write } from './values.js'
+import { filterOf, projectionOf } from './conditions.js'
+import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
+import { tagOf, write } from './values.js'
 
 const DIRECTIONS = { 1: 1, '-1': -1, asc: 1, ascending: 1, desc: -1, descending: -1 }
 
@@ -9,7 +9,7 @@ const DIRECTIONS = { 1: 1, '-1': -1, asc: 1, ascending: 1, desc: -1, descending:
  * driver.
  */
 export function orderOf (order, direction = 1) {
-  if (order != null && !['string', 'object'].includes(typeof order)) {
+  if (order != null && !['String', 'Object', 'Array', 'Map'].includes(tagOf(order))) {
     throw invalid(`a sort order must list paths, as in { title: 1, at: -1 }; got ${describe(order)}`)
   }
   const isPair = Array.isArray(order) && order.length === 2 && order[1] in DIRECTIONS
@@ -19,7 +19,7 @@ export function orderOf (order, direction = 1) {
       ? [order]
       : Array.isArray(order)
         ? order.flatMap(one => typeof one === 'string' ? [[one, 1]] : Array.isArray(one) ? [one] : Object.entries(one))
-        : order instanceof Map ? [...order] : Object.entries(order ?? {})
+        : tagOf(order) === 'Map' ? [...order] : Object.entries(order ?? {})
   // An object would put paths such as '2026' first.
   return write([...new Map(pairs)].map(([path, way]) => {
     if (way?.$meta) return { [path]: way }
@@ -51,61 +51,34 @@ function applyDifference (previous, parts) {
   return documents
 }
 
-const UNUSED_REFINEMENT = 'a query has run, and the result of a sort, skip, limit, project or collation may have been discarded by mistake. ' +
-  "Unlike a cursor of MongoDB's driver, a query is immutable: write query = query.limit(1) instead of query.limit(1). " +
-  'Ignore this warning if the program keeps that result for later'
-
-/** The time that a program has to use the other refinements of a query that has run. */
-const REFINEMENT_DELAY_MILLIS = 1000
-
 /** A query, which can also be refined and observed. */
 export class Find extends Results {
   #client
   #query
   #options
-  /** The number of unused refinements, which all queries from one call of `find` share. */
-  #unused = { count: 0 }
-  #isUnused = false
 
   constructor (client, query, options) {
-    super(() => this.#run('find'))
+    super(async () => client.call('find', this.#encode()))
     this.#client = client
     this.#query = query
     this.#options = options
   }
 
-  #with (more) {
-    this.#markUsed()
-    const refined = new Find(this.#client, { ...this.#query, ...more }, this.#options)
-    refined.#unused = this.#unused
-    refined.#isUnused = true
-    this.#unused.count++
-    return refined
-  }
+  /** Validates the filter at each use, because the program may have changed the filter since the call of `find`. */
+  #encode () { return { ...this.#query, filter: filterOf(this.#query.filter) } }
 
-  #markUsed () {
-    if (this.#isUnused) this.#unused.count--
-    this.#isUnused = false
-  }
-
-  #run (call) {
-    this.#markUsed()
-    const unused = this.#unused
-    if (unused.count > 0) setTimeout(() => unused.count > 0 && warnOnce('refinement', UNUSED_REFINEMENT), REFINEMENT_DELAY_MILLIS)
-    return this.#client.call(call, this.#query)
-  }
+  #with (more) { return new Find(this.#client, { ...this.#query, ...more }, this.#options) }
 
   sort (order, direction) { return this.#with({ sort: orderOf(order, direction) }) }
   skip (count) { return this.#with({ skip: count }) }
   limit (count) { return this.#with({ limit: count }) }
   project (paths) { return this.#with({ projection: projectionOf(paths, this.#options) }) }
   collation (collation) { return this.#with({ collation }) }
-  explain () { return this.#run('explain') }
+  async explain () { return this.#client.call('explain', this.#encode()) }
 
   /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
   observe (next, failed = reportFailure) {
-    this.#markUsed() // The driver has no such call, so an unused refinement causes no warning here.
-    return this.#client.observe('observe', this.#query, () => {
+    return this.#client.observe('observe', this.#encode(), () => {
       let documents = []
       return parts => {
         documents = applyDifference(documents, parts)
@@ -123,8 +96,5 @@ export class Find extends Results {
   [Symbol.observable ?? '@@observable'] () { return this }
 
   /** Returns a string that is equal for equal queries. */
-  toString () {
-    this.#markUsed() // A hook of React compares a new query with the running query.
-    return write(this.#query)
-  }
+  toString () { return write(this.#encode()) }
 }

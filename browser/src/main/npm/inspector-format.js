@@ -1,5 +1,5 @@
 // Formats values for the inspector in the same way as the node formats values for its web page.
-import { Attachment, Decimal, ObjectId, Uuid, typed, write } from './values.js'
+import { Attachment, Decimal, ObjectId, Uuid, encode, write } from './values.js'
 
 const PREVIEW_CHARS_MAX = 300
 const COLUMNS_MAX = 12
@@ -23,12 +23,16 @@ export function formatValue (value) {
   if (isInvalidDate(value)) return '(date out of range)'
   if (value instanceof Date) return value.toISOString().replace('T', ' ').replace(/(\.000)?Z$/, ' UTC')
   const isPlainText = typeof value !== 'string' && (typeof value !== 'object' || [Decimal, ObjectId, Uuid].some(type => value instanceof type))
-  return isPlainText ? String(value) : JSON.stringify(typed('', value))
+  return isPlainText ? String(value) : JSON.stringify(encode(value))
 }
 
 /** Formats a document as Extended JSON. Returns an empty string for a missing document. */
 export function formatIndented (document) {
-  function replace (key) { return isInvalidDate(this[key]) ? { $date: 'out of range' } : typed(key, this[key]) }
+  function replace (key) {
+    const value = this[key]
+    if (isInvalidDate(value)) return { $date: 'out of range' }
+    return Array.isArray(value) || isMap(value) ? value : encode(value)
+  }
   return document ? JSON.stringify(document, replace, 2) : ''
 }
 

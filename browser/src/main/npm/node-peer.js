@@ -1,8 +1,8 @@
 // Runs a peer in a Node process.
 import fs from 'node:fs'
 import path from 'node:path'
-import { Client } from './client.js'
 import { PleachError } from './error.js'
+import { NodeClient, channelPair } from './node-client.js'
 import { Pleach } from './pleach.js'
 import { FILES, serve } from './serve.js'
 
@@ -58,15 +58,6 @@ function lock (folder) {
   }
 }
 
-/** Returns the two ends of an in-process message channel. */
-function channelPair () {
-  const end = () => ({ onmessage: null, close () { this.onmessage = null } })
-  const [one, other] = [end(), end()]
-  one.postMessage = data => setImmediate(() => other.onmessage?.({ data }))
-  other.postMessage = data => setImmediate(() => one.onmessage?.({ data }))
-  return [one, other]
-}
-
 function requireSupportedVersion () {
   if (parseInt(process.versions.node) < NODE_VERSION_MIN) {
     throw new PleachError('Unsupported',
@@ -85,7 +76,7 @@ export async function openPeer (options, onClosed) {
   const { name = 'default', folder = path.resolve('pleach', name), peers = [], memory } = options
   const unlock = memory ? undefined : lock(folder)
   const [near, far] = channelPair()
-  const client = new Client(near)
+  const client = new NodeClient(near)
   const files = []
   const openFile = file => {
     files.push(new OpenFile(path.join(folder, file)))

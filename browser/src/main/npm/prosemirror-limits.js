@@ -1,6 +1,7 @@
 // Finds the content of a transaction that a text cannot store, so that the content never enters the editor.
 import { invalid } from './error.js'
 import { DEPTH_MAX } from './prosemirror-format.js'
+import { isReadAsBigint } from './values.js'
 
 /** A commit has at most 256 KiB, including the path of the text and the name of the mark. */
 export const ATTRIBUTE_BYTES_MAX = 255 * 1024
@@ -17,7 +18,7 @@ export const byteLengthOf = value => new TextEncoder().encode(JSON.stringify(val
 function isJson (given, depth = 0) {
   const value = typeof given?.toJSON === 'function' ? given.toJSON() : given
   if (typeof value === 'string') return value.isWellFormed()
-  if (typeof value === 'number') return Math.abs(value) !== Infinity
+  if (typeof value === 'number') return Math.abs(value) !== Infinity && !isReadAsBigint(value)
   if (value === null || value === undefined || typeof value === 'boolean') return true
   return depth < NESTING_MAX && ['[object Object]', '[object Array]'].includes(Object.prototype.toString.call(value)) &&
     Object.entries(value).every(([name, part]) => name.isWellFormed() && isJson(part, depth + 1))

@@ -30,7 +30,10 @@ export function useDatabase (): Database
  * document is the same object as before. Equal queries reuse the observation, so the query may be written inline.
  *
  * When the query changes, the previous result is returned until the new result arrives. Undefined is returned instead
- * if the database, the collection or the projection has changed, or if `keepPrevious` is false.
+ * if the database, the collection, the projection or a selected `_id` has changed, or if `keepPrevious` is false.
+ *
+ * A filter may contain `new Date()`. The result then refers to the time of the last render, so render again with a timer.
+ * Throws if the query changes in each render in such a way that no result can be returned.
  */
 export function useFind<T> (find: Find<T> | null | undefined, options?: { keepPrevious?: boolean }): T[] | undefined
 

@@ -1,10 +1,11 @@
 'use client'
 // A provider and hooks for React 18 and later. See react.d.ts.
-import { createContext, createElement, useContext, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react'
+import { createContext, createElement, useContext, useEffect, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react'
 import { awaitBindings } from './binding.js'
 import { PleachError, describe, invalid, reportFailure } from './error.js'
 import { bindInput } from './input.js'
 import { FLAG, optionsOf } from './options.js'
+import { QueryStore } from './react-store.js'
 
 const PleachContext = createContext(null)
 
@@ -64,46 +65,25 @@ export function useDatabase () {
   return database
 }
 
-/** @param {{ result?: object[] }} cache the last result of this query or of a previous query */
-function storeOf (find, cache) {
-  let failure
-  return {
-    subscribe: changed => find.observe(result => {
-      cache.result = result
-      changed()
-    }, error => {
-      failure = error
-      changed()
-    }),
-    get () {
-      if (failure) throw failure
-      return cache.result
-    }
-  }
-}
-
 const NONE = { subscribe: () => () => {}, get: () => undefined }
-
-/** Returns a string that is equal for queries which return the same fields of the same collection. */
-function sourceOf (query) {
-  const { database, collection, projection } = JSON.parse(query)
-  return JSON.stringify([database, collection, projection])
-}
 
 export function useFind (find, options) {
   const { keepPrevious = true } = optionsOf('useFind', options, { keepPrevious: FLAG })
-  const query = find && String(find)
-  const cache = useMemo(() => ({}), [query && keepPrevious ? sourceOf(query) : query])
-  const store = useMemo(() => find ? storeOf(find, cache) : NONE, [query, cache])
-  return useSyncExternalStore(store.subscribe, store.get, NONE.get)
+  const committed = useRef(null) // React may discard a render, so only the store of a committed render is a predecessor.
+  const store = useMemo(() => find ? new QueryStore(find, committed.current, keepPrevious) : null, [find && String(find)])
+  const { subscribe, get } = store ?? NONE
+  const result = useSyncExternalStore(subscribe, get, NONE.get)?.result
+  useEffect(() => { committed.current = store && { store, result } })
+  return result
 }
 
 export function useTextInput (text, options) {
   const [input, setInput] = useState(null)
   const latest = useRef(options)
-  useEffect(() => { latest.current = options })
+  useLayoutEffect(() => { latest.current = options })
   const { database, name, color } = options?.cursors ?? {}
-  useEffect(() => {
+  // With useEffect, the element would display and edit the previous text for a moment after the text has changed.
+  useLayoutEffect(() => {
     if (!input) return undefined
     if (!text) {
       input.value = ''

@@ -1,3 +1,4 @@
+import { editsOf } from './conditions.js'
 import { isBeforeCollection, reportFailure } from './error.js'
 import { write, writeExactly } from './values.js'
 
@@ -65,7 +66,7 @@ export class Text {
    * and returns null.
    */
   async edit (edits, seen) {
-    const spans = await this.#call('editText', { edits, seen, mustExist: this.#hasSeenDocument })
+    const spans = await this.#call('editText', { edits: editsOf(edits), seen, mustExist: this.#hasSeenDocument })
     this.#hasSeenDocument = true
     return spans
   }
@@ -101,7 +102,7 @@ export class Text {
   /** Applies the edits of a Delta if a version is the latest. Returns the next version, or null if nothing was written. */
   async editAt ({ key, number }, edits) {
     writeExactly('edits', edits) // The watch would otherwise confirm an edit that differs from the editor's edit.
-    const result = await this.#call('editTextAt', { key, version: number, edits, mustExist: this.#hasSeenDocument })
+    const result = await this.#call('editTextAt', { key, version: number, edits: editsOf(edits), mustExist: this.#hasSeenDocument })
     return result === null ? null : { key, number: result }
   }
 

@@ -1,6 +1,6 @@
 import { Collection } from './collection.js'
 import { PleachError, invalid } from './error.js'
-import { read, write } from './values.js'
+import { encode } from './values.js'
 
 const ATTEMPTS_MAX = 100
 const READS = ['find', 'count', 'distinct', 'aggregate']
@@ -20,7 +20,7 @@ class Recorder {
 
   async call (operation, args) {
     if (!this.isOpen) throw new PleachError('InvalidState', 'the transaction has ended: await each call inside its function')
-    const call = { ...read(write(args)), operation } // copies the arguments, which the caller may change
+    const call = { ...encode(args), operation } // copies the arguments, which the caller may change
     if (operation === 'explain') return this.#client.call(operation, args)
     if (!READS.includes(operation)) {
       this.writes.push(call)
@@ -56,7 +56,7 @@ export async function runTransaction (client, database, work) {
     const recorder = new Recorder(client)
     let result
     try {
-      result = await work({ collection: name => recorder.collection(database, name) })
+      result = await client.runTransactionFunction(() => work({ collection: name => recorder.collection(database, name) }))
     } finally {
       recorder.isOpen = false
     }

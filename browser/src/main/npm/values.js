@@ -1,6 +1,6 @@
 // Converts between JavaScript values and the strings that the engine reads and writes. The format is JSON, with
 // MongoDB's Extended JSON for the types that JSON lacks.
-import { describe, invalid, warnOnce } from './error.js'
+import { describe, invalid } from './error.js'
 
 const SAFE_INTEGER_MAX = BigInt(Number.MAX_SAFE_INTEGER)
 
@@ -46,44 +46,6 @@ export const original = value => Object.hasOwn(CLASSES, value?.$class ?? '')
   ? Object.assign(Object.create(CLASSES[value.$class].prototype), value)
   : value
 
-/**
- * Returns true for objects such as forms, DOM elements and errors, whose contents are not in their fields and would be
- * lost in JSON.
- */
-function isOpaque (value) {
-  const prototype = Object.getPrototypeOf(value)
-  if (Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null) return false
-  if (typeof value.toJSON === 'function' || [String, Number, Boolean].includes(value.constructor)) return false
-  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1)
-  return Object.keys(value).length === 0 || (tag !== 'Object' && tag in globalThis)
-}
-
-/** The operators of filters and expressions that compare correctly with infinity. */
-const COMPARISON = /^\$(eq|ne|gte?|lte?|cmp)$/
-
-const isNonFinite = value => typeof value === 'number' && !Number.isFinite(value)
-
-/** The classes of MongoDB's package `bson` whose JSON has the same value. */
-const CONVERTIBLE_BSON = ['Decimal128', 'Double', 'Int32']
-
-/** Warns about a value that is stored with another type or another meaning than in MongoDB. */
-function warnIfChanged (key, value) {
-  if (typeof value === 'number') {
-    if (Math.abs(value) <= Number.MAX_SAFE_INTEGER || COMPARISON.test(key)) return
-    if (isNonFinite(value)) {
-      warnOnce(Number.isNaN(value) ? 'NaN' : 'infinity', `'${key}' is ${value}, which sorts after all other values and does not count as a number` +
-        `${Number.isNaN(value) ? '' : ', except as the bound of a comparison'}: use null or a finite number`)
-    } else if (Math.abs(value) < 2 ** 63) {
-      warnOnce('bigint', `'${key}' is ${value}, which is stored as an integer and read as a bigint: pass a bigint, or convert the result with Number()`)
-    }
-  } else if (ArrayBuffer.isView(value) && (value.BYTES_PER_ELEMENT > 1 || value instanceof Int8Array)) {
-    warnOnce('bytes', `'${key}' is ${describe(value)}, which is read as a Uint8Array: store Array.from(value), or a Uint8Array of the buffer`)
-  } else if (typeof value?._bsontype === 'string' && !CONVERTIBLE_BSON.includes(value._bsontype)) {
-    warnOnce('bson', `'${key}' is a value of MongoDB's class ${value._bsontype}, which is stored as plain JSON: ` +
-      "to keep the type, use the classes ObjectId and Uuid of 'pleach', a bigint or a Uint8Array")
-  }
-}
-
 function base64 (bytes) {
   if (bytes.toBase64) return bytes.toBase64()
   let text = ''
@@ -96,67 +58,166 @@ function base64 (bytes) {
 const fromBase64 = text =>
   Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), character => character.charCodeAt(0))
 
-/** Converts a value to Extended JSON, without converting the fields or elements of the value. */
-export function typed (key, given) {
-  const value = original(given)
-  if (typeof value === 'bigint') return { $numberLong: String(value) }
-  // JSON would write large numbers as integers, and the engine supports only 64-bit integers.
+/** Returns the error for a part of a value. The editor bindings recognize such an error by its words "cannot be stored". */
+export const refusal = (value, path, remedy) =>
+  invalid(`${path.length > 0 ? `'${path.join('.')}'` : 'the value'} is ${describe(value)}, which cannot be stored: ${remedy}`)
+
+/** Returns true for a number that the engine stores as an integer, and that `read` returns as a bigint. */
+export const isReadAsBigint = value =>
+  Number.isInteger(value) && !Number.isSafeInteger(value) && value >= -(2 ** 63) && value < 2 ** 63
+
+/** Rejects a number that would be read as a bigint. */
+export function checkInteger (value, path) {
+  if (isReadAsBigint(value)) throw refusal(value, path, 'the number would be read as a bigint, so pass BigInt(value)')
+}
+
+/** Returns the name of a built-in class. Unlike `instanceof`, the name is also right for an object from a frame or from `node:vm`. */
+export const tagOf = value => Object.prototype.toString.call(value).slice('[object '.length, -1)
+
+function encodePrimitive (value, path) {
+  if (typeof value === 'function' || typeof value === 'symbol') throw refusal(value, path, 'pass data, such as a string')
+  // JSON has no infinity, and rounds the digits of a large integer.
+  if (typeof value === 'bigint' || isReadAsBigint(value)) return { $numberLong: String(BigInt(value)) }
   if (typeof value === 'number' && !(Math.abs(value) < 2 ** 63)) return { $numberDouble: String(value) }
-  if (typeof value === 'function' || typeof value === 'symbol' || value instanceof Promise) {
-    throw invalid(`'${key}' is ${describe(value)}, which cannot be stored`)
-  }
-  if (value === null || typeof value !== 'object') return value
-  // The boundaries of $bucket and the arguments of a comparison may be infinite, so they cause no warning.
-  if ((key === 'boundaries' || COMPARISON.test(key)) && Array.isArray(value) && value.some(isNonFinite)) {
-    return value.map(one => isNonFinite(one) ? { $numberDouble: String(one) } : one)
-  }
-  if (value instanceof Date) {
-    if (Number.isNaN(value.getTime())) throw invalid(`'${key}' is an invalid date`)
-    return { $date: value.toISOString() }
-  }
-  if (value instanceof RegExp) {
-    return { $regularExpression: { pattern: value.source, options: value.flags.replace(/[^ims]/g, '') } }
-  }
-  if (value instanceof ArrayBuffer) return { $bytes: base64(new Uint8Array(value)) }
-  if (ArrayBuffer.isView(value)) {
-    return { $bytes: base64(new Uint8Array(value.buffer, value.byteOffset, value.byteLength)) }
-  }
-  if (value instanceof ObjectId) return { $oid: value.hex }
-  if (value instanceof Decimal) return { $numberDecimal: value.text }
-  if (value instanceof Uuid) return { $uuid: value.text }
-  if (value instanceof Attachment) return { $attachment: { ...value, $class: undefined, id: undefined } }
-  if (value instanceof Blob) throw invalid(`'${key}' is a file: store what putAttachment(file) returns`)
-  if (value instanceof Set) return [...value]
-  if (value instanceof Map) return Object.fromEntries(value)
-  if (isOpaque(value)) {
-    const remedy = typeof value.entries === 'function' ? 'Object.fromEntries(it)' : 'the part that you need, such as its value'
-    throw invalid(`${/^\d*$/.test(key) ? 'a value' : `'${key}'`} is ${describe(value)}, whose contents are not in its fields: use ${remedy}`)
-  }
   return value
 }
 
-function stringify (value) {
-  // The replacer receives a date already converted to a string, so it reads the original value from the holder.
-  return JSON.stringify(value, function (key, now) {
-    // A count is not stored, and the engine refuses an invalid count.
-    const isCount = key === '$limit' || key === '$skip' || (this === value && (key === 'limit' || key === 'skip'))
-    if (!isCount) warnIfChanged(key, this[key])
-    const own = typed(key, this[key])
-    return own === this[key] ? now : own
+/** The views whose elements stay the same in a Uint8Array. */
+const BYTE_VIEWS = ['Uint8Array', 'Uint8ClampedArray', 'DataView']
+
+/** Converts an object that the engine stores as one value. Returns undefined for any other object. */
+function encodeScalar (value, tag, path) {
+  if (tag === 'Date') {
+    if (Number.isNaN(value.getTime())) throw refusal(value, path, 'pass a valid date, or null')
+    return { $date: value.toISOString() }
+  }
+  if (tag === 'RegExp') return { $regularExpression: { pattern: value.source, options: value.flags.replace(/[^ims]/g, '') } }
+  if (tag === 'ArrayBuffer') return { $bytes: base64(new Uint8Array(value)) }
+  if (ArrayBuffer.isView(value)) {
+    if (!BYTE_VIEWS.includes(tag)) throw refusal(value, path, 'use Array.from(value), or a Uint8Array of its bytes')
+    return { $bytes: base64(new Uint8Array(value.buffer, value.byteOffset, value.byteLength)) }
+  }
+  if (value instanceof ObjectId) return { $oid: String(value.hex) }
+  if (value instanceof Decimal) return { $numberDecimal: String(value.text) }
+  if (value instanceof Uuid) return { $uuid: String(value.text) }
+  if (value instanceof Attachment) return { $attachment: encode({ ...value, $class: undefined, id: undefined }) }
+  return undefined
+}
+
+/** The classes of MongoDB's package `bson` whose JSON has the same value. */
+const CONVERTIBLE_BSON = ['Decimal128', 'Double', 'Int32']
+
+/** Rejects the objects for which Pleach has another type. */
+function checkClass (value, tag, path) {
+  if (tag === 'Blob' || tag === 'File') throw refusal(value, path, 'store the result of putAttachment(file)')
+  if (tag === 'Promise') throw refusal(value, path, 'await the promise')
+  if (tag.startsWith('Temporal.')) {
+    const remedy = tag === 'Temporal.Duration' ? "value.total('milliseconds')" : 'a Date, such as new Date(instant.epochMilliseconds)'
+    throw refusal(value, path, `use ${remedy}, or value.toString() for a string`)
+  }
+  if (typeof value._bsontype === 'string' && !CONVERTIBLE_BSON.includes(value._bsontype)) {
+    throw refusal(value, path, `instead of MongoDB's class ${value._bsontype}, use ObjectId or Uuid of 'pleach', a bigint or a Uint8Array`)
+  }
+}
+
+/**
+ * Returns the result of `toJSON`. The libraries for dates and decimals return a string, which neither sorts like the
+ * object nor matches a stored date or number. An invalid date of such a library returns null.
+ */
+function jsonOf (value, tag, path) {
+  const json = value.toJSON(path.at(-1) ?? '')
+  if (json == null || (typeof json === 'string' && tag !== 'URL')) {
+    throw refusal(value, path, `its toJSON() returns ${describe(json)}, so convert the object to a Date, a Decimal or a string`)
+  }
+  return json
+}
+
+function entriesOfMap (map, path) {
+  const entries = [...map].map(([key, value]) => {
+    if (['object', 'function', 'symbol', 'undefined'].includes(typeof key)) {
+      throw refusal(map, path, `a key is ${describe(key)}, so use strings as keys, or an array of the entries`)
+    }
+    return [String(key), value]
   })
+  if (new Map(entries).size < entries.length) throw refusal(map, path, 'two keys are the same string, so use an array of the entries')
+  return entries
+}
+
+/** Returns the fields of an object. Rejects objects such as forms, DOM elements and errors, whose contents would be lost. */
+function entriesOfObject (value, tag, path) {
+  const entries = Object.entries(value)
+  const prototype = Object.getPrototypeOf(value)
+  const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null
+  if (isPlain || (entries.length > 0 && (tag === 'Object' || !(tag in globalThis)))) return entries
+  const remedy = typeof value.entries === 'function' ? 'Object.fromEntries(value)' : 'the part that you need, such as its value'
+  throw refusal(value, path, `its contents are not in its fields, so use ${remedy}`)
+}
+
+/**
+ * Copies a value into plain objects and arrays of Extended JSON, without the undefined fields. Throws if a part has no
+ * such form. Encoding the result again gives an equal result.
+ *
+ * @param {(part: any, path: string[]) => void} [check] is called for each part, including the undefined fields, and may
+ *   throw. The path is valid only during the call.
+ */
+export function encode (root, check) {
+  const path = []
+  const ancestors = new Set()
+
+  function encodeChild (name, child, isElement) {
+    path.push(name)
+    if (isElement && child === undefined) throw refusal(child, path, 'remove the element, or use null')
+    const encoded = encodePart(child)
+    path.pop()
+    return encoded
+  }
+
+  function encodeContainer (value, tag) {
+    if (tag === 'Array' || tag === 'Set') return Array.from(value, (element, index) => encodeChild(String(index), element, true))
+    const entries = tag === 'Map' ? entriesOfMap(value, path) : entriesOfObject(value, tag, path)
+    return Object.fromEntries(entries.map(([name, field]) => [name, encodeChild(name, field)]).filter(([, field]) => field !== undefined))
+  }
+
+  function encodePart (given, isFromToJson) {
+    check?.(given, path)
+    if (given === null || typeof given !== 'object') return encodePrimitive(given, path)
+    const value = original(given)
+    const tag = tagOf(value)
+    if (tag === 'String' || tag === 'Number' || tag === 'Boolean') return encodePart(value.valueOf())
+    const scalar = encodeScalar(value, tag, path)
+    if (scalar) return scalar
+    checkClass(value, tag, path)
+    if (typeof value.toJSON === 'function' && !isFromToJson) return encodePart(jsonOf(value, tag, path), true)
+    if (ancestors.has(value)) throw refusal(value, path, 'the value is a circular structure, so refer to the object by an id')
+    ancestors.add(value)
+    const container = encodeContainer(value, tag)
+    ancestors.delete(value)
+    return container
+  }
+
+  return encodePart(root)
 }
 
 /** JSON.stringify escapes a surrogate only if the surrogate is unpaired. The pattern also skips escaped backslashes. */
 const repair = json => json?.replace(/\\(?:\\|ud[89a-f]..)/g, escape => escape === '\\\\' ? escape : '\ufffd')
 
 /** Serializes a value. Undefined fields are omitted, and unpaired surrogates become U+FFFD. */
-export const write = value => repair(stringify(value))
+export const write = value => repair(JSON.stringify(encode(value)))
 
-/** Serializes a value like `write`, but throws if `write` would replace an unpaired surrogate. */
+/** Serializes a value like `write`, but throws for an unpaired surrogate, and for a number that would be read as a bigint. */
 export function writeExactly (name, value) {
-  const json = stringify(value)
+  const json = JSON.stringify(encode(value, checkInteger))
   if (json === repair(json)) return json
   throw invalid(`'${name}' contains an unpaired surrogate, as when an emoji is cut in two: toWellFormed() repairs the string`)
+}
+
+/** Returns true if two values have the same serialization. Returns false if one of the values cannot be serialized. */
+export function isSameValue (left, right) {
+  try {
+    return write(left) === write(right)
+  } catch {
+    return false
+  }
 }
 
 const READERS = {
@@ -194,30 +255,4 @@ export function read (text) {
     ? text.replace(STRINGS_AND_NUMBERS, part => /^-?\d{16,}$/.test(part) ? `{"$numberLong":"${part}"}` : part)
     : text
   return exact.includes('"$') ? JSON.parse(exact, revive) : JSON.parse(exact)
-}
-
-/**
- * Finds each undefined field, which `write` omits, and each undefined element, which `write` replaces with null.
- *
- * @returns {{ path: string[], isElement: boolean, isExplicit: boolean }[]} `isExplicit` is false for a hole of an
- *   array, and for the contents of a Set or of the result of toJSON.
- */
-export function undefinedParts (root) {
-  const found = []
-  const ancestors = new Set() // A circular value is left to `write`, whose error names the cause.
-  function visit (given, path, isElement, isExplicit) {
-    const restored = original(given)
-    if (ancestors.has(given) || ArrayBuffer.isView(restored) || restored instanceof Attachment) return
-    const value = typeof restored?.toJSON === 'function' ? restored.toJSON() : restored
-    const isPlain = isExplicit && Object.is(value, restored) && !(value instanceof Set)
-    if (value === undefined) found.push({ path, isElement, isExplicit: isPlain })
-    if (value === null || typeof value !== 'object') return
-    const isList = Array.isArray(value) || value instanceof Set
-    const parts = isList ? [...value].entries() : value instanceof Map ? value : isOpaque(value) ? [] : Object.entries(value)
-    ancestors.add(given)
-    for (const [name, part] of parts) visit(part, [...path, String(name)], isList, isPlain && (!isList || name in value))
-    ancestors.delete(given)
-  }
-  visit(root, [], false, true)
-  return found
 }

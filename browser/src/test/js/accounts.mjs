@@ -282,10 +282,9 @@ test('a removal keeps the write that only the host has, unless the sync is skipp
   assert.deepEqual(await database.grant('Bob', 'read', { syncTimeout: 0 }), { wasSynced: false, isFinal: true, warnings: [] })
   await alice.setOnline(false)
   assert.match((await database.removeDevice((await bob.status()).peer)).warnings[0], /not in sync/)
-  for (const options of [{ syncTimeout: -1 }, { syncTimeout: '1' }]) {
+  for (const options of [{ syncTimeout: -1 }, { syncTimeout: '1' }, { timeout: 0 }]) {
     await assert.rejects(database.revoke('Bob', options), { kind: 'InvalidArgument' })
   }
-  await Promise.all(['Bob'].map(database.revoke, database)) // The index is ignored, as in earlier releases.
 })
 
 test('reads and writes continue while a sign-out waits for an absent peer', OPTIONS, async t => {

@@ -1,8 +1,9 @@
-// Tests undefined, infinity and other operands that JSON cannot represent: node operands.mjs.
+// Tests undefined, infinity and other values that JSON cannot represent: node operands.mjs.
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { after, test } from 'node:test'
-import { Decimal, open } from '../../../target/npm/node.js'
+import vm from 'node:vm'
+import { Decimal, ObjectId, Uuid, open } from '../../../target/npm/node.js'
 import { read, write } from '../../../target/npm/values.js'
 
 const pleach = await open({ memory: true })
@@ -11,67 +12,153 @@ after(() => pleach.close())
 
 const assertRejected = (call, message) => assert.rejects(async () => call(), { kind: 'InvalidArgument', message })
 
-/** Returns a function that removes and returns the warnings so far. */
-function recordWarnings (t) {
-  const warnings = []
-  t.mock.method(console, 'warn', message => warnings.push(message))
-  return () => warnings.splice(0).join('\n')
-}
-
-test('an undefined operand of an update is ignored with one warning', async t => {
-  const warnings = recordWarnings(t)
+test('an undefined operand of an update is refused, unless the call has ignoreUndefined', async () => {
   const todos = database.collection('patches')
-  await todos.insertOne({ _id: 1, note: 'x', tags: ['a', null, { n: 1 }] })
+  await todos.insertOne({ _id: 1, note: 'x', tags: ['a', { n: 1 }] })
   const patch = { n: 1, note: undefined }
+  const pipeline = [{ $set: patch }, { $replaceWith: { $mergeObjects: ['$$ROOT', patch] } }]
+  for (const [update, message] of [
+    [{ $set: patch }, /'\$set.note' is undefined: use null, or \$unset.*ignoreUndefined/],
+    [{ $set: { m: 1 }, $unset: { note: undefined } }, /use true to remove the field/],
+    [{ $set: { m: 1 }, $inc: { k: undefined } }, /'\$inc.k' is undefined: pass a value/],
+    [{ $push: { tags: { $each: undefined } } }, /'\$push.tags.\$each' is undefined/],
+    [pipeline.slice(0, 1), /'0.\$set.note' is undefined/],
+    [pipeline.slice(1), /mergeObjects.1.note' is undefined/]
+  ]) await assertRejected(() => todos.updateOne({}, update), message)
   await todos.updateOne({}, { $set: patch }, { ignoreUndefined: true })
-  await todos.updateOne({}, { $set: { inner: { note: undefined } } })
-  assert.equal(warnings(), '')
-  await todos.updateOne({}, { $set: patch })
-  assert.match(warnings(), /'\$set.note' is undefined/)
-  await todos.updateOne({}, [{ $set: patch }, { $replaceWith: { $mergeObjects: ['$$ROOT', patch] } }])
-  assert.equal(warnings(), '')
-  await todos.bulkWrite([{ updateOne: { filter: {}, update: { $pullAll: { tags: ['a', undefined, { n: 1, note: undefined }] } } } }])
-  assert.equal(warnings(), '')
-  await todos.updateOne({}, { $set: { n: 1 }, $unset: { note: undefined } })
-  assert.match(warnings(), /: use true to remove the field;/)
-  await todos.updateOne({}, { $set: { n: 1 }, $inc: { m: undefined } })
-  assert.match(warnings(), /: pass a value, or omit the field;/)
-  assert.deepEqual(await todos.find(), [{ _id: 1, n: 1, note: 'x', inner: {}, tags: [] }])
+  await todos.updateOne({}, pipeline, { ignoreUndefined: true })
+  await todos.updateOne({}, { $set: { inner: { note: undefined } }, $pullAll: { tags: [patch] }, $inc: undefined })
+  assert.deepEqual(await todos.find(), [{ _id: 1, n: 1, note: 'x', inner: {}, tags: ['a'] }])
 })
 
-test('an undefined element is null, and ignoreUndefined omits fields, as in the driver', async t => {
-  const warnings = recordWarnings(t)
+test('ignoreUndefined omits the fields of updates, array filters and projections, as in the driver', async () => {
   const lists = database.collection('elements')
-  const items = [{ id: 1 }, { id: null }]
   const optional = { id: 1, label: undefined }
   const ignoring = { ignoreUndefined: true }
-  const filtered = cond => [{ $set: { items: { $filter: { input: '$items', cond } } } }]
-  for (const [update, expected, options] of [
-    [{ $pull: { tags: { $in: ['p', undefined] } } }, { tags: ['q'] }],
-    [{ $pull: new Map([['items', { id: { $in: new Set([undefined]) } }]]) }, { items: [{ id: 1 }] }],
-    [{ $pullAll: { tags: ['p', undefined] } }, { tags: ['q'] }],
-    [{ $set: { 'tags.$[e]': 'x' } }, { tags: ['p', 'x', 'q'] }, { arrayFilters: [{ e: { $in: [undefined] } }] }],
-    [filtered({ $ne: ['$$this.id', undefined] }), { items: [{ id: 1 }] }],
-    [[{ $set: { items: { $cond: [undefined, '$items', []] } } }], { items: [] }],
-    [[{ $set: { items: { $regexMatch: { input: 'a', regex: 'a', options: undefined } } } }], { items: true }],
-    [{ $pull: { items: optional } }, { items: [{ id: null }] }, ignoring],
-    [filtered({ $eq: ['$$this', optional] }), { items: [{ id: 1 }] }, ignoring],
-    [{ $set: { 'items.$[e].id': 2 } }, { items: [{ id: 2 }, { id: null }] }, { ...ignoring, arrayFilters: [{ 'e.id': 1, 'e.label': undefined }] }]
+  for (const [update, items, arrayFilters] of [
+    [{ $pull: { items: optional } }, [{ id: null }]],
+    [[{ $set: { items: { $filter: { input: '$items', cond: { $eq: ['$$this', optional] } } } } }], [{ id: 1 }]],
+    [{ $set: { 'items.$[e].id': 2 } }, [{ id: 2 }, { id: null }], [{ 'e.id': 1, 'e.label': undefined }]]
   ]) {
-    const list = { _id: 'a', tags: ['p', null, 'q'], items }
-    await lists.replaceOne({ _id: 'a' }, list, { upsert: true })
-    await lists.updateOne({}, update, options)
-    assert.deepEqual(await lists.findOne(), { ...list, ...expected }, write(update))
+    await lists.replaceOne({ _id: 'a' }, { items: [{ id: 1 }, { id: null }] }, { upsert: true })
+    await lists.updateOne({}, update, { ...ignoring, arrayFilters })
+    assert.deepEqual(await lists.findOne(), { _id: 'a', items }, write(update))
   }
-  const withHole = Object.assign([], { 0: 'a', 2: 'b' })
-  assert.equal(warnings(), '')
-  for (const $in of [withHole, new Set(['a', undefined])]) assert.equal(await lists.countDocuments({ _id: { $in } }), 1)
-  assert.match(warnings(), /'_id.\$in.1' is undefined and becomes null/)
   const projection = { items: { $elemMatch: { id: 2, label: undefined } } }
   for (const query of [lists.find({}, { ...ignoring, projection }), lists.find({}, ignoring).project(projection)]) {
     assert.deepEqual(await query, [{ _id: 'a', items: [{ id: 2 }] }])
   }
-  assert.equal(warnings(), '')
+})
+
+test('a query validates its filter at each run, and its refinements are new queries', async () => {
+  const todos = database.collection('queries')
+  await todos.insertMany([{ _id: 1, owner: 'ann' }, { _id: 2, owner: 'ann' }, { _id: 3, owner: 'bob' }])
+  const filter = { owner: 'ann' }
+  const query = todos.find(filter)
+  assert.deepEqual([(await query.limit(1)).length, (await query).length], [1, 2])
+  filter.owner = undefined
+  await assert.rejects(query.toArray(), /'owner' is undefined in a filter/)
+  assert.throws(() => query.observe(() => {}), /'owner' is undefined in a filter/)
+})
+
+test('an empty list of conditions or of selected paths is refused', async () => {
+  const todos = database.collection('empty')
+  await todos.insertOne({ _id: 1 })
+  for (const name of ['$and', '$or', '$nor']) await assert.rejects(todos.deleteMany({ [name]: [] }), /takes at least one filter/)
+  await assertRejected(() => todos.find().project({}), /the projection has no paths/)
+  await assertRejected(() => todos.findOne({}, { projection: new Map() }), /the projection has no paths/)
+  await assertRejected(() => todos.deleteMany({ [Symbol('or')]: [{ _id: 2 }] }), /a symbol as a key/)
+  await assertRejected(() => todos.find({ toJSON: () => [] }), /a filter must be an object/)
+  await assertRejected(() => todos.find().sort(new Set(['n'])), /a sort order must list paths/)
+  assert.deepEqual(await todos.find({}, { projection: null }), [{ _id: 1 }])
+})
+
+/** Returns a function for each kind of call that stores a value in the field `v` of a document. */
+const storingCalls = (values, v) => [
+  () => values.insertOne({ v }),
+  () => values.insertMany([{ _id: 'valid' }, { list: [{ v }] }]),
+  () => values.replaceOne({}, { v }),
+  () => values.findOneAndReplace({}, { v }),
+  () => values.updateOne({}, { $set: { v } }, { ignoreUndefined: true }),
+  () => values.updateMany({}, { $push: { list: { $each: [v] } } }),
+  () => values.findOneAndUpdate({}, [{ $set: { v: { $literal: v } } }]),
+  () => values.updateOne({ v }, { $set: { n: 1 } }, { upsert: true }),
+  () => values.findOneAndUpdate({ v: { $eq: v } }, { $set: { n: 1 } }, { upsert: true }),
+  () => values.bulkWrite([{ insertOne: { document: { v } } }]),
+  () => values.bulkWrite([{ replaceOne: { filter: {}, replacement: { v } } }]),
+  () => values.bulkWrite([{ updateOne: { filter: { v }, update: { $set: { n: 1 } }, upsert: true } }]),
+  () => database.transaction(tx => { tx.collection(values.collectionName).insertOne({ v }) })
+]
+
+test('a value that would become another value is refused in every call', async () => {
+  const values = database.collection('types')
+  await values.insertOne({ _id: 1 })
+  for (const [v, message] of [
+    ...[Int8Array, Uint16Array, Float32Array, BigInt64Array].map(Type => [new Type(1), /Array.from/]),
+    [Temporal.Instant.fromEpochMilliseconds(0), /Instant.*new Date\(instant.epochMilliseconds\)/],
+    [Temporal.ZonedDateTime.from('2026-05-01T10:00[Asia/Tokyo]'), /ZonedDateTime/],
+    [Temporal.PlainDate.from('2026-05-01'), /PlainDate.*toString\(\)/],
+    [Temporal.Duration.from({ hours: 1 }), /total\('milliseconds'\)/],
+    [new Date(NaN), /an invalid date/],
+    [vm.runInNewContext('new Date(NaN)'), /pass a valid date/],
+    [{ toJSON: () => '2026-05-01T10:00+09:00' }, /toJSON\(\) returns '2026/],
+    [{ toJSON: () => null }, /toJSON\(\) returns null/],
+    [{ _bsontype: 'Long', low: 1, high: 0 }, /class Long/],
+    ...[['a', undefined], Array(1), new Set([undefined])].map(list => [list, /is undefined/]),
+    [new Map([[{ id: 1 }, 'a']]), /a key is an object/],
+    [new Map([[1, 'a'], ['1', 'b']]), /two keys are the same string/],
+    [new WeakMap(), /WeakMap/],
+    [/a/y, /flags are not supported/],
+    [Promise.resolve(1), /an await is missing/]
+  ]) {
+    for (const call of [...storingCalls(values, v), () => values.deleteMany({ v: { $ne: v } })]) await assertRejected(call, message)
+  }
+  for (const v of [new ObjectId(), new Uuid()]) await assert.rejects(values.deleteMany({ v: { $ne: v } }), { kind: 'InvalidJson' })
+  assert.deepEqual(await values.find(), [{ _id: 1 }])
+})
+
+test('a number that would change is refused as a stored value, and is exact in a comparison', async () => {
+  const values = database.collection('large')
+  const document = { _id: 1, v: 2n ** 60n }
+  await values.insertOne(document)
+  for (const v of [NaN, Infinity, -Infinity, Object(NaN), 2 ** 53, 1e17, -(2 ** 63)]) {
+    const message = Number.isFinite(v) ? /pass BigInt\(value\)/ : /use null or a finite number/
+    for (const call of storingCalls(values, v)) await assertRejected(call, message)
+  }
+  await assertRejected(() => values.aggregate([{ $set: { v: { $max: ['$v', -Infinity] } } }]), /finite number/)
+  await assertRejected(() => values.deleteMany({ $expr: { $gt: ['$v', NaN] } }), /neither less nor greater/)
+  await assertRejected(() => database.publish('numbers', { v: 1e17 }), /bigint/)
+  await assertRejected(() => database.shareValues('numbers', { v: 1e17 }, () => {}), /bigint/)
+  await assertRejected(() => values.text(1e17, 'text'), /bigint/)
+  await assert.rejects(async () => values.find().limit(Infinity), { kind: /^Invalid/ })
+  for (const filter of [{ v: 2 ** 60 }, { v: { $in: [NaN, 2 ** 60] } }, { v: { $gte: 2 ** 60, $lte: 2 ** 60 } }, { $expr: { $lt: ['$v', Infinity] } }]) {
+    assert.deepEqual(await values.find(filter), [document], write(filter))
+  }
+  assert.deepEqual(await values.aggregate([{ $match: { v: { $ne: NaN } } }, { $bucket: { groupBy: '$v', boundaries: [-Infinity, 0, Infinity] } }]),
+    [{ _id: 0, count: 1 }])
+})
+
+test('accepted values are read with the same contents', async () => {
+  const values = database.collection('accepted')
+  const same = { safe: Number.MAX_SAFE_INTEGER, large: 2 ** 63, long: 2n ** 60n, date: new Date(5), bytes: Uint8Array.of(1), ['__proto__']: 1 }
+  const foreign = vm.runInNewContext("({ date: new Date(5), pattern: /a/i, set: new Set([1]), map: new Map([[1, 'a']]), bytes: Uint8Array.of(1) })")
+  await values.insertOne({ _id: 1, same, foreign, buffer: Buffer.of(1), boxed: Object('a'), json: { toJSON: () => ({ at: new Date(5) }) } })
+  assert.deepEqual(await values.findOne(), {
+    _id: 1,
+    same,
+    foreign: { date: new Date(5), pattern: /a/i, set: [1], map: { 1: 'a' }, bytes: Uint8Array.of(1) },
+    buffer: Uint8Array.of(1),
+    boxed: 'a',
+    json: { at: new Date(5) }
+  })
+})
+
+test('a mark that would be ignored or changed is refused', async () => {
+  const text = database.collection('marks').text(1, 'text')
+  await text.edit([{ insert: 'a', attributes: { link: 'old', bold: undefined } }])
+  await assertRejected(() => text.mark(0, 1, { link: undefined }), /use null to remove the mark/)
+  await assertRejected(() => text.mark(0, 1, { link: 1e17 }), /bigint/)
+  assert.deepEqual(await text.spans(), [{ insert: 'a', attributes: { link: 'old' } }])
 })
 
 test('the refusal of a circular value names that cause', async () => {
@@ -85,55 +172,12 @@ test('the refusal of a circular value names that cause', async () => {
   await assertRejected(() => todos.updateOne({}, { $set: { shared }, $pull: { items: shared } }), /'\$pull.items.id' is undefined: pass/)
 })
 
-test('an unused refinement of a query causes a warning, and a reused query does not', async t => {
-  const warnings = recordWarnings(t)
-  t.mock.timers.enable({ apis: ['setTimeout'] })
-  const base = database.collection('queries').find()
-  const started = [base.toArray(), base.sort('n').limit(1).toArray()]
-  String(base.skip(1))
-  const later = base.limit(1)
-  started.push(base.toArray())
-  t.mock.timers.tick(500)
-  started.push(later.toArray())
-  t.mock.timers.tick(1000)
-  base.limit(5) // A page observes either this query or the base.
-  base.observe(() => {})()
-  t.mock.timers.tick(1000)
-  assert.equal(warnings(), '')
-  const query = database.collection('queries').find()
-  query.limit(1)
-  started.push(query.sort('n').toArray())
-  t.mock.timers.tick(1000)
-  t.mock.timers.reset()
-  assert.match(warnings(), /may have been discarded.*query = query.limit\(1\)/)
-  await Promise.all(started)
-})
-
-test('a value that is read with another type or meaning causes a warning', async t => {
-  const warnings = recordWarnings(t)
-  const values = database.collection('types')
-  await values.insertOne({ bytes: Buffer.from('a'), n: Number.MAX_SAFE_INTEGER, large: 1e300, long: 2n ** 60n })
-  await values.aggregate([{ $match: { n: { $lte: Infinity } } }, { $bucket: { groupBy: '$n', boundaries: [-Infinity, 0, Infinity] } }])
-  assert.equal((await values.deleteMany({ $expr: { $lt: ['$n', -Infinity] } })).deletedCount, 0)
-  await assert.rejects(async () => values.find().limit(Infinity), { kind: /^Invalid/ })
-  assert.equal(warnings(), '')
-  for (const [value, expected] of [
-    [new Int8Array(1), /read as a Uint8Array/],
-    [NaN, /does not count as a number: use null/],
-    [1e17, /read as a bigint/],
-    [-Infinity, /does not count as a number/],
-    [{ _bsontype: 'ObjectId', toJSON: () => 'ab'.repeat(12) }, /class ObjectId/]
-  ]) {
-    await values.insertOne({ value })
-    assert.match(warnings(), expected)
-  }
-})
-
-test('an infinite bound matches as in MongoDB, with and without an index', async t => {
-  recordWarnings(t)
+test('an infinite bound matches as in MongoDB, with and without an index', async () => {
   const numbers = database.collection('numbers')
   const ordered = [-Infinity, new Decimal('-1e400'), -Number.MAX_VALUE, 0, 2n ** 60n, Number.MAX_VALUE, Infinity]
-  await numbers.insertMany([...ordered, NaN, 'text', null, new Date()].map((n, _id) => ({ _id, n })))
+  // Imports and earlier releases store infinity and NaN in the form of Extended JSON.
+  await numbers.insertMany(JSON.parse(write([...ordered, NaN, 'text', null, new Date()].map((n, _id) => ({ _id, n })))))
+  assert.deepEqual(await numbers.find({ n: { $in: [Infinity, NaN] } }), [{ _id: 6, n: Infinity }, { _id: 7, n: NaN }])
   const ids = async n => (await numbers.find({ n })).map(one => one._id).sort()
   const finite = [1, 2, 3, 4, 5]
   for (const prepare of [() => {}, () => numbers.createIndex({ n: 1 })]) {
@@ -189,7 +233,10 @@ test('undefined is rejected in every kind of condition, in every call', async ()
   for (const call of [
     () => lists.find().project({ items: { $elemMatch: { id } } }),
     () => lists.findOne({}, { projection: filtered({ $ne: ['$$this', { id }] }) }),
+    () => lists.find().project({ items: 1, note: id }),
     () => lists.deleteMany({ owner: { $in: [id] } }),
+    () => lists.deleteMany({ owner: { $in: new Set([id]) } }),
+    () => lists.updateOne({}, { $pull: { items: { $in: [id] } } }, { ignoreUndefined: true }),
     () => lists.deleteMany({ $or: new Set([{ id }]) }),
     () => lists.deleteMany({ id }, { ignoreUndefined: true }),
     () => lists.aggregate([{ $graphLookup: { restrictSearchWithMatch: { id } } }]),
@@ -197,7 +244,7 @@ test('undefined is rejected in every kind of condition, in every call', async ()
     () => database.subscriptions('lists').subscribe('one', { id })
   ]) await assertRejected(call, /is undefined/)
   await assertRejected(() => lists.aggregate([{ $set: { id: { $literal: id } } }]), /is undefined: pass a value or null/)
-  assert.deepEqual(await lists.find().project({ items: 1, note: undefined }), [list])
+  assert.deepEqual(await lists.find(), [list])
 })
 
 // ---------------------------------------------------------------- undefined in the cases that MongoDB has answered
@@ -250,14 +297,10 @@ async function effectsOf (collection, documents, { find, aggregate, distinct, fi
   return [...Array(matchedCount).fill('match'), ...new Set(changed), ...without(contentOf(before), contentOf(now))]
 }
 
-const PARTS_THAT_REFUSE_ELEMENTS = ['find', 'filter', 'aggregate']
-
-// An undefined field is refused, or matches and changes no more than the recorded call. An undefined element has the
-// effects of null, which the driver sends.
-test('undefined in a recorded call never widens a condition', async t => {
-  recordWarnings(t)
+// An undefined field is refused, or matches and changes no more than the recorded call. An undefined element is refused.
+test('undefined in a recorded call never widens a condition', async () => {
   const widened = []
-  const counts = { refused: 0, accepted: 0, asNull: 0 }
+  const counts = { refused: 0, accepted: 0 }
   const orRefusal = effects => effects.catch(e => { if (!/^Invalid/.test(e.kind)) throw e })
   for (const set of ['shop', 'rentals']) {
     const recorded = await pleach.publicDatabase(crypto.randomUUID())
@@ -270,14 +313,8 @@ test('undefined in a recorded call never widens a condition', async t => {
         for (const { path, isElement, copyWith } of variantsOf(call[part])) {
           const effects = await run({ ...call, [part]: copyWith(undefined) })
           counts[effects ? 'accepted' : 'refused']++
-          if (isElement) {
-            if (!effects && PARTS_THAT_REFUSE_ELEMENTS.includes(part)) continue
-            const withNull = await run({ ...call, [part]: copyWith(null) })
-            assert.deepEqual(effects, withNull, `${call.name}, with undefined at ${part}.${path}`)
-            if (effects) counts.asNull++
-            continue
-          }
           if (!effects) continue
+          assert.ok(!isElement, `${call.name} accepts undefined at ${part}.${path}`)
           original ??= await run(call) ?? effects // The original call may be one that must fail.
           const [extra] = without(effects, original)
           if (extra) widened.push(`${call.name}, with undefined at ${part}.${path}: ${extra}`)
@@ -286,5 +323,5 @@ test('undefined in a recorded call never widens a condition', async t => {
     }
   }
   assert.deepEqual(widened, [])
-  assert.ok(counts.refused > 1000 && counts.accepted - counts.asNull > 50 && counts.asNull > 20, write(counts))
+  assert.ok(counts.refused > 2000 && counts.accepted > 0, write(counts))
 })

@@ -46,6 +46,46 @@ test('mistyped options are rejected', async () => {
   assert.equal((await todos.find({}, { limit: 1, maxTimeMS: 5, sort: null })).length, 1)
 })
 
+test('a write that bypasses a transaction is refused', async () => {
+  const stock = database.collection('stock')
+  await stock.insertOne({ _id: 1, left: 3 })
+  for (const bypass of [
+    () => stock.updateOne({}, { $inc: { left: -1 } }),
+    () => stock.insertOne({ _id: 2 }),
+    () => stock.bulkWrite([{ deleteMany: { filter: {} } }]),
+    () => stock.text(1, 'note').insert(0, 'a'),
+    () => database.transaction(tx => tx.collection('stock').deleteMany({}))
+  ]) {
+    await assert.rejects(database.transaction(async tx => {
+      await stock.findOne()
+      await tx.collection('stock').insertOne({ _id: 3 })
+      await bypass()
+    }), { kind: 'InvalidState', message: /write only through tx.collection/ })
+  }
+  assert.deepEqual(await stock.find(), [{ _id: 1, left: 3 }])
+})
+
+test('other code can write while the function of a transaction runs, and the function can write later', async t => {
+  const log = database.collection('log')
+  const other = await open({ memory: true })
+  t.after(() => other.close())
+  const [started, observed, ended] = Array.from({ length: 3 }, () => Promise.withResolvers())
+  let late
+  const transaction = database.transaction(async () => {
+    t.after(database.collection('watched').find().observe(() => observed.resolve(log.insertOne({ _id: 'observer' }))))
+    late = ended.promise.then(() => log.insertOne({ _id: 'late' }))
+    started.resolve()
+    await observed.promise
+    await (await other.publicDatabase('other')).collection('log').insertOne({ _id: 1 })
+  })
+  await started.promise
+  await log.insertOne({ _id: 'concurrent' })
+  await transaction
+  ended.resolve()
+  await late
+  assert.deepEqual(await log.distinct('_id'), ['concurrent', 'late', 'observer'])
+})
+
 test('invites expire at the requested time', async () => {
   const closed = await pleach.privateDatabase(crypto.randomUUID(), { memberName: 'Alice' })
   await assertRejected(() => closed.invite({ role: 'write', collection: ['todos'] }), /'collection'/)

@@ -88,7 +88,9 @@ export const tests = {
       assertEqual([...rendered], expected)
     }
     await check(trees.find({ _id: 'elm' }), ['none', 'elm'])
-    await check(trees.find({ _id: 'oak' }), ['elm', 'oak'])
+    await check(trees.find({ _id: 'oak' }), ['none', 'oak'])
+    await check(trees.find(), ['none', 'elm,oak'])
+    await check(trees.find().limit(1), ['elm,oak', 'elm'])
     await check(birds.find(), ['none', 'owl'])
     await check(birds.find().project({ _id: 1 }), ['none', 'owl'])
     await check(null, ['none'])

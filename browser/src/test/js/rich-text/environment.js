@@ -8,7 +8,7 @@ const PACKAGE = `${TARGET}npm/`
 registerHooks({
   resolve (specifier, context, next) {
     if (specifier.startsWith('pleach/')) return next(`${PACKAGE}${specifier.slice('pleach/'.length)}.js`, context)
-    const isPeerDependency = context.parentURL?.startsWith(TARGET) && /^(@tiptap|prosemirror-)/.test(specifier)
+    const isPeerDependency = context.parentURL?.startsWith(TARGET) && /^(@tiptap|prosemirror-|react$)/.test(specifier)
     return next(specifier, isPeerDependency ? { ...context, parentURL: import.meta.url } : context)
   }
 })

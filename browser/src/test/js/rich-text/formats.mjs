@@ -333,7 +333,7 @@ test('content that cannot be stored is refused with a reason, and later typing i
     [/32 marks/, tr => tr.insert(1, schema.text('b', marks.map(mark => schema.mark(mark.name))))],
     [/64 ancestors/, tr => tr.insert(0, quote(65))],
     ...['svg+xml;base64,', 'png;base64,?'].map(type => [/attributes of 'image'/, addImage({ src: `data:image/${type}${OVERSIZED}` })]),
-    ...[1n, new Map(), () => {}, '\ud800', Infinity].map(alt => [/'alt' of 'image'/, addImage({ alt })])
+    ...[1n, new Map(), () => {}, '\ud800', Infinity, 1e17].map(alt => [/'alt' of 'image'/, addImage({ alt })])
   ]) {
     editor.view.dispatch(edit(editor.state.tr))
     assert.match(devices.errors.pop().message, reason)

@@ -12,6 +12,14 @@ const { awaitBindings } = await import('pleach/binding')
 const { bindQuill } = await import('pleach/quill')
 const { TestNetwork } = await import('pleach/testing')
 
+/** A format whose value may have any type. */
+Quill.register(class Due extends Quill.import('blots/inline') {
+  static blotName = 'due'
+  static tagName = 'time'
+  static create (value) { return Object.assign(super.create(), { due: value }) }
+  static formats (node) { return node.due }
+})
+
 const network = new TestNetwork()
 const notes = (await (await network.open()).publicDatabase(crypto.randomUUID())).collection('notes')
 const errors = []
@@ -40,6 +48,15 @@ async function assertTexts ({ text, quill }, stored, displayed = stored) {
   await settle()
   assert.deepEqual([await text.read(), quill.getText()], [stored, displayed])
 }
+
+test('edit_withFormatThatCannotBeStored_keepsTheCharactersAndReportsTheFormat', async () => {
+  for (const value of [1e17, Temporal.PlainDate.from('2026-05-01')]) {
+    const note = await open('a\n')
+    note.quill.updateContents([{ retain: 1 }, { insert: 'b', attributes: { due: value } }], 'user')
+    await assertTexts(note, 'ab\n')
+    assert.match(errors.splice(0).join(), /the format 'due' was not applied/)
+  }
+})
 
 test('edit_afterStoredCarriageReturns_changesTheSelectedCharacters', async () => {
   const note = await open('a\r\nb\r\npay 100\n')

@@ -47,6 +47,12 @@ class PackageUnderNodeTest {
 
   @Test
   @Timeout(300)
+  void reactHooks_underNode_pass() throws Exception {
+    assertScriptPasses("react.mjs");
+  }
+
+  @Test
+  @Timeout(300)
   void failureTests_underNode_pass() throws Exception {
     assertScriptPasses("failures.mjs");
   }
