@@ -47,7 +47,12 @@ public final class JsonForm {
 
   /** Returns the JSON fields with which a map or a typed value is written. */
   public static Map<String, Value> fields(Value.MapValue value) {
-    if (value.entries().size() != 1) {
+    // Extended JSON has no form for the offset of a date, so only the moment is written.
+    boolean hasOffset =
+        value.entries().size() == 2
+            && value.entries().containsKey("$date")
+            && value.entries().containsKey("$offset");
+    if (value.entries().size() != 1 && !hasOffset) {
       return value.entries();
     }
     Map.Entry<String, Value> entry = value.entries().entrySet().iterator().next();

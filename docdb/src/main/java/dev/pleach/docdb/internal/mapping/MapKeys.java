@@ -75,7 +75,7 @@ public final class MapKeys {
                         "the map key '"
                             + key
                             + "' cannot be a field name; use strings, integers, booleans, enums,"
-                            + " UUIDs or dates as keys, or register a converter in a Mapping")));
+                            + " UUIDs or dates in UTC as keys, or register a converter in a Mapping")));
   }
 
   private static Optional<String> format(Value key) {
@@ -85,7 +85,11 @@ public final class MapKeys {
       default ->
           TypedValue.uuid(key)
               .map(UUID::toString)
-              .or(() -> TypedValue.instant(key).map(at -> at.toString().replace(MIDNIGHT, "")));
+              .or(
+                  () ->
+                      TypedValue.instant(key)
+                          .filter(at -> TypedValue.date(at).equals(key))
+                          .map(at -> at.toString().replace(MIDNIGHT, "")));
     };
   }
 

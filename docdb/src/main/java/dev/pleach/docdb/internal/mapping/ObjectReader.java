@@ -64,8 +64,7 @@ public final class ObjectReader {
     SCALARS.put(
         LocalDateTime.class,
         v -> TypedValue.instant(v).map(at -> LocalDateTime.ofInstant(at, ZoneOffset.UTC)));
-    SCALARS.put(
-        OffsetDateTime.class, v -> TypedValue.instant(v).map(at -> at.atOffset(ZoneOffset.UTC)));
+    SCALARS.put(OffsetDateTime.class, TypedValue::offsetDateTime);
     SCALARS.put(Duration.class, Durations::read);
     scalar(LocalTime.class, ObjectReader::time);
     SCALARS.put(UUID.class, TypedValue::uuid);
@@ -98,6 +97,10 @@ public final class ObjectReader {
 
   public Fallbacks fallbacks() {
     return fallbacks;
+  }
+
+  List<Converter<?, ?>> converters() {
+    return converters;
   }
 
   InitializerCheck initializers() {

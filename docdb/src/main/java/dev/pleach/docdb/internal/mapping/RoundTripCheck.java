@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Compares an object with the object that is read from its document. The comparison does not call
  * the {@code equals} methods of application classes, which may be missing or compare only ids.
  *
- * <p>These differences are accepted: the default value of a null field, the precision and offset of
- * a time, another class with the same stored value, and the result of an application's converter.
+ * <p>These differences are accepted: the default value of a null field, the precision of a time,
+ * another class with the same stored value, and the result of an application's converter.
  */
 public final class RoundTripCheck {
   private final List<Converter<?, ?>> converters;

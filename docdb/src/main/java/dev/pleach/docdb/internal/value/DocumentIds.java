@@ -12,7 +12,7 @@ import java.util.UUID;
 /**
  * Generates and validates the ids of documents within a collection. An id is a string of 1 to
  * {@value #TEXT_CHARS_MAX} characters, a byte string with the same limits, an integer, a UUID, an
- * ObjectId or a date.
+ * ObjectId or a date in UTC.
  *
  * <p>A generated id is a string of 20 characters that encodes 12 random bytes in base32. The id is
  * a string because people pass ids through JSON, shells and URLs. The id contains no timestamp,
@@ -52,7 +52,9 @@ public final class DocumentIds {
       case BYTES -> isInRange(((Value.ByteString) id).length());
       case MAP ->
           switch (TypedValue.type(id)) {
-            case UUID, OBJECT_ID, DATE -> true;
+            case UUID, OBJECT_ID -> true;
+            // Dates that differ only in their offsets are equal, but would name two documents.
+            case DATE -> !TypedValue.isDateWithOffset(((Value.MapValue) id).entries());
             default -> false; // The decimals 1.5 and 1.50 are equal, but would name two documents.
           };
       default -> false;
@@ -60,9 +62,13 @@ public final class DocumentIds {
   }
 
   /**
-   * Converts a whole number of another type to the integer id that the number equals in a filter.
+   * Converts a whole number of another type, or a date with an offset, to the id that the value
+   * equals in a filter.
    */
   public static Value normalize(Value id) {
+    if (TypedValue.type(id) == TypedValue.Type.DATE) {
+      return TypedValue.date(((Value.Int) TypedValue.content(id)).int64());
+    }
     if (isValid(id)
         || !(id.kind() == Value.Kind.FLOAT || TypedValue.type(id) == TypedValue.Type.DECIMAL)) {
       return id;
@@ -120,7 +126,7 @@ public final class DocumentIds {
       throw new InvalidDocumentException(
           "an _id must be a string or bytes of length 1 to "
               + TEXT_CHARS_MAX
-              + ", an integer, a UUID, an ObjectId or a date, got "
+              + ", an integer, a UUID, an ObjectId or a date in UTC, got "
               + JsonText.abbreviated(id)
               + "; omit the _id to have one generated");
     }

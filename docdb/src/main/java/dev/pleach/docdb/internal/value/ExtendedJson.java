@@ -83,6 +83,9 @@ public final class ExtendedJson {
         if (entries.size() == 1) {
           return Optional.of(reader.apply(entry.getValue()));
         }
+        if (TypedValue.isDateWithOffset(entries)) {
+          return Optional.of(Value.of(entries));
+        }
         if (name.equals(BINARY) && entries.keySet().equals(Set.of(BINARY, "$type"))) {
           return Optional.of(legacyBinary(entries));
         }

@@ -6,6 +6,8 @@ import dev.pleach.docdb.InvalidDocumentException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +38,7 @@ public final class TypedValue {
   static final String UUID = "$uuid";
   static final String OBJECT_ID = "$oid";
   static final String DATE = "$date";
+  private static final String OFFSET = "$offset";
   public static final String ATTACHMENT = "$attachment";
 
   /**
@@ -64,6 +67,7 @@ public final class TypedValue {
       Set.of(Set.of("$code", "$scope"), Set.of("$ref", "$id"), Set.of("$ref", "$id", "$db"));
 
   private static final double INT64_END = 0x1p63;
+  private static final int OFFSET_SECONDS_MAX = 18 * 3600;
   private static final int UUID_BYTES = 16;
   private static final int OBJECT_ID_BYTES = 12;
 
@@ -84,6 +88,9 @@ public final class TypedValue {
     Map.Entry<String, Value> first = map.entries().entrySet().iterator().next();
     if (!first.getKey().startsWith("$")) {
       return Type.PLAIN;
+    }
+    if (isDateWithOffset(map.entries())) {
+      return Type.DATE;
     }
     if (map.entries().size() > 1) {
       return OPAQUE_KEY_SETS.contains(map.entries().keySet()) ? Type.OPAQUE : Type.PLAIN;
@@ -161,6 +168,34 @@ public final class TypedValue {
 
   public static Value date(long millis) {
     return of(DATE, Value.of(millis));
+  }
+
+  /** Returns a date that also has the offset from UTC, which comparisons ignore. */
+  public static Value date(OffsetDateTime time) {
+    Value date = date(time.toInstant());
+    long seconds = time.getOffset().getTotalSeconds();
+    return seconds == 0 ? date : Value.of(Map.of(DATE, content(date), OFFSET, Value.of(seconds)));
+  }
+
+  static boolean isDateWithOffset(Map<String, Value> entries) {
+    return entries.size() == 2
+        && entries.get(DATE) instanceof Value.Int millis
+        && millis.isInt64()
+        && entries.get(OFFSET) instanceof Value.Int seconds
+        && seconds.isInt64()
+        && seconds.int64() >= -OFFSET_SECONDS_MAX
+        && seconds.int64() <= OFFSET_SECONDS_MAX;
+  }
+
+  /** Returns a date at its stored offset, or else in UTC. */
+  public static Optional<OffsetDateTime> offsetDateTime(Value value) {
+    return instant(value)
+        .map(
+            at ->
+                at.atOffset(
+                    ((Value.MapValue) value).entries().get(OFFSET) instanceof Value.Int seconds
+                        ? ZoneOffset.ofTotalSeconds((int) seconds.int64())
+                        : ZoneOffset.UTC));
   }
 
   public static Optional<Instant> instant(Value value) {

@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Index;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Node;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.TypedCollection;
+import dev.pleach.docdb.Update;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the stored forms of {@link OffsetDateTime} and {@link Duration}. */
 class TimeMappingTest {
@@ -25,13 +31,59 @@ class TimeMappingTest {
   private static final OffsetDateTime TOKYO = OffsetDateTime.parse("2026-05-01T17:00+09:00");
 
   @Test
-  void offsetDateTime_isComparedByInstant_andReadInUtc() {
+  void offsetDateTime_isADateInJson_andADateWithoutAnOffsetIsReadInUtc() {
     Document stored = CALLS.toDocument(new Call(1, TOKYO, Duration.ofSeconds(2)));
-    assertThat(stored)
-        .isEqualTo(json("{'_id':1,'start':{'$date':'2026-05-01T08:00:00Z'},'length':2000}"));
-    assertThat(Filter.lt("start", OffsetDateTime.parse("2026-05-01T09:00Z")).matches(stored))
-        .isTrue();
-    assertThat(CALLS.toObject(stored).start()).hasToString("2026-05-01T08:00Z");
+    Document plain = json("{'_id':1,'start':{'$date':'2026-05-01T08:00:00Z'},'length':2000}");
+    assertThat(stored.toJson()).isEqualTo(plain.toJson());
+    assertThat(CALLS.toObject(stored).start()).isEqualTo(TOKYO);
+    assertThat(CALLS.toObject(plain).start()).hasToString("2026-05-01T08:00Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void offsetDateTime_keepsItsOffset_andIsComparedByItsMoment(boolean isIndexed) {
+    OffsetDateTime utc = OffsetDateTime.parse("2026-05-01T08:00Z");
+    OffsetDateTime later = OffsetDateTime.parse("2026-05-01T05:00-04:00");
+    try (Node node = Node.isolated()) {
+      TypedCollection<Call> calls =
+          ApiBridge.createDatabase(node.pleach()).createCollection("calls").as(CALLS);
+      if (isIndexed) {
+        calls.documents().createIndex(Index.ascending("start"));
+      }
+      List<OffsetDateTime> starts = List.of(later, TOKYO, utc);
+      starts.forEach(one -> calls.insertOne(new Call(starts.indexOf(one), one, Duration.ZERO)));
+      assertThat(calls.find().sort(Sort.ascending("start").thenAscending("_id")).toList())
+          .map(Call::start)
+          .containsExactly(TOKYO, utc, later);
+      for (Object moment : List.of(TOKYO, utc, utc.toInstant())) {
+        assertThat(calls.find(Filter.eq("start", moment)).count()).isEqualTo(2);
+        assertThat(calls.find(Filter.in("start", List.of(moment))).count()).isEqualTo(2);
+        assertThat(calls.find(Filter.gt("start", moment)).count()).isEqualTo(1);
+      }
+      assertThat(calls.documents().aggregate(json("{'$group':{'_id':'$start'}}")).toList())
+          .hasSize(2);
+
+      calls.updateOne(Filter.eq("_id", 2), Update.set("start", TOKYO));
+      Call seen = calls.findById(2).orElseThrow();
+      assertThat(seen.start()).isEqualTo(TOKYO);
+      calls.updateOne(seen, new Call(2, utc, Duration.ZERO));
+      assertThat(calls.findById(2).orElseThrow().start()).isEqualTo(utc);
+    }
+  }
+
+  @Test
+  void offsetDateTime_asAnIdOrAKey_mustBeInUtc() {
+    record Shifts(Map<OffsetDateTime, String> names) {}
+    assertThatThrownBy(() -> Mapping.of(Shifts.class).toDocument(new Shifts(Map.of(TOKYO, "ann"))))
+        .hasMessageContaining("UTC");
+    try (Node node = Node.isolated()) {
+      Collection slots = ApiBridge.createDatabase(node.pleach()).createCollection("slots");
+      assertThatThrownBy(() -> slots.insertOne(Document.of("_id", TOKYO)))
+          .hasMessageContaining("UTC");
+      slots.insertOne(Document.of("_id", TOKYO.toInstant()));
+      assertThat(slots.findById(TOKYO)).isPresent();
+      assertThat(slots.deleteOne(Filter.eq("_id", TOKYO)).deletedCount()).isEqualTo(1);
+    }
   }
 
   @Test
