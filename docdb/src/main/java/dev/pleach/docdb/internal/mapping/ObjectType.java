@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +170,17 @@ public final class ObjectType {
           }
         });
     return values;
+  }
+
+  /** Returns true if a field is not final, or has a mutable value. */
+  boolean hasMutableField(Object object, Predicate<@Nullable Object> isMutable) {
+    for (Field field : fields.values()) {
+      if (!Modifier.isFinal(field.getModifiers())
+          || (!field.getType().isPrimitive() && isMutable.test(get(field, object)))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isAbsent(@Nullable Object value) {

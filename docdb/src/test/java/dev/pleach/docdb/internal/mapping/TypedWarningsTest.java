@@ -211,21 +211,4 @@ class TypedWarningsTest {
             .sort(Sort.byTextScore().thenAscending("owner").thenDescending("id"));
     assertOneWarning("a sort uses the field \"id\"");
   }
-
-  static class MutableTask {
-    String id = "";
-    boolean done;
-  }
-
-  @Test
-  void updateOne_sameObjectTwice_warnsOnlyIfTheObjectHasChanged() {
-    TypedCollection<MutableTask> tasks = typed(MutableTask.class);
-    MutableTask task = tasks.findById("old").orElseThrow();
-    tasks.updateOne(task, task);
-    assertThat(warnings()).isEmpty();
-
-    task.done = true;
-    tasks.updateOne(task, task);
-    assertOneWarning("change a copy of the object");
-  }
 }

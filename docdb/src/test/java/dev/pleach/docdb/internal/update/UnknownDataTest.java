@@ -71,6 +71,15 @@ class UnknownDataTest {
   }
 
   @Test
+  void replaceOne_fieldHasChangedSinceTheRead_writesTheNameThatWasRead() {
+    TypedCollection<Bill> bills = with(Bill.class, "'cents':1,'status':'OVERDUE'");
+    Bill seen = read(bills);
+    bills.replaceOne(new Bill("a", 1, Status.PAID));
+    bills.replaceOne(seen);
+    assertStored("'cents':1,'status':'OVERDUE'");
+  }
+
+  @Test
   void save_listElementsWithFallbacks_keepTheirNames() {
     String late = "{'name':'x','count':%d,'status':'LATE'}";
     String lost = "{'name':'y','count':1,'status':'LOST'}";
