@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * UUID.randomUUID()}. Each read would otherwise show another value for the same document.
  *
  * <p>An initializer varies if two constructions give different values. Two calls of {@code
- * LocalDate.now()} give equal values, so a value also varies if each construction creates the value
- * anew, and the value could be the current time. That test uses fixed years instead of a clock, so
- * that all devices agree. Thread-safe.
+ * LocalDate.now()} give equal values, so a value also varies if each construction creates a new
+ * instance that could be the current time. That test uses fixed years instead of a clock, so that
+ * all devices agree. Thread-safe.
  */
 final class InitializerCheck {
   private static final int FIRST_YEAR = 2026;
