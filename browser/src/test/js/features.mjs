@@ -108,7 +108,7 @@ test('a subscriber writes as a full device does', { timeout: 120_000 }, async t 
   await t.test('an offline insert succeeds, and an offline edit of an absent text is refused', async () => {
     await network.disconnect(phone)
     await orders.insertOne({ _id: 'offline' })
-    await assert.rejects(orders.text(7, 'note').merge('key', 'key!'), { kind: 'InvalidState' })
+    await assert.rejects(orders.text(7, 'note').merge('key', 'key!'), { kind: 'Timeout' })
   })
 })
 

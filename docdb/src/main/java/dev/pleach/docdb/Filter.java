@@ -13,12 +13,12 @@ import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.WellFormedText;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -33,7 +33,9 @@ import java.util.regex.Pattern;
  *
  * <p>An operand can have any type that {@link Document} accepts. A {@link TypedCollection} converts
  * operands with its mapping, and therefore also accepts the other types of its fields. A collection
- * without a mapping rejects such an operand when the collection receives the filter.
+ * without a mapping rejects such an operand when the collection receives the filter. An empty
+ * {@link Optional} is rejected, because it would match every document that lacks the field; pass
+ * {@link Value#NULL} for that.
  *
  * <p>A literal value cannot contain operators or paths. A key that starts with $ or contains a dot
  * is rejected inside a value, because no document can be written with such a key. Otherwise, {@code
@@ -141,6 +143,9 @@ public sealed interface Filter extends FilterLike permits FilterImpl {
       return eq(path, values);
     }
     Object[] given = values.clone();
+    for (Object value : given) {
+      OperandLists.requirePresent(path, value);
+    }
     return FilterImpl.of(
         Template.operand(path, given).map(list -> inValues(path, Arrays.asList(given), list)));
   }
@@ -305,20 +310,13 @@ public sealed interface Filter extends FilterLike permits FilterImpl {
   }
 
   /**
-   * Returns a filter that matches if all of the given filters match. Without arguments, the filter
-   * matches every document.
+   * Returns a filter that matches if all of the given filters match.
+   *
+   * @throws InvalidQueryException if there is no filter, as in MongoDB
    */
   @CheckReturnValue
   static Filter and(Filter... filters) {
-    return combine(
-        List.of(filters),
-        parts ->
-            FilterImpl.join(parts, Condition::and)
-                .withSource(
-                    () ->
-                        parts.isEmpty()
-                            ? FilterImpl.ALL.toValue()
-                            : FilterImpl.logical("$and", parts)));
+    return and(List.of(filters));
   }
 
   /**
@@ -328,24 +326,17 @@ public sealed interface Filter extends FilterLike permits FilterImpl {
    */
   @CheckReturnValue
   static Filter and(Iterable<Filter> filters) {
-    return and(requireSome("and", filters));
+    return combine("and", filters, Condition::and);
   }
 
   /**
-   * Returns a filter that matches if at least one of the given filters matches. Without arguments,
-   * the filter matches no document.
+   * Returns a filter that matches if at least one of the given filters matches.
+   *
+   * @throws InvalidQueryException if there is no filter, as in MongoDB
    */
   @CheckReturnValue
   static Filter or(Filter... filters) {
-    return combine(
-        List.of(filters),
-        parts ->
-            FilterImpl.join(parts, Condition::or)
-                .withSource(
-                    () ->
-                        parts.isEmpty()
-                            ? FilterImpl.ALL.negate().toValue()
-                            : FilterImpl.logical("$or", parts)));
+    return or(List.of(filters));
   }
 
   /**
@@ -355,23 +346,24 @@ public sealed interface Filter extends FilterLike permits FilterImpl {
    */
   @CheckReturnValue
   static Filter or(Iterable<Filter> filters) {
-    return or(requireSome("or", filters));
+    return combine("or", filters, Condition::or);
   }
 
-  private static Filter[] requireSome(String method, Iterable<Filter> filters) {
-    List<Filter> all = OperandLists.copyOf(filters);
-    if (all.isEmpty()) {
+  private static Filter combine(String method, Iterable<Filter> filters, Condition.Combiner join) {
+    List<Template<FilterImpl>> templates = new ArrayList<>();
+    filters.forEach(filter -> templates.add(FilterImpl.of(filter).template()));
+    if (templates.isEmpty()) {
       throw new InvalidQueryException(
-          "Filter." + method + " received an empty list; use Filter.all() to match every document");
+          "Filter."
+              + method
+              + " received an empty list; use Filter.all() to match every document, or skip the call");
     }
-    return all.toArray(new Filter[0]);
-  }
-
-  private static Filter combine(
-      List<Filter> parts, Function<List<FilterImpl>, FilterImpl> combiner) {
     return FilterImpl.of(
-        Template.all(parts.stream().map(part -> FilterImpl.of(part).template()).toList())
-            .map(combiner));
+        Template.all(templates)
+            .map(
+                parts ->
+                    FilterImpl.join(parts, join)
+                        .withSource(() -> FilterImpl.logical("$" + method, parts))));
   }
 
   /** Returns a filter that matches exactly the documents that the given filter does not match. */

@@ -5,6 +5,7 @@ import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.filter.ObservedCondition;
+import dev.pleach.docdb.internal.filter.OperandLists;
 import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
@@ -176,6 +177,7 @@ final class FilterImpl implements Filter {
   }
 
   static FilterImpl compare(String path, Comparison comparison, Object value) {
+    OperandLists.requirePresent(path, value);
     return of(
         Template.operand(path, value).map(operand -> compare(path, comparison, value, operand)));
   }

@@ -5,9 +5,10 @@ import dev.pleach.docdb.internal.value.JsonText;
 
 /**
  * Thrown when a call names a document that a {@linkplain Subscriptions partial collection} lacks,
- * and a connected peer does not answer or disconnects. The document may exist. The write has
- * changed nothing, and can be repeated when a peer is connected. In a bulk write, this exception is
- * one of the {@link BulkWriteException#failures}, and other writes may have taken effect.
+ * and no peer with the whole collection is connected, or the peer does not answer. The document may
+ * exist. The write has changed nothing, and can be repeated when a peer is connected. In a bulk
+ * write, this exception is one of the {@link BulkWriteException#failures}, and other writes may
+ * have taken effect.
  */
 public final class PeerTimeoutException extends IllegalStateException {
   private static final long serialVersionUID = 1;
@@ -26,7 +27,7 @@ public final class PeerTimeoutException extends IllegalStateException {
     return document
         + " of '"
         + collection
-        + "' is not on this device, and a peer did not answer; this write was not applied,"
+        + "' is not on this device, and a peer did not answer or is offline; this write was not applied,"
         + " so repeat this write when a peer is connected, or subscribe to the document";
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.filter.OperandLists;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.mapping.Template;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
@@ -59,6 +60,7 @@ final class UntypedExpression implements Expression {
    */
   static Expression operandLike(Expression other, Object value) {
     String path = fieldPath(other);
+    OperandLists.requirePresent(path, value);
     return path.isEmpty() ? operand(value) : new UntypedExpression(valueOf(operand(value), path));
   }
 

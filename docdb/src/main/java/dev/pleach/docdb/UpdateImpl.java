@@ -114,10 +114,13 @@ final class UpdateImpl implements Update {
     return template == null ? List.of(Template.constant(this)) : parts;
   }
 
-  static Update combine(Update... updates) {
+  static Update combine(Iterable<Update> updates) {
     List<Template<UpdateImpl>> all = new ArrayList<>();
     for (Update update : updates) {
       all.addAll(of(update).parts());
+    }
+    if (all.isEmpty()) {
+      throw new InvalidQueryException("Update.combine received an empty list; skip the update");
     }
     return of(Template.all(all).map(UpdateImpl::join), all);
   }

@@ -8,6 +8,7 @@ import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,52 @@ class DriverBuildersTest {
     assertThatThrownBy(() -> Filter.and(List.of())).hasMessageContaining("empty list");
     assertThatThrownBy(() -> Filter.or(List.of())).hasMessageContaining("empty list");
     assertThatThrownBy(() -> Update.combine(List.of())).hasMessageContaining("empty list");
+    assertThatThrownBy(() -> Filter.and(new Filter[0])).hasMessageContaining("empty list");
+    assertThatThrownBy(() -> Filter.or(new Filter[0])).hasMessageContaining("empty list");
+    assertThatThrownBy(() -> Update.combine(new Update[0])).hasMessageContaining("empty list");
+  }
+
+  @Test
+  void emptyOptional_asAnOperandThatIsComparedOrAppended_isRefused() {
+    Optional<String> none = Document.EMPTY.text("key");
+
+    assertThat(
+            List.<Supplier<?>>of(
+                () -> Filter.eq("a", none),
+                () -> Filter.ne("a", none),
+                () -> Filter.gte("a", none),
+                () -> Filter.in("a", none),
+                () -> Filter.nin("a", List.of("b", none)),
+                () -> Update.min("a", none),
+                () -> Update.pull("a", none),
+                () -> Update.push("a", none),
+                () -> Expression.field("a").ne(none)))
+        .allSatisfy(
+            call ->
+                assertThatThrownBy(call::get)
+                    .isInstanceOf(InvalidQueryException.class)
+                    .hasMessageContainingAll("'a' is an empty Optional", "Value.NULL"));
+  }
+
+  @Test
+  void set_emptyOptional_storesNull() {
+    try (Node node = Node.isolated()) {
+      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      notes.insertOne(json("{'_id':1,'a':2}"));
+
+      notes.updateOne(Filter.all(), Update.set("a", Optional.empty()));
+
+      assertThat(notes.find().toList()).containsExactly(json("{'_id':1,'a':null}"));
+    }
+  }
+
+  @Test
+  void only_withoutPaths_isRefused() {
+    try (Node node = Node.isolated()) {
+      Find all = node.pleach().createDatabase().createCollection("notes").find();
+
+      assertThatThrownBy(all::only).hasMessageContaining("only received no path");
+    }
   }
 
   @Test

@@ -3,16 +3,9 @@ package dev.pleach.docdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,176 +92,53 @@ class TransactionFailedWriteTest {
   }
 
   @Test
-  void transaction_failureIsHandled_commitsOtherWrites() {
+  void transaction_asyncFailureIsHandledOrPassedOn_throwsTheFailureAndWritesNothing() {
     List<Consumer<Collection>> functions =
         List.of(
-            TransactionFailedWriteTest::catchDuplicate,
-            local ->
-                assertThatThrownBy(() -> local.as(Mapping.of(Item.class)).insertOne(new Item(1))),
             local -> local.insertOneAsync(TAKEN).handle((result, failure) -> true),
-            local -> local.insertOneAsync(TAKEN).whenComplete((result, failure) -> {}),
             local -> local.insertOneAsync(TAKEN).thenApply(result -> 1).exceptionally(failure -> 0),
-            local -> {
-              var first = local.insertOneAsync(TAKEN).toCompletableFuture();
-              var second = local.insertOneAsync(TAKEN).toCompletableFuture();
-              assertThatThrownBy(() -> CompletableFuture.allOf(first, second).join())
-                  .hasCauseInstanceOf(DuplicateIdException.class);
-            });
-
-    functions.forEach(this::runBeforeOrder);
-
-    assertThat(orders.countDocuments()).isEqualTo(functions.size());
-  }
-
-  /** Returns the methods of {@code CompletionStage} whose names match a pattern. */
-  private static List<Method> stageMethods(String pattern) {
-    return Stream.of(CompletionStage.class.getMethods())
-        .filter(method -> method.getName().matches(pattern))
-        .toList();
-  }
-
-  /** Adds a stage. The second stage is the other source, or the result of a composing function. */
-  private static CompletionStage<?> addStage(
-      CompletionStage<?> first, Method method, CompletionStage<?> second) {
-    Object result = method.getName().contains("Compose") ? second : null;
-    Function<Class<?>, Object> argumentOf =
-        type -> {
-          if (type == CompletionStage.class) {
-            return second;
-          }
-          return type == Executor.class
-              ? (Executor) Runnable::run
-              : Proxy.newProxyInstance(null, new Class<?>[] {type}, (self, call, all) -> result);
-        };
-    Object[] arguments = Arrays.stream(method.getParameterTypes()).map(argumentOf).toArray();
-    try {
-      return (CompletionStage<?>) method.invoke(first, arguments);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /** Returns a chain for each stage that passes a failure on, and each source of that stage. */
-  private static Stream<Function<Collection, CompletionStage<?>>> failingChains() {
-    Function<Collection, CompletionStage<?>> fail = local -> local.insertOneAsync(TAKEN);
-    Function<Collection, CompletionStage<?>> pass = local -> local.insertOneAsync(Document.EMPTY);
-    return Stream.concat(
-        stageMethods("then.*|.*(Both|Either).*").stream()
-            .map(method -> local -> addStage(fail.apply(local), method, pass.apply(local))),
-        stageMethods("thenCom.*|.*(Both|Either).*").stream()
-            .map(method -> local -> addStage(pass.apply(local), method, fail.apply(local))));
-  }
-
-  @Test
-  void transaction_endOfChainIsIgnored_throwsTheFailure() {
-    assertThat(failingChains())
-        .hasSize(51)
-        .allSatisfy(
-            chain ->
-                assertThatThrownBy(() -> runBeforeOrder(local -> ignore(chain.apply(local))))
-                    .isInstanceOf(DuplicateIdException.class));
-
-    assertThat(stock.find().toList()).containsExactly(TAKEN);
-  }
-
-  @Test
-  void transaction_endOfChainIsAwaited_commitsOtherWrites() {
-    failingChains().forEach(chain -> runBeforeOrder(local -> awaitFuture(chain.apply(local))));
-
-    assertThat(orders.countDocuments()).isEqualTo(51);
-  }
-
-  private static void ignore(CompletionStage<?> unused) {}
-
-  private static void awaitFuture(CompletionStage<?> stage) {
-    CompletableFuture.allOf(stage.toCompletableFuture()).exceptionally(failure -> null).join();
-  }
-
-  @Test
-  void transaction_anyHandlerEndsTheChain_commitsOtherWrites() {
-    List<Method> handlers = stageMethods("(handle|whenComplete|exceptionally).*");
-
-    for (Method handler : handlers) {
-      runBeforeOrder(
-          local -> {
-            var chain =
-                local
-                    .insertOneAsync(Document.EMPTY)
-                    .thenCombine(local.insertOneAsync(TAKEN), List::of);
-            addStage(chain, handler, CompletableFuture.completedFuture(null));
-          });
-    }
-
-    assertThat(orders.countDocuments()).isEqualTo(handlers.size());
-  }
-
-  @Test
-  void exceptionallyVariants_writeFailsOrSucceeds_replaceOnlyTheFailure() {
-    CompletionStage<String> fallback = CompletableFuture.completedFuture("fallback");
-    List<Function<CompletionStage<String>, CompletionStage<String>>> handlers =
-        List.of(
-            stage -> stage.exceptionallyAsync(failure -> "fallback"),
-            stage -> stage.exceptionallyAsync(failure -> "fallback", Runnable::run),
-            stage -> stage.exceptionallyCompose(failure -> fallback),
-            stage -> stage.exceptionallyComposeAsync(failure -> fallback),
-            stage -> stage.exceptionallyComposeAsync(failure -> fallback, Runnable::run));
-
-    for (var handler : handlers) {
-      runBeforeOrder(
-          local ->
-              assertThat(
-                      Stream.of(TAKEN, Document.EMPTY)
-                          .map(one -> local.insertOneAsync(one).thenApply(result -> "stored"))
-                          .map(stage -> handler.apply(stage).toCompletableFuture().join()))
-                  .containsExactly("fallback", "stored"));
-    }
-  }
-
-  @Test
-  void transaction_chainContinuesOnAFuture_commitsOtherWrites() {
-    runBeforeOrder(
-        local -> {
-          var chain =
-              local
-                  .insertOneAsync(Document.EMPTY)
-                  .toCompletableFuture()
-                  .thenCompose(result -> local.insertOneAsync(TAKEN));
-          assertThatThrownBy(() -> CompletableFuture.allOf(chain).join())
-              .hasCauseInstanceOf(DuplicateIdException.class);
-        });
-
-    assertThat(orders.countDocuments()).isOne();
-  }
-
-  @Test
-  void transaction_failureAtTheStartOfALongChainIsHandled_commitsOtherWrites() {
-    runBeforeOrder(
-        local -> {
-          CompletableFuture<InsertOneResult> start = new CompletableFuture<>();
-          var chain = local.insertOneAsync(Document.EMPTY).thenCompose(result -> start);
-          for (int i = 0; i < 50_000; i++) {
-            chain = chain.thenCompose(result -> local.insertOneAsync(TAKEN));
-          }
-          var message = chain.handle((result, failure) -> failure.getCause().getMessage());
-          start.completeExceptionally(new IllegalStateException("no stock"));
-          assertThat(message.toCompletableFuture().join()).isEqualTo("no stock");
-        });
-
-    assertThat(orders.countDocuments()).isOne();
-  }
-
-  /** Reproduces the known fault KF-72: each transaction should throw, and write nothing. */
-  @Test
-  void transaction_futureOrChainOfAnotherStageIsIgnored_commitsWithoutTheFailedWrite() {
-    List<Consumer<Collection>> functions =
-        List.of(
+            local -> assertThatThrownBy(local.insertOneAsync(TAKEN).toCompletableFuture()::join),
             local -> local.insertOneAsync(TAKEN).toCompletableFuture(),
+            local -> local.insertOneAsync(TAKEN).toCompletableFuture().cancel(false),
             local -> new CompletableFuture<>().thenCombine(local.insertOneAsync(TAKEN), List::of),
             local -> CompletableFuture.completedFuture(TAKEN).thenCompose(local::insertOneAsync));
 
-    functions.forEach(this::runBeforeOrder);
+    for (Consumer<Collection> function : functions) {
+      assertThatThrownBy(() -> runBeforeOrder(function)).isInstanceOf(DuplicateIdException.class);
+    }
+
+    assertThat(orders.countDocuments()).isZero();
+  }
+
+  @Test
+  void transaction_blockingFailureIsCaught_commitsOtherWrites() {
+    List<Consumer<Collection>> functions =
+        List.of(
+            local -> local.insertOne(TAKEN),
+            local -> local.insertMany(List.of(TAKEN)),
+            local -> local.as(Mapping.of(Item.class)).insertOne(new Item(1)),
+            local -> local.updateMany(Filter.all(), Update.push("name", 1)),
+            local -> local.findByIdAndUpdate(1, Update.push("name", 1), Returned.AFTER));
+    stock.updateOne(Filter.all(), Update.set("name", "spade"));
+
+    for (Consumer<Collection> function : functions) {
+      runBeforeOrder(local -> assertThatThrownBy(() -> function.accept(local)));
+    }
 
     assertThat(orders.countDocuments()).isEqualTo(functions.size());
-    assertThat(stock.find().toList()).containsExactly(TAKEN);
+  }
+
+  @Test
+  void transaction_failureOfABlockingBulkWriteIsCaught_commitsItsOtherWrites() {
+    Document other = Document.of("_id", 2);
+    List<WriteModel> writes = List.of(WriteModel.insertOne(TAKEN), WriteModel.insertOne(other));
+
+    runBeforeOrder(
+        local ->
+            assertThatThrownBy(() -> local.bulkWrite(writes, BulkWriteOptions.unordered()))
+                .isInstanceOf(BulkWriteException.class));
+
+    assertThat(stock.find().toList()).containsExactly(TAKEN, other);
+    assertThat(orders.countDocuments()).isOne();
   }
 }

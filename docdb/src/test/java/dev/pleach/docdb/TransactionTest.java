@@ -366,23 +366,6 @@ class TransactionTest {
   }
 
   @Test
-  void transaction_oneHandlerForTwoFailedAsyncWrites_commitsOtherWrites() {
-    Document taken = Document.of("_id", 1);
-    stock.insertOne(taken);
-
-    database.runInTransaction(
-        tx -> {
-          Collection local = tx.collection("stock");
-          var writes = List.of(local.insertOneAsync(taken), local.insertOneAsync(taken));
-          assertThatThrownBy(() -> writes.forEach(write -> write.toCompletableFuture().join()))
-              .hasCauseInstanceOf(DuplicateIdException.class);
-          tx.collection("orders").insertOne(Document.EMPTY);
-        });
-
-    assertThat(orders.countDocuments()).isOne();
-  }
-
-  @Test
   void transaction_handledWriteFails_commitsOtherWrites() {
     Document taken = Document.of("_id", 1);
     stock.insertOne(taken);
@@ -394,11 +377,6 @@ class TransactionTest {
           assertThatThrownBy(() -> local.insertOne(taken)).isInstanceOf(DuplicateIdException.class);
           assertThatThrownBy(() -> local.bulkWrite(List.of(insert, insert)))
               .isInstanceOf(BulkWriteException.class);
-          local
-              .insertOneAsync(taken)
-              .handle((result, failure) -> true)
-              .toCompletableFuture()
-              .join();
           tx.collection("orders").insertOne(Document.EMPTY);
         });
 

@@ -106,6 +106,13 @@ public final class CallLeases {
     }
 
     @Override
+    public boolean isUnanswered(DocumentId document) {
+      return isUnknown(document)
+          || (history(document) != PartialSync.History.SUPERSEDED
+              && outer.stream().anyMatch(one -> one.isUnanswered(document)));
+    }
+
+    @Override
     public boolean isUndelivered(DocumentId document) {
       return outer.stream().anyMatch(one -> one.isUndelivered(document));
     }

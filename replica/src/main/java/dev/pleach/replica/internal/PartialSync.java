@@ -126,6 +126,12 @@ public final class PartialSync {
     /** Returns true if a connected peer may have a missing document, but has not answered. */
     boolean isUnknown(DocumentId document);
 
+    /**
+     * Returns true if a missing document may exist, because it {@link #isUnknown}, or because no
+     * peer with the whole scope is connected.
+     */
+    boolean isUnanswered(DocumentId document);
+
     /** Returns true if a document {@link #isUnknown}, although a peer has reported a copy. */
     boolean isUndelivered(DocumentId document);
 

@@ -12,6 +12,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Returned;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.UndoResult;
 import dev.pleach.docdb.Update;
@@ -184,9 +185,42 @@ class UnansweredRequestsTest {
     network.settle();
     assertThat(there.countDocuments(Filter.eq("n", 1))).isEqualTo(3);
     assertThat(here.deleteOne(Filter.eq("_id", "unused")).deletedCount()).isZero();
+  }
+
+  @Test
+  void writes_offlineToAMissingDocument_throwAndChangeNothing() {
     network.disconnectAll();
     network.settle();
-    assertThat(here.deleteOne(Filter.eq("_id", "unused")).deletedCount()).isZero();
+
+    assertUnknown(() -> here.updateOne(REMOTE, INCREMENT));
+    assertUnknown(() -> here.updateMany(Filter.in("_id", "local", "remote"), INCREMENT));
+    assertUnknown(() -> here.findByIdAndUpdate("remote", INCREMENT, Returned.AFTER));
+    assertUnknown(() -> here.replaceOne(REMOTE, Document.EMPTY));
+    assertUnknown(() -> here.deleteOne(REMOTE));
+    assertUnknown(() -> here.erase(REMOTE));
+    assertUnknown(() -> here.purgeHistory(REMOTE));
+
+    assertThat(here.countDocuments(Filter.exists("n", true))).isZero();
+  }
+
+  @Test
+  void writes_offlineToAKnownDocumentThatDoesNotMatch_matchNothing() {
+    network.disconnectAll();
+    network.settle();
+    Filter local = Filter.eq("_id", "local");
+
+    assertThat(here.updateOne(Filter.and(local, Filter.eq("n", 7)), INCREMENT).matchedCount())
+        .isZero();
+    here.deleteOne(local);
+    assertThat(here.updateOne(local, INCREMENT).matchedCount()).isZero();
+    phone
+        .database(office.id())
+        .runInTransaction(
+            all -> {
+              Collection jobs = all.collection("jobs");
+              jobs.insertOne(Document.of("_id", "new"));
+              assertThat(jobs.deleteOne(Document.of("_id", "new", "n", 7)).deletedCount()).isZero();
+            });
   }
 
   /** The question takes the first 200 ms, and the download takes the next 200 ms. */
@@ -251,7 +285,6 @@ class UnansweredRequestsTest {
           }
         });
     assertUnknown(() -> network.await(first));
-    assertThat(here.deleteOne(REMOTE).deletedCount()).isZero();
   }
 
   @ParameterizedTest

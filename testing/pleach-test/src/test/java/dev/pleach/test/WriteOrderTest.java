@@ -130,26 +130,14 @@ class WriteOrderTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"blocking", "join", "allOf"})
-  void transaction_failureIsReceived_commits(String way) {
+  @Test
+  void transaction_blockingFailureAfterAnAsyncWriteIsCaught_commits() {
     Document job = job(1, 1);
     database.runInTransaction(
         tx -> {
           Collection within = tx.collection("jobs");
-          var first = within.insertOneAsync(job);
-          if (way.equals("blocking")) {
-            assertThatThrownBy(() -> within.insertOne(job))
-                .isInstanceOf(DuplicateIdException.class);
-            return;
-          }
-          var second = within.insertOneAsync(job).toCompletableFuture();
-          network.pass(Duration.ofSeconds(1));
-          CompletableFuture<?> awaited =
-              way.equals("join")
-                  ? second
-                  : CompletableFuture.allOf(first.toCompletableFuture(), second);
-          assertThatThrownBy(awaited::join).hasCauseInstanceOf(DuplicateIdException.class);
+          var _ = within.insertOneAsync(job);
+          assertThatThrownBy(() -> within.insertOne(job)).isInstanceOf(DuplicateIdException.class);
         });
     assertThat(jobs.find().toList()).containsExactly(job);
   }

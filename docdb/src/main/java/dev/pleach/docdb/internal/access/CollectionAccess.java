@@ -77,7 +77,18 @@ public interface CollectionAccess {
    */
   CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits);
 
-  /** Keeps a transaction from committing until a write that may take several requests has ended. */
+  /**
+   * Starts the writes of a call that throws their failure, which the transaction function may
+   * catch.
+   */
+  default <T> T startBlocking(Supplier<T> call) {
+    return call.get();
+  }
+
+  /**
+   * Keeps a transaction from committing until a write has ended. A failure aborts the transaction,
+   * unless the write has started inside {@link #startBlocking}.
+   */
   default <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     return write;
   }

@@ -319,6 +319,11 @@ final class TransactionalAccess implements CollectionAccess {
   }
 
   @Override
+  public <T> T startBlocking(Supplier<T> call) {
+    return transaction.startBlocking(call);
+  }
+
+  @Override
   public <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     return transaction.trackWrite(write);
   }

@@ -30,6 +30,12 @@ public record QueryContext(
   public static final QueryContext UNBOUND =
       new QueryContext(QueryOrder.SIMPLE, Map.of(), Optional.empty(), STEPS_MAX, false);
 
+  /**
+   * The context of a watch, whose result could not follow the clock, because only commits update
+   * the result.
+   */
+  public static final QueryContext WITHOUT_TIME = deterministic(STEPS_MAX);
+
   /** Returns a context in which a result depends only on the document. */
   public static QueryContext deterministic(long stepsMax) {
     return new QueryContext(QueryOrder.SIMPLE, Map.of(), Optional.empty(), stepsMax, true);

@@ -40,6 +40,17 @@ record WriteLease(
     return scope.idMapper().currentName(id).documentId();
   }
 
+  /** Refuses a call that would skip a named document that may exist on a peer. */
+  void requireAnswered(List<Value> named, List<Value> matched) {
+    // The lease does not know a document that an earlier write of the transaction has inserted.
+    List<Value> missing =
+        named.stream()
+            .filter(id -> DocumentIds.isValid(id) && lease.isUnanswered(documentOf(id)))
+            .filter(id -> lacksContent(id) || access.get(id).isEmpty())
+            .toList();
+    scope.requireAnswered(lease, missing, matched);
+  }
+
   /** Refuses to insert over a document that a peer has reported, but has not sent. */
   void requireDelivered(Value id) {
     if (lease.isUndelivered(documentOf(id))) {
@@ -52,7 +63,9 @@ record WriteLease(
     if (lacksContent(id)
         && (change.assignedPaths().isEmpty()
             || !ApiBridge.fields(filter).equals(Set.of(Document.ID)))) {
-      scope.requireAnswered(lease, List.of(id), List.of());
+      if (lease.isUnknown(documentOf(id))) {
+        throw new PeerTimeoutException(scope.name(), id);
+      }
       throw new IllegalStateException(
           "the update needs the current values of document "
               + JsonText.abbreviated(id)

@@ -15,6 +15,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Node;
 import dev.pleach.docdb.Sort;
@@ -144,6 +145,24 @@ class ExpressionQueryTest {
   }
 
   @Test
+  void now_inALiveQueryOrAWatch_isRefused() {
+    Filter isPast = Filter.expr(date("at").lt(Expression.now()));
+    Document withTime = json("{'time':'$$NOW'}");
+
+    assertThat(
+            List.<Runnable>of(
+                () -> orders.find(isPast).watch((_, _) -> {}),
+                () -> orders.find(Filter.not(isPast)).watch((_, _) -> {}),
+                () -> orders.find().projection(withTime).watch((_, _) -> {}),
+                () -> orders.watch(isPast, WatchStart.NOW, _ -> {})))
+        .allSatisfy(
+            call ->
+                assertThatThrownBy(call::run)
+                    .isInstanceOf(InvalidQueryException.class)
+                    .hasMessageContainingAll("live query", "pass a date"));
+  }
+
+  @Test
   void collation_withIndexes_findsAllSpellings() {
     orders.createIndex(Index.ascending("name"));
     orders.insertMany(List.of(json("{'_id':'a','name':'Bob'}"), json("{'_id':'A','name':'BOB'}")));
@@ -165,7 +184,7 @@ class ExpressionQueryTest {
   void byTextScore_inFindsAndAggregations_returnsTheBestMatchFirst() {
     orders.insertMany(List.of(json("{'_id':1,'t':'a cup of tea'}"), json("{'_id':2,'t':'tea'}")));
     Filter tea = Filter.text("tea");
-    assertThat(orders.find(tea).sort(Sort.byTextScore()).only().first())
+    assertThat(orders.find(tea).sort(Sort.byTextScore()).only("_id").first())
         .hasValue(json("{'_id':2}"));
     assertThat(
             orders

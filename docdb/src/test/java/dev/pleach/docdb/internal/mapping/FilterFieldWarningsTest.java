@@ -85,7 +85,7 @@ class FilterFieldWarningsTest {
         "first.x");
     query(mapping.withLift(one -> one, one -> one), "x");
     query(Mapping.of(Document.class), "x");
-    documents.as(mapping).find(Filter.and(Filter.text("x"), Filter.all(), Filter.or()));
+    documents.as(mapping).find(Filter.and(Filter.text("x"), Filter.all()));
     assertThat(warnedPaths()).isEmpty();
   }
 

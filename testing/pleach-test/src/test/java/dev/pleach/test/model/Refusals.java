@@ -58,7 +58,9 @@ final class Refusals {
       // A subscriber with a full disk cannot store the document that the peer sends.
       return run.has(Feature.FRAME_LOSS)
           || run.has(Feature.CRASHES)
-          || before.values().stream().anyMatch(view -> view.peer().isDiskFull);
+          || before.values().stream().anyMatch(view -> view.peer().isDiskFull)
+          || (!run.staysConnected()
+              && before.values().stream().anyMatch(view -> isMissingOnSubscriber(run, view)));
     }
     if (thrown instanceof UnknownCollectionException) {
       // The removal of the collection may arrive while a subscriber waits for a document.
@@ -86,6 +88,11 @@ final class Refusals {
                 entry ->
                     isInvalid(run, entry.getKey(), entry.getValue())
                         || isInvalidAfterFetch(run, entry.getKey(), entry.getValue().peer()));
+  }
+
+  private static boolean isMissingOnSubscriber(Run run, DocumentView view) {
+    return view.peer().subscribed.contains(view.location().collection())
+        && (view.shown().isEmpty() || view.lacksOwnEdits(run));
   }
 
   private static boolean isInvalidAfterFetch(Run run, Intent intent, Peer peer) {
