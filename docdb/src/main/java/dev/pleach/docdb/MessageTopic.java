@@ -32,6 +32,7 @@ public final class MessageTopic {
   private final Executor listenerExecutor;
   private final Entropy entropy;
   private final List<Broadcaster> broadcasters;
+  private final boolean refusesMessages;
   private final Topic topic;
 
   MessageTopic(
@@ -39,11 +40,13 @@ public final class MessageTopic {
       Executor listenerExecutor,
       Entropy entropy,
       List<Broadcaster> broadcasters,
+      boolean refusesMessages,
       String name) {
     this.scheduler = scheduler;
     this.listenerExecutor = listenerExecutor;
     this.entropy = entropy;
     this.broadcasters = broadcasters;
+    this.refusesMessages = refusesMessages;
     this.topic = new Topic(name);
   }
 
@@ -53,8 +56,8 @@ public final class MessageTopic {
   }
 
   /**
-   * Returns true if a transport of this node supports broadcasting. Otherwise, messages reach no
-   * peer.
+   * Returns true if a transport of this node supports broadcasting. Otherwise, messages cannot
+   * reach any peer.
    */
   public boolean isCarried() {
     return !broadcasters.isEmpty();
@@ -65,13 +68,26 @@ public final class MessageTopic {
    * message, and does not need to be subscribed.
    *
    * @throws IllegalArgumentException if the message is longer than {@link #MESSAGE_BYTES_MAX}
+   * @throws IllegalStateException if the node has transports, but the topic is not {@linkplain
+   *     #isCarried carried}
    */
   public void publish(byte[] message) {
+    requireBroadcaster();
     if (message.length > MESSAGE_BYTES_MAX) {
       throw new IllegalArgumentException(
           "a message may have at most " + MESSAGE_BYTES_MAX + " bytes, got " + message.length);
     }
     broadcasters.forEach(broadcaster -> broadcaster.publish(topic, message));
+  }
+
+  private void requireBroadcaster() {
+    if (refusesMessages) {
+      throw new IllegalStateException(
+          "no transport supports broadcasting, so the topic '"
+              + name()
+              + "' reaches no peer; use documents instead,"
+              + " add a transport such as libp2p, or check isCarried() first");
+    }
   }
 
   /** Sends a string, encoded as UTF-8. See {@link #publish(byte[])}. */
@@ -130,13 +146,16 @@ public final class MessageTopic {
    *
    * @param timeToLive how long other peers retain a value that is no longer refreshed, from 1
    *     second to 1 hour; each value is refreshed three times within this period
+   * @throws IllegalStateException if {@link #publish(byte[])} would throw that exception
    */
   public EphemeralValues shareValues(Duration timeToLive) {
+    requireBroadcaster();
     return new EphemeralValues(
         scheduler,
         listenerExecutor,
         entropy,
-        new MessageTopic(scheduler, listenerExecutor, entropy, broadcasters, name() + "/values"),
+        new MessageTopic(
+            scheduler, listenerExecutor, entropy, broadcasters, false, name() + "/values"),
         timeToLive);
   }
 }

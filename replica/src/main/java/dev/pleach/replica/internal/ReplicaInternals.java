@@ -15,7 +15,6 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.PeerUrl;
 import dev.pleach.port.Topic;
-import dev.pleach.port.Transport;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.Replica;
@@ -40,7 +39,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -59,7 +57,6 @@ public final class ReplicaInternals {
   private final ProblemDispatcher problems;
   private final List<StorageWorker> storages;
   private final BiFunction<Topic, PeerPool, ReplicationPool> poolStarter;
-  private final Set<String> featuresWithoutDiscovery = ConcurrentHashMap.newKeySet();
 
   public ReplicaInternals(
       ReplicaPorts ports,
@@ -422,26 +419,6 @@ public final class ReplicaInternals {
         ? Optional.empty()
         : Optional.of(
             poolStarter.apply(topic, engine.network().pools().createInRoom(topic, owner)));
-  }
-
-  /**
-   * Logs a warning if this replica has transports, but no transport can discover peers.
-   *
-   * @param feature the feature that needs discovery, such as {@code "a room"}
-   */
-  public void warnIfDiscoveryIsUnsupported(String feature) {
-    List<Transport> transports = ports.transports();
-    boolean isSupported =
-        transports.stream()
-            .anyMatch(each -> each.discovery().isPresent() || each.broadcaster().isPresent());
-    if (!transports.isEmpty() && !isSupported && featuresWithoutDiscovery.add(feature)) {
-      ApplicationWarnings.of(Replica.class)
-          .warn(
-              "no transport supports peer discovery, so "
-                  + feature
-                  + " finds no peers; connect with an invite"
-                  + " link or addReplicator(address), or add a transport such as libp2p");
-    }
   }
 
   /** Returns those of the given scopes that are in sync with a peer, or are not joined. */

@@ -9,19 +9,15 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.replica.SealedBroadcaster;
-import dev.pleach.replica.internal.ApplicationWarnings;
 import dev.pleach.replica.internal.MembersHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /** Creates message topics over the transports of a node. Thread-safe. */
 public final class TopicFactory {
-  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(TopicFactory.class);
 
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final List<Transport> transports;
   private final Scheduler scheduler;
   private final Executor events;
@@ -49,17 +45,13 @@ public final class TopicFactory {
         name);
   }
 
-  /**
-   * Returns a topic that uses the given broadcasters. If there are no broadcasters, the first call
-   * logs a warning, unless the node has no transport at all.
-   */
+  /** Returns a topic that uses the given broadcasters. */
   public MessageTopic withBroadcasters(List<? extends Broadcaster> broadcasters, String name) {
-    if (broadcasters.isEmpty() && !transports.isEmpty() && hasWarned.compareAndSet(false, true)) {
-      WARNINGS.warn(
-          "no transport supports broadcasting, so the messages and shared values of topics reach no"
-              + " peer; use documents instead, or add a transport such as libp2p");
-    }
-    return ApiBridge.newMessageTopic(scheduler, events, entropy, List.copyOf(broadcasters), name);
+    // A node without any transport has no peers, so its messages are lost like those of an offline
+    // node.
+    boolean refusesMessages = broadcasters.isEmpty() && !transports.isEmpty();
+    return ApiBridge.newMessageTopic(
+        scheduler, events, entropy, List.copyOf(broadcasters), refusesMessages, name);
   }
 
   /** Returns new broadcasters that encrypt messages for the members of a database. */

@@ -12,7 +12,6 @@ import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
-import dev.pleach.replica.internal.ApplicationWarnings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +25,6 @@ import java.util.stream.Stream;
  * passes the relays to the transports. Must be used only on the engine thread.
  */
 public final class RelaySettings {
-  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(RelaySettings.class);
 
   /** The maximum number of relays in use. Each relay costs one permanent connection. */
   private static final int RELAYS_MAX = 4;
@@ -64,9 +62,7 @@ public final class RelaySettings {
 
   /** Replaces the application's relay. */
   public void set(RelayAddress relay) {
-    if (!transports.isEmpty() && !canUse(relay)) {
-      WARNINGS.warn("no transport of this node can use the relay " + relay);
-    }
+
     write(DEVICE, List.of(relay));
   }
 

@@ -40,6 +40,7 @@ class ChainedFactoriesTest {
     List<String> types =
         new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/internal/"))
                 .importPackages("dev.pleach")
                 .stream()
                 .filter(type -> isApi(type) && !type.isInterface())

@@ -1,23 +1,21 @@
 package dev.pleach.verification.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.docdb.MessageTopic;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
-import dev.pleach.replica.PoolOptions;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -76,30 +74,22 @@ class CustomTransportTest {
   }
 
   @Test
-  void unsupportedFeatures_usedTwice_areLoggedOnce() {
-    assertThat(logOfFeatures(options().transport(IsolatedTransport::new)))
-        .containsOnlyOnce("a room finds no peers")
-        .containsOnlyOnce("a replication pool finds no peers")
-        .containsOnlyOnce("no transport supports broadcasting");
+  void topic_noTransportCanBroadcast_refusesMessagesAndValues() {
+    try (Pleach pleach = Pleach.open(options().transport(IsolatedTransport::new).build())) {
+      MessageTopic topic = pleach.room("a secret of sufficient length").topic("typing");
+
+      assertThat(topic.isCarried()).isFalse();
+      assertThatThrownBy(() -> topic.publish("hello"))
+          .hasMessageContainingAll("no transport supports broadcasting", "'typing'", "isCarried");
+      assertThatThrownBy(() -> topic.shareValues(Duration.ofSeconds(30)))
+          .hasMessageContaining("no transport supports broadcasting");
+    }
   }
 
   @Test
-  void unsupportedFeatures_nodeIsOffline_areNotLogged() {
-    assertThat(logOfFeatures(options())).doesNotContain("no transport supports");
-  }
-
-  private static String logOfFeatures(PleachOptions.Builder options) {
-    PrintStream original = System.err;
-    ByteArrayOutputStream log = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-    try (Pleach pleach = Pleach.open(options.build())) {
-      for (int i = 0; i < 2; i++) {
-        pleach.room("a secret of sufficient length").topic("typing").publish("hello");
-        pleach.replica().replicate(new Topic("garden"), PoolOptions.defaults()).close();
-      }
-    } finally {
-      System.setErr(original);
+  void topic_nodeHasNoTransport_acceptsMessages() {
+    try (Pleach pleach = Pleach.open(options().build())) {
+      assertThatCode(() -> pleach.topic("typing").publish("hello")).doesNotThrowAnyException();
     }
-    return log.toString(StandardCharsets.UTF_8);
   }
 }
