@@ -9,6 +9,8 @@
 # A mapping reads these annotations of the application's classes.
 -keepattributes RuntimeVisibleAnnotations
 -keep @interface dev.pleach.docdb.FallbackConstant
+-keep @interface dev.pleach.docdb.Stored
+-keepnames @interface **.JsonIgnore, **.Transient
 
 # This class identifies the constructor that supplies the default values of a Kotlin class.
 -keepnames class kotlin.jvm.internal.DefaultConstructorMarker

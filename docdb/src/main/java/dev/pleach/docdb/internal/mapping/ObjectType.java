@@ -57,6 +57,7 @@ public final class ObjectType {
     this.fields = new LinkedHashMap<>();
     constructor.parameters().forEach(field -> fields.put(field.getName(), field));
     fields.putAll(declared);
+    IgnoredFields.requireNone(type, fields.values());
     try {
       fields.values().forEach(field -> field.setAccessible(true));
       constructor.makeAccessible();

@@ -85,6 +85,7 @@ public final class Subtypes {
       sealedTypes.add(type);
       addPermitted(type, visited);
     } else if (!ObjectReader.isScalar(type) && ObjectType.isMadeOfFields(type)) {
+      IgnoredFields.requireNone(type, ObjectType.fields(type).toList());
       ObjectType.fields(type).forEach(field -> visit(field.getGenericType(), visited));
       ObjectType.fields(type)
           .filter(field -> field.getDeclaringClass().getTypeParameters().length > 0)
