@@ -24,8 +24,6 @@ record Amount(String number, String unit) {
   /** Matches the text before or after the digits: signs, a unit, and further signs. */
   private static final Pattern AFFIX = Pattern.compile("([-+()]*)([^-+()]*)([-+()]*)");
 
-  private static final Pattern ANY_NOTATION =
-      Pattern.compile("\\p{Sc}\\h?\\d\\S*|[<>]?\\d\\S*\\h?[%\\p{Sc}]");
   private static final Pattern SPACE = Pattern.compile("\\h");
   private static final Pattern SYMBOL =
       Pattern.compile(
@@ -59,7 +57,7 @@ record Amount(String number, String unit) {
     if (NumberStyle.isNumber(cell)) {
       return Optional.of(new Amount(cell, ""));
     }
-    Matcher parts = PARTS.matcher(cell.replace('\u2212', '-'));
+    Matcher parts = PARTS.matcher(toAscii(cell));
     if (!parts.matches()) {
       return Optional.empty();
     }
@@ -84,6 +82,19 @@ record Amount(String number, String unit) {
         prefix.group(1) + prefix.group(3) + "0" + suffix.group(1) + suffix.group(3), number, unit);
   }
 
+  /**
+   * Replaces the typographic minus, and the full-width digits and signs of East Asian keyboards.
+   */
+  private static String toAscii(String cell) {
+    char[] chars = cell.replace('\u2212', '-').toCharArray();
+    for (int i = 0; i < chars.length; i++) {
+      if (chars[i] >= '，' && chars[i] <= '９') {
+        chars[i] = (char) (chars[i] - '０' + '0');
+      }
+    }
+    return new String(chars);
+  }
+
   /** Applies the sign. The open range "1990-" is not an amount. */
   private static Optional<Amount> withSign(String notation, String number, String unit) {
     Optional<Amount> positive = Optional.of(new Amount(number, unit));
@@ -97,13 +108,8 @@ record Amount(String number, String unit) {
     };
   }
 
-  /** Returns true if a cell has a currency or percent sign beside digits, as "$1.2M" has. */
-  static boolean resemblesAmount(String cell) {
-    return cell.length() <= CHARS_MAX && ANY_NOTATION.matcher(cell).matches();
-  }
-
   /** Returns true if the text is a currency or a percent sign. */
-  static boolean isUnit(String text) {
+  private static boolean isUnit(String text) {
     return SYMBOL.matcher(text).matches()
         || ABBREVIATION.matcher(text).matches()
         || CURRENCY_CODES.contains(text);
@@ -125,9 +131,5 @@ record Amount(String number, String unit) {
 
   boolean isZero() {
     return number.chars().noneMatch(character -> character >= '1' && character <= '9');
-  }
-
-  boolean hasCurrency() {
-    return !unit.isEmpty() && !"%％‰".contains(unit);
   }
 }

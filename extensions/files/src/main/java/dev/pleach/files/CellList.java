@@ -2,7 +2,6 @@ package dev.pleach.files;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Lists the first cells of some kind for a message, and counts the others. Not thread-safe. */
 final class CellList {
@@ -17,17 +16,18 @@ final class CellList {
       omitted++;
       return;
     }
+    locations.add(locate(cell, line));
+  }
+
+  /** Returns the beginning of a cell and its line, for a message. */
+  static String locate(String cell, long line) {
     String shown =
         cell.length() > CELL_CHARS_MAX ? cell.substring(0, CELL_CHARS_MAX) + "..." : cell;
-    locations.add("'" + shown + "' in line " + line);
+    return "'" + shown + "' in line " + line;
   }
 
   boolean isEmpty() {
     return locations.isEmpty();
-  }
-
-  Optional<String> first() {
-    return locations.stream().findFirst();
   }
 
   String describe() {

@@ -1,16 +1,13 @@
 package dev.pleach.files;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Infers the type of each CSV column from all of its cells. For example, one postcode with a
- * leading zero makes the entire column text, and one surname in a column makes {@code True} in that
- * column a name.
+ * Infers the type of one CSV column from all of its cells, and from no other column. For example,
+ * one postcode with a leading zero makes the entire column text, and one surname makes {@code True}
+ * in that column a name. Not thread-safe.
  */
 final class ColumnTypeDetector {
   /** Matches the names of columns in which 1.10 differs from 1.1. */
@@ -19,132 +16,176 @@ final class ColumnTypeDetector {
           "(?iu)(?<!con|in|di)versi[oóãe]|(?<!\\p{L})(?:v|ver|rev|revision|release|build|firmware|section"
               + "|chapter|kapitel|clause|wbs|pos|code|sku|id|no|nr)\\.?$");
 
-  private static final class ColumnStats {
-    private Optional<String> textReason = Optional.empty();
-    private boolean hasTexts;
+  /** Matches the only notation of an integer. Other numbers have several, such as 1.2 and 1.20. */
+  private static final Pattern PLAIN_INTEGER = Pattern.compile("0|-?[1-9]\\d*");
 
-    /** Whether the column has a cell such as 1.2.3. */
-    private boolean hasDottedTexts;
+  private final CsvColumn column;
+  private final boolean isId;
+  private final boolean hasAmounts;
+  private final Optional<NumberStyle> specifiedStyle;
+  private final NumberStyleDetector styles = new NumberStyleDetector();
+  private final AmountColumnDetector amounts = new AmountColumnDetector();
 
-    /**
-     * The smallest number of decimal places among the numbers that have decimals. The next field is
-     * the location of that number.
-     */
-    private int minDecimals = Integer.MAX_VALUE;
+  // The locations of the first cells of some kinds.
+  private Optional<String> code = Optional.empty();
+  private Optional<String> number = Optional.empty();
+  private Optional<String> textWithDigits = Optional.empty();
 
-    private String minDecimalsLocation = "";
+  private boolean hasTexts;
 
-    /**
-     * The largest number of decimal places among the numbers that end with a zero. The next field
-     * is the location of that number. A zero that was added only to distinguish decimals from a
-     * thousands group is ignored.
-     */
-    private int maxTrailingZeroDecimals;
+  /** Whether the column has a cell such as 1.2.3. */
+  private boolean hasDottedTexts;
 
-    private String trailingZeroLocation = "";
+  /** The smallest number of decimal places of a fraction, and the location of that fraction. */
+  private int minDecimals = Integer.MAX_VALUE;
 
-    /** Whether a trailing zero is unusual for a version. Most version lists reach only x.10. */
-    private boolean hasPaddedDecimals;
+  private String minDecimalsLocation = "";
 
-    private boolean hasUnevenDecimals() {
-      return maxTrailingZeroDecimals > minDecimals;
-    }
+  /** The largest number of decimal places that end with a zero, and the location of the number. */
+  private int maxTrailingZeroDecimals;
 
-    private String describeUnevenDecimals() {
-      return "%s, has a trailing zero, and %s, has fewer decimals"
-          .formatted(trailingZeroLocation, minDecimalsLocation);
-    }
-  }
+  private String trailingZeroLocation = "";
 
-  private final List<CsvColumn> columns;
-  private final boolean isDecimalSpecified;
-  private final List<ColumnStats> columnStats = new ArrayList<>();
+  /** Whether a trailing zero is unusual for a version. Most version lists reach only x.10. */
+  private boolean hasPaddedDecimals;
 
   /**
-   * Creates a detector that has not seen any rows.
+   * Creates a detector that has not seen any cells.
    *
-   * @param isDecimalSpecified whether the user specified the decimal separator, which implies that
-   *     the file contains numbers
+   * @param isId whether the column provides the {@code _id}, so that cells must stay distinct
+   * @param isExport whether Pleach has written the file, in which an amount is a string
    */
-  ColumnTypeDetector(List<CsvColumn> columns, boolean isDecimalSpecified) {
-    this.columns = columns;
-    this.isDecimalSpecified = isDecimalSpecified;
-    Map<List<String>, ColumnStats> byPath = new HashMap<>(); // Repeated columns have one type.
-    columns.forEach(
-        column -> columnStats.add(byPath.computeIfAbsent(column.path(), _ -> new ColumnStats())));
+  ColumnTypeDetector(
+      CsvColumn column, boolean isId, boolean isExport, Optional<NumberStyle> specifiedStyle) {
+    this.column = column;
+    this.isId = isId;
+    this.hasAmounts = !isId && (!isExport || column.isDecimal());
+    this.specifiedStyle = specifiedStyle;
   }
 
-  void inspect(CsvRowReader.Row row) {
-    for (int i = 0; i < Math.min(columns.size(), row.cells().size()); i++) {
-      String cell = row.cells().get(i);
-      if (cell.isBlank() || columns.get(i).kind() == CsvColumn.Kind.TEXT) {
-        continue;
+  void inspect(String cell, long line) {
+    if (column.kind() == CsvColumn.Kind.TEXT) {
+      return;
+    }
+    if (hasAmounts) {
+      amounts.inspect(cell, line);
+    }
+    if (cell.isBlank()) {
+      return;
+    }
+    String normalized = NumberStyle.normalize(cell);
+    boolean isNumber = NumberStyle.isNumber(normalized);
+    boolean isValue = isNumber || CellCodec.isNonStringValue(cell);
+    hasTexts |= !isValue;
+    // An export writes an id such as a UUID as a JSON object.
+    boolean isTextId =
+        isId && isValue && !cell.startsWith("{") && !PLAIN_INTEGER.matcher(cell).matches();
+    if (code.isEmpty() && (isTextId || NumberStyle.isCode(cell))) {
+      code = Optional.of(CellList.locate(cell, line));
+    }
+    if (isNumber && (column.isDecimal() || !isOversizedInteger(normalized))) {
+      if (number.isEmpty()
+          && specifiedStyle.map(style -> style.hasNumber(normalized)).orElse(true)) {
+        number = Optional.of(CellList.locate(cell, line));
       }
-      ColumnStats stats = columnStats.get(i);
-      stats.hasTexts |= !CellCodec.isNonStringValue(cell);
-      if (stats.textReason.isEmpty()) {
-        String location =
-            "'" + cell + "' in line " + row.line() + ", '" + columns.get(i).name() + "'";
-        stats.textReason = findTextReason(stats, cell, location);
-      }
+      styles.inspect(normalized, cell, line);
+      inspectDecimals(cell, line);
+    } else if (CellCodec.hasUnescapedDigits(cell)) {
+      textWithDigits = textWithDigits.or(() -> Optional.of(CellList.locate(cell, line)));
+      hasDottedTexts |=
+          cell.indexOf('.') < cell.lastIndexOf('.') && Character.isDigit(cell.charAt(0));
     }
   }
 
-  private Optional<String> findTextReason(ColumnStats stats, String cell, String location) {
-    if (NumberStyle.isCode(cell)) {
-      return Optional.of(location + ", is not a number: the whole column is text");
+  private static boolean isOversizedInteger(String number) {
+    return number.indexOf(',') < 0 && NumberConverter.isOversizedInteger(number);
+  }
+
+  private void inspectDecimals(String cell, long line) {
+    int decimals = specifiedStyle.isPresent() ? 0 : NumberStyle.decimals(cell);
+    if (decimals > 0 && decimals < minDecimals) {
+      minDecimals = decimals;
+      minDecimalsLocation = CellList.locate(cell, line);
     }
-    int decimals = isDecimalSpecified ? 0 : NumberStyle.decimals(cell);
-    if (decimals > 0 && decimals < stats.minDecimals) {
-      stats.minDecimals = decimals;
-      stats.minDecimalsLocation = location;
+    // An export appends a zero to 1,234 so that the number has one reading.
+    if (decimals > maxTrailingZeroDecimals
+        && cell.endsWith("0")
+        && !NumberStyle.isAmbiguous(cell.substring(0, cell.length() - 1))) {
+      maxTrailingZeroDecimals = decimals;
+      trailingZeroLocation = CellList.locate(cell, line);
     }
-    boolean isPaddedToDisambiguate = NumberStyle.isAmbiguous(cell.substring(0, cell.length() - 1));
-    if (cell.endsWith("0") && !isPaddedToDisambiguate && decimals > stats.maxTrailingZeroDecimals) {
-      stats.maxTrailingZeroDecimals = decimals;
-      stats.trailingZeroLocation = location;
-    }
-    stats.hasDottedTexts |=
-        cell.indexOf('.') < cell.lastIndexOf('.')
-            && Character.isDigit(cell.charAt(0))
-            && !NumberStyle.isNumber(cell);
-    stats.hasPaddedDecimals |= decimals > 1 && cell.endsWith("0") && !cell.endsWith(".10");
-    return Optional.empty();
+    hasPaddedDecimals |= decimals > 1 && cell.endsWith("0") && !cell.endsWith(".10");
+  }
+
+  /** Returns true if a number or an amount of the column is valid only with a decimal comma. */
+  boolean hasDecimalComma() {
+    return (hasAmounts ? amounts.styles() : styles).example(NumberStyle.COMMA).isPresent();
   }
 
   /**
-   * Returns a column with its inferred type, and adds a note if the type is an assumption.
+   * Returns the column with its inferred type, and adds the notes about the type.
    *
-   * @param isId whether the column provides the {@code _id}, so that 1.1 and 1.10 must stay
-   *     distinct
-   * @throws InvalidFileException if the column may contain either numbers or versions
+   * @param isPointDecimal whether the layout of the file shows that 1.234 is a fraction
+   * @throws InvalidFileException if the cells have two readings
    */
-  CsvColumn column(String fileName, int index, boolean isId, List<String> notes) {
-    CsvColumn column = columns.get(index);
-    ColumnStats stats = columnStats.get(index);
-    if (stats.textReason.isPresent() && !column.isDecimal()) {
-      notes.add(stats.textReason.get());
+  CsvColumn finish(String fileName, boolean isPointDecimal, List<String> notes) {
+    String subject = "%s: the column '%s'".formatted(fileName, column.name());
+    if (column.kind() == CsvColumn.Kind.TEXT
+        || (!column.isDecimal() && staysText(subject, notes))) {
       return column.withKind(CsvColumn.Kind.TEXT);
     }
-    if (stats.hasUnevenDecimals() && !column.isDecimal()) {
-      String cause = stats.describeUnevenDecimals();
-      String asText = OptionNames.text(column.name());
-      if (isId || stats.hasDottedTexts || VERSION_NAME.matcher(column.name()).find()) {
-        notes.add(
-            "%s: the whole column is text, like version numbers; for numbers use %s"
-                .formatted(cause, OptionNames.DECIMAL));
-        return column.withKind(CsvColumn.Kind.TEXT);
-      }
-      if (!stats.hasPaddedDecimals) {
-        throw new InvalidFileException(
-            "%s: %s, so the column may contain numbers or versions; use %s for numbers, or %s for versions"
-                .formatted(fileName, cause, OptionNames.DECIMAL, asText));
-      }
+    boolean isAmount = amounts.isConvertible(fileName, column, notes);
+    NumberStyleDetector seen = isAmount ? amounts.styles() : styles;
+    boolean isFraction = isPointDecimal && !(isAmount && amounts.hasCurrency());
+    NumberStyle style =
+        specifiedStyle.orElseGet(() -> seen.style(subject, column.name(), isFraction));
+    seen.example(style == NumberStyle.POINT ? NumberStyle.COMMA : NumberStyle.POINT)
+        .ifPresent(
+            cell ->
+                notes.add(
+                    "cells of '%s' such as %s stay text, because --decimal has another separator"
+                        .formatted(column.name(), cell)));
+    if (!isAmount && number.isPresent() && textWithDigits.isPresent()) {
       notes.add(
-          "%s: the column is imported as numbers; for versions use %s".formatted(cause, asText));
+          "'%s' has numbers, such as %s, and strings, such as %s; %s keeps the whole column as written"
+              .formatted(
+                  column.name(),
+                  number.get(),
+                  textWithDigits.get(),
+                  OptionNames.text(column.name())));
     }
-    return stats.hasTexts && column.kind() == CsvColumn.Kind.VALUES
-        ? column.withKind(CsvColumn.Kind.MIXED)
-        : column;
+    return column
+        .withKind(hasTexts ? CsvColumn.Kind.MIXED : CsvColumn.Kind.VALUES)
+        .withNumbers(style, isAmount);
+  }
+
+  /** Returns true if the column has codes or versions, and throws if it may have versions. */
+  private boolean staysText(String subject, List<String> notes) {
+    if (code.isPresent()) {
+      notes.add(
+          "'%s' has the code %s, so the whole column is text".formatted(column.name(), code.get()));
+      return true;
+    }
+    if (maxTrailingZeroDecimals <= minDecimals) {
+      return false;
+    }
+    String cause =
+        "has a trailing zero in %s, and fewer decimals in %s"
+            .formatted(trailingZeroLocation, minDecimalsLocation);
+    if (hasDottedTexts || VERSION_NAME.matcher(column.name()).find()) {
+      notes.add(
+          "'%s' %s, so the whole column is text, like version numbers; for numbers use %s"
+              .formatted(column.name(), cause, OptionNames.DECIMAL));
+      return true;
+    }
+    if (!hasPaddedDecimals) {
+      throw new InvalidFileException(
+          "%s %s; use %s for numbers, or %s for versions"
+              .formatted(subject, cause, OptionNames.DECIMAL, OptionNames.text(column.name())));
+    }
+    notes.add(
+        "'%s' %s, and is imported as numbers; for versions use %s"
+            .formatted(column.name(), cause, OptionNames.text(column.name())));
+    return false;
   }
 }

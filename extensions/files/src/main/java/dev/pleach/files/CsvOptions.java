@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The CSV settings that the user specified. The remaining settings are detected from the file.
+ * The CSV settings that the user specified. The file must show the remaining settings.
  *
  * @param separator the cell separator
  * @param decimal the decimal separator

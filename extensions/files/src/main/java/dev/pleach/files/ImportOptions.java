@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The options for importing a file. Settings that are not specified are detected from the file.
- * Immutable.
+ * The options for importing a file. An import fails if a setting is not specified, and the file
+ * does not show the setting. Immutable.
  */
 public final class ImportOptions {
   final Optional<DocumentForm> form;
@@ -103,7 +103,7 @@ public final class ImportOptions {
       return this;
     }
 
-    /** Sets the decimal separator of a CSV file, a point or a comma. */
+    /** Sets the decimal separator of all columns of a CSV file, a point or a comma. */
     public Builder decimal(char character) {
       decimal = Optional.of(CsvOptions.requireDecimal(character));
       return this;

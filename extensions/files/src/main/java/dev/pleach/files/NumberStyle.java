@@ -68,11 +68,6 @@ enum NumberStyle {
         : Optional.empty();
   }
 
-  /** Returns the approximate value of a string, or 0 if the string is no number in this style. */
-  double toDouble(String text) {
-    return toPlain(text).map(Double::parseDouble).orElse(0.0);
-  }
-
   /** Returns true if a string is a number in this style. */
   boolean hasNumber(String text) {
     return !text.isEmpty()

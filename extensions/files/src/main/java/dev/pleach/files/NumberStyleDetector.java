@@ -1,122 +1,59 @@
 package dev.pleach.files;
 
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
-/** Detects the one number style in which all numbers of the file can be parsed. */
+/** Infers the number style of one CSV column from the numbers of that column. Not thread-safe. */
 final class NumberStyleDetector {
-  private final List<CsvColumn> columns;
-  private final boolean isCommaSeparated;
+  /** For each style, the location of the first number that is valid only in that style. */
   private final Map<NumberStyle, String> examples = new EnumMap<>(NumberStyle.class);
 
-  /** The styles of numbers with several groups, such as 2,192,098, which may also be codes. */
-  private final Set<NumberStyle> groupedStyles = EnumSet.noneOf(NumberStyle.class);
-
+  /** The location of the first number that is valid in both styles, such as 1.234. */
   private Optional<String> ambiguous = Optional.empty();
-  private String ambiguousCell = "";
 
-  /** The first number such as 1.234 that is a fraction only because commas separate the cells. */
-  private Optional<String> assumedFraction = Optional.empty();
+  private boolean hasAmbiguousComma;
 
-  NumberStyleDetector(List<CsvColumn> columns, boolean isCommaSeparated) {
-    this.columns = columns;
-    this.isCommaSeparated = isCommaSeparated;
-  }
-
-  void inspect(CsvRowReader.Row row) {
-    for (int i = 0; i < Math.min(columns.size(), row.cells().size()); i++) {
-      String cell = NumberStyle.normalize(row.cells().get(i));
-      if (columns.get(i).kind() == CsvColumn.Kind.TEXT || !NumberStyle.dependsOnStyle(cell)) {
-        continue;
-      }
-      boolean isAmbiguous = NumberStyle.isAmbiguous(cell);
-      Optional<NumberStyle> style =
-          isAmbiguous && isCommaSeparated && cell.indexOf(',') < 0
-              ? Optional.of(NumberStyle.POINT) // the usual output of programs
-              : isAmbiguous ? Optional.empty() : NumberStyle.impliedBy(cell);
-      String column = columns.get(i).name();
-      if (style.isPresent()) {
-        examples.computeIfAbsent(style.get(), _ -> location(cell, row, column));
-        if (isAmbiguous && assumedFraction.isEmpty() && style.get().hasNumber(cell)) {
-          assumedFraction = Optional.of(location(cell, row, column));
-        }
-        continue;
-      }
-      NumberStyle.impliedBy(cell).ifPresent(groupedStyles::add);
-      if (ambiguous.isEmpty()) {
-        ambiguousCell = cell;
-        ambiguous = Optional.of(location(cell, row, column));
-      }
+  /** Inspects a number, which is a cell without its unit. */
+  void inspect(String number, String cell, long line) {
+    if (!NumberStyle.dependsOnStyle(number)) {
+      return;
+    }
+    Optional<NumberStyle> style = NumberStyle.impliedBy(number);
+    if (style.isPresent()) {
+      examples.computeIfAbsent(style.get(), _ -> CellList.locate(cell, line));
+    } else {
+      ambiguous = ambiguous.or(() -> Optional.of(CellList.locate(cell, line)));
+      hasAmbiguousComma |= number.indexOf(',') >= 0;
     }
   }
 
-  private static String location(String cell, CsvRowReader.Row row, String column) {
-    return "'" + cell + "' in line " + row.line() + ", '" + column + "'";
-  }
-
-  private String example(NumberStyle style) {
-    return examples.getOrDefault(style, "");
-  }
-
-  List<String> notes(NumberStyle style, Optional<NumberStyle> amountStyle) {
-    List<String> notes = new ArrayList<>();
-    if (examples.containsKey(NumberStyle.COMMA)) {
-      notes.add("numbers have a decimal comma, such as " + example(style) + " (--decimal)");
-    }
-    String reading =
-        ambiguousCell.indexOf(style.decimal()) < 0
-            ? "thousands"
-            : style.hasNumber(ambiguousCell) ? "a fraction" : "text";
-    ambiguous.ifPresent(
-        location ->
-            notes.add(location + ", is read as " + reading + " (--decimal, --text COLUMN)"));
-    if (assumedFraction.isPresent() && amountStyle.equals(Optional.of(NumberStyle.COMMA))) {
-      notes.add(
-          assumedFraction.get()
-              + ", is read as a fraction, although amounts have a decimal comma (--decimal)");
-    }
-    return notes;
-  }
-
-  /** Returns the style that the numbers show, or empty if the numbers show no single style. */
-  Optional<NumberStyle> impliedStyle() {
-    Set<NumberStyle> styles = examples.isEmpty() ? groupedStyles : examples.keySet();
-    return styles.size() == 1 ? styles.stream().findFirst() : Optional.empty();
+  /** Returns the location of a number that is valid only in the given style. */
+  Optional<String> example(NumberStyle style) {
+    return Optional.ofNullable(examples.get(style));
   }
 
   /**
-   * Returns the style of the plain numbers.
+   * Returns the style of the column.
    *
-   * @param amountStyle the style of the amounts with a unit, which decides if all plain numbers are
-   *     ambiguous
-   * @throws InvalidFileException if the numbers show both styles, or if nothing shows the style
+   * @param subject the file and the column, for messages
+   * @param isPointDecimal whether the layout of the file shows that 1.234 is a fraction
+   * @throws InvalidFileException if the numbers show both styles, or if a number has two readings
    */
-  NumberStyle style(String fileName, Optional<NumberStyle> amountStyle) {
-    boolean isComma = examples.containsKey(NumberStyle.COMMA);
-    boolean isPoint = examples.containsKey(NumberStyle.POINT);
-    if (isComma && isPoint) {
-      throw ambiguityError(
-          "%s has numbers with both decimal separators, %s, and %s"
-              .formatted(fileName, example(NumberStyle.POINT), example(NumberStyle.COMMA)));
+  NumberStyle style(String subject, String column, boolean isPointDecimal) {
+    String remedy =
+        "; use %s, or %s if the column is text"
+            .formatted(OptionNames.DECIMAL, OptionNames.text(column));
+    if (examples.size() > 1) {
+      throw new InvalidFileException(
+          "%s has numbers with both decimal separators, %s%s"
+              .formatted(subject, String.join(" and ", examples.values()), remedy));
     }
-    if (ambiguous.isPresent() && impliedStyle().isEmpty()) {
-      String problem = ambiguous.get() + ", could have either thousands or decimals";
-      return amountStyle.orElseThrow(() -> ambiguityError(fileName + ": " + problem));
+    if (examples.isEmpty() && ambiguous.isPresent() && (hasAmbiguousComma || !isPointDecimal)) {
+      throw new InvalidFileException(
+          "%s has %s, which could have either thousands or decimals%s"
+              .formatted(subject, ambiguous.get(), remedy));
     }
-    return impliedStyle().orElse(NumberStyle.POINT);
-  }
-
-  private static InvalidFileException ambiguityError(String problem) {
-    return new InvalidFileException(
-        problem
-            + "; specify the decimal separator with "
-            + OptionNames.DECIMAL
-            + " and the columns that are text with "
-            + OptionNames.text("COLUMN"));
+    return examples.containsKey(NumberStyle.COMMA) ? NumberStyle.COMMA : NumberStyle.POINT;
   }
 }

@@ -99,7 +99,6 @@ class FileVariantsTest {
             "sep=,\n" + CLEAN,
             "Garden 2026,,,\n,,,\n" + CLEAN,
             "# exported: today\n# by: alice\n\n" + CLEAN,
-            "Who,,What,\n" + CLEAN,
             "```csv\n" + CLEAN + "```\n",
             "```\n" + semicolons + last + "```",
             CLEAN.replace("\n", "\n\n") + ",,,\n,,,\n",
@@ -130,17 +129,12 @@ class FileVariantsTest {
 
   @Test
   void csv_severalCandidateSeparators_choosesTheOneThatSplitsTheHeader() {
-    for (String row : List.of("", "Frey, Eva\n", "Frey, Eva;1.2.1990;x\n")) {
-      ReadResult names =
-          read("a.csv", "Name, Vorname;Geb.\nMüller, Hans;1.2.1990\nBerg, Ute;3.4.1991\n" + row);
-      assertThat(names.documents().get(0).text("Name, Vorname")).as(row).hasValue("Müller, Hans");
-    }
     for (String row : List.of("", "3,e;f,g\n")) {
       ReadResult tags = read("a.csv", "n,tags\n1,a;b\n2,c;d\n" + row + "4,g;h\n");
       assertThat(tags.documents().get(0).text("tags")).as(row).hasValue("a;b");
     }
     String decimals = "plant;price\nrose;1,5\nlily;2,5\n";
-    for (String title : List.of("", "Prices, 2026\n", "Prices\n\n")) {
+    for (String title : List.of("", "Prices, 2026\n\n", "Prices\n\n")) {
       ReadResult prices = read("a.csv", title + decimals);
       assertThat(prices.documents())
           .as(title)
@@ -151,19 +145,16 @@ class FileVariantsTest {
   }
 
   @Test
-  void csv_raggedRows_detectsSeparatorAndRejectsOverlongRow() {
+  void csv_raggedRows_keepAllCells() {
     for (String separator : List.of(";", "\t", "|", ",")) {
       ReadResult read = read("a.csv", "a;b\n1;2\n3;4;5\n6\n7;8\n".replace(";", separator));
       assertThat(read.documents())
           .containsExactly(
               Document.of("a", 1).with("b", 2),
+              Document.of("a", 3, "b", 4, "column3", 5),
               Document.of("a", 6),
               Document.of("a", 7).with("b", 8));
-      assertThat(read.refused())
-          .singleElement()
-          .asString()
-          .startsWith("3: ")
-          .contains("more cells");
+      assertThat(read.refused()).isEmpty();
     }
   }
 
@@ -185,17 +176,41 @@ class FileVariantsTest {
   @Test
   void csv_ambiguousNumbers_requireDecimalOption() {
     String ambiguous = "_id;price\n1;1.234\n";
-    assertInvalidFile(() -> read("a.csv", ambiguous), "'1.234' in line 2, 'price'", "--decimal");
+    assertInvalidFile(() -> read("a.csv", ambiguous), "'1.234' in line 2", "'price'", "--decimal");
     assertThat(priceIn(ambiguous, '.')).isEqualTo("1.234");
     assertThat(priceIn(ambiguous, ',')).isEqualTo("1234");
     assertInvalidFile(
-        () -> read("a.csv", "a;b\n1,5;1.5\n"), "both decimal separators", "'1.5'", "'1,5'");
+        () -> read("a.csv", "a;b\nx;1,5\ny;1.5\n"), "both decimal separators", "'1.5'", "'1,5'");
     ReadResult german = read("a.csv", "_id;price\n1;1.234\n2;0,5\n");
     assertThat(german.documents().get(0).int64("price")).hasValue(1234);
-    assertThat(german.notes().toString()).contains("decimal comma", "thousands");
     assertThat(read("a.csv", "_id,price\n1,1.234\n").notes()).isEmpty();
     assertThat(readText("_id,zip\n1,70173\n", "zip").documents().get(0).text("zip"))
         .hasValue("70173");
+  }
+
+  @Test
+  void csv_numberStyle_comesOnlyFromItsOwnColumn() {
+    for (String text :
+        List.of(
+            "lat;share\n52.520;12,5%",
+            "lat;price\n52.520;1,5", "lat;price\n52.520;1.5", "lat,price\n52.520,\"1,5\"")) {
+      assertInvalidFile(() -> read("a.csv", text), "'lat'", "'52.520' in line 2", "--decimal");
+      assertThat(read("a.csv", text, options().decimal('.')).documents().get(0).number("lat"))
+          .hasValue(52.52);
+    }
+    assertThat(read("a.csv", "a;b\n1,5;1.5\n").documents())
+        .containsExactly(Document.of("a", 1.5, "b", 1.5));
+    assertNote(read("a.csv", "a;b\n1,5;1.5\n", options().decimal('.')), "'1,5'", "stay text");
+  }
+
+  @Test
+  void csv_idColumn_staysTextUnlessItHasOnlyPlainIntegers() {
+    for (String cells : List.of("1.20/1.2", "1.5/2.5", "1.000/1000", "$1/$2", "TRUE/true")) {
+      assertThat(readPrices(cells, options().id("price").decimal(',')).documents())
+          .extracting(one -> one.text("price").orElseThrow())
+          .containsExactly(cells.split("/"));
+    }
+    assertThat(prices(readPrices("7/-8", options().id("price")))).containsExactly(7.0, -8.0);
   }
 
   private String priceIn(String text, char decimal) {
@@ -226,7 +241,8 @@ class FileVariantsTest {
             Document.of("nr", "700").with("n", 1e-5),
             Document.of("nr", "8").with("n", 1.5e10),
             Document.of("nr", "9").with("n", 700.0));
-    assertThat(articles.notes()).anyMatch(note -> note.contains("'7E2' in line 2, 'nr'"));
+    assertThat(articles.notes())
+        .anyMatch(note -> note.contains("'nr' has the code '7E2' in line 2"));
     assertThat(read("a.csv", "nr\n'7E2\n").documents()).containsExactly(Document.of("nr", "7E2"));
   }
 
@@ -237,7 +253,7 @@ class FileVariantsTest {
     assertThat(read.documents().get(1).text("zip")).hasValue("01067");
     assertThat(read.documents().get(1).int64("n")).hasValue(2);
     assertThat(read.notes()).hasSize(1);
-    assertThat(read.notes().get(0)).contains("'01067' in line 3, 'zip'");
+    assertThat(read.notes().get(0)).contains("'zip' has the code '01067' in line 3");
   }
 
   @Test
@@ -263,7 +279,8 @@ class FileVariantsTest {
           .as(cells)
           .isEmpty();
     }
-    assertThat(priceIn("price\n9.30\n10:00\n", ',')).isEqualTo("\"9.30\"");
+    assertThat(read("a.csv", "at\n9.30\n10:00\n", options().decimal(',')).documents())
+        .startsWith(Document.of("at", "9.30"));
   }
 
   @Test
@@ -289,11 +306,9 @@ class FileVariantsTest {
 
   @Test
   void csv_invalidRow_doesNotAffectOtherRows() {
-    ReadResult read = read("a.csv", "_id,n\n1,1\n,2\n3,3,3\n4,4\n");
+    ReadResult read = read("a.csv", "_id,n\n1,1\n,2\n4,4\n");
     assertThat(read.documents()).hasSize(2);
-    assertThat(read.refused()).hasSize(2);
-    assertThat(read.refused().get(0)).startsWith("3: ").contains("no _id");
-    assertThat(read.refused().get(1)).startsWith("4: ").contains("more cells");
+    assertThat(read.refused()).singleElement().asString().startsWith("3: ").contains("no _id");
   }
 
   @Test
@@ -478,10 +493,10 @@ class FileVariantsTest {
     for (String cells :
         List.of(
             "$5/€6",
+            "$1.2M/$5k",
             "£1234.5/-20",
             "5%/0.06",
             "$5/$6-7",
-            "$1,200/$5",
             "TOP 10/TOP 20",
             "PHP 8.1/PHP 7.4",
             "(1)/(2)",
@@ -492,49 +507,36 @@ class FileVariantsTest {
       assertThat(readPrices(cells, options()).documents().get(0).text("price"))
           .hasValue(cells.split("/", -1)[0]);
     }
-    assertNote(readPrices("$1.2M/$5k", options()), "stays text", "'$1.2M' in line 2");
     assertNote(readPrices("$5/€6", options()), "stay text", "'€6' in line 3");
-    assertNote(readPrices("$1,200/$5", options()), "stay text", "--decimal");
+    assertInvalidFile(() -> readPrices("$1,200/$5", options()), "'$1,200'", "--decimal");
     assertThat(prices(readPrices("$1,200/$5", options().decimal('.'))))
         .containsExactly(1200.0, 5.0);
   }
 
   @Test
-  void csv_verifiedTotal_isSkippedWithNote() {
+  void csv_total_isRefusedUntilTheLineIsDecided() {
     for (String label :
         List.of("Total", "GRAND TOTAL:", "Summe", "Total général", "Итого", "合計", "")) {
       String text = "name;price\na;21,5 €\nb;10 €\nc;5,5 €\n" + label + ";37,00 €\n";
-      ReadResult read = read("a.csv", text);
-      assertThat(prices(read)).as(label).containsExactly(21.5, 10.0, 5.5);
-      assertNote(read, "totals are skipped: line 5", "--all-rows", "allRows()");
+      assertInvalidFile(() -> read("a.csv", text), "totals", "--skip-lines 5 ", "--all-rows");
+      assertThat(prices(read("a.csv", text, options().skipLines(5))))
+          .containsExactly(21.5, 10.0, 5.5);
       assertThat(read("a.csv", text, options().allRows()).documents()).hasSize(4);
     }
   }
 
   @Test
-  void csv_subtotals_areSkippedWithNote() {
-    ReadResult read =
-        read(
-            "a.csv",
-            "area,name,price\nN,a,1\nN,b,4\nN Total,,5\nS,c,7\nS,d,2\nS,Subtotal,9\nW,e,3\nSubtotal,,3\nTotal,,17");
-    assertThat(prices(read)).containsExactly(1.0, 4.0, 7.0, 2.0, 3.0);
-    assertNote(read, "skipped: lines 4,7,9,10;");
-    ReadResult many =
-        read("a.csv", "name,price\n" + "a,1\nb,4\nSubtotal,5\n".repeat(70) + "Total,350");
-    assertThat(many.documents()).hasSize(140);
-    assertNote(many, "and 21 more");
+  void csv_subtotals_areListedInOneOption() {
+    String text =
+        "area,name,price\nN,a,1\nN,b,4\nN Total,,5\nS,c,7\nS,d,2\nS,Subtotal,9\nW,e,3\nSubtotal,,3\nTotal,,17";
+    assertInvalidFile(() -> read("a.csv", text), "--skip-lines 4,7,9,10 ");
+    assertInvalidFile(() -> read("a.csv", text, options().skipLines(10)), "4,7,9,10 ");
+    assertThat(prices(read("a.csv", text, options().skipLines(4, 7, 9, 10))))
+        .containsExactly(1.0, 4.0, 7.0, 2.0, 3.0);
   }
 
   @Test
-  void csv_doubtfulTotal_isImportedWithNote() {
-    for (String row : List.of("Total,9", "Total Recall,7", "Kokku,7", "Average,2.3")) {
-      String text = "name,price\na,1\nb,2\nc,4\n" + row;
-      assertThat(read("a.csv", text).documents()).as(row).hasSize(4);
-      assertNote(read("a.csv", text), "may contain totals", "--skip-lines 5", "skipLines(5)");
-      assertThat(prices(read("a.csv", text, options().skipLines(5))))
-          .containsExactly(1.0, 2.0, 4.0);
-    }
-    assertThat(read("a.csv", "rank,name\n1,Shell\n2,BP\n3,Total").documents()).hasSize(3);
+  void csv_skippedLineIsNoRow_throws() {
     assertInvalidFile(() -> read("a.csv", CLEAN, options().skipLines(9)), "line 9", "--skip-lines");
     assertInvalidFile(() -> read("a.json", "[]", options().skipLines(1)), "needs CSV");
   }
@@ -549,77 +551,31 @@ class FileVariantsTest {
         .contains(Document.of("_id", "Total").with("n", 3).with("fee", "$2"));
   }
 
-  @Test
-  void csv_unitsOrRepeatedHeader_areSkippedWithNote() {
-    String table = "name,weight,price\n%s\na,1,2\nb,3,4\n";
-    for (String row : List.of(",kg,EUR", "-,[t],(net)", "Unit,m²,€/kg", "name,weight,price")) {
-      ReadResult read = read("a.csv", table.formatted(row));
-      assertThat(prices(read)).as(row).containsExactly(2.0, 4.0);
-      assertNote(read, "skipped: line 2", "--all-rows");
-    }
-    for (String row : List.of("c,n/a,-", "c,kg,5", "c,heavy,free", "g,M,L")) {
-      assertThat(read("a.csv", table.formatted(row)).documents()).as(row).hasSize(3);
-    }
-    assertNote(read("a.csv", table.formatted(",bushels,")), "may contain units", "--skip-lines 2");
-  }
-
-  @Test
-  void csv_textsWithoutHeader_areReported() {
-    String text = "Ada,London\nBob,Paris\n";
-    assertNote(read("a.csv", text), "could also be data: Ada, London", "--columns", "header(1)");
-    assertThat(read("a.csv", text, options().header(1)).notes()).isEmpty();
-    for (String cell : List.of("a@example.org", "2026-01-02", "$5", "true")) {
-      assertInvalidFile(() -> read("a.csv", "Ada," + cell + "\nBob," + cell), cell, "--columns");
-    }
-    assertThat(read("a.csv", "land,2026-01-02\nChad,3").documents()).hasSize(1);
-  }
-
-  @Test
-  void csv_oneColumnWithCommas_requiresOption() {
-    for (String text : List.of("name\nSmith, John\nDoe, Jane\n", "price\n1,5\n2,5\n")) {
-      assertInvalidFile(() -> read("a.csv", text), "contains a comma", "--separator tab");
-      assertThat(read("a.csv", text, options().separator('\t')).documents()).hasSize(2);
-    }
-    assertThat(read("a.csv", "Staff\nwho, age\nAda, 36").documents()).hasSize(1);
-  }
-
-  @Test
-  void csv_tableOfR_hasRowNamesInFirstColumn() {
-    for (String separator : List.of(" ", "\t", ",", ";")) {
-      String text = "\"name\"_\"price\"\n\"1\"_\"red rose\"_1.5\n\"2\"_\"lily\"_2\n";
-      ReadResult read = read("a.txt", text.replace("_", separator));
-      assertThat(read.documents())
-          .as(separator)
-          .hasSize(2)
-          .contains(Document.of("column1", 1).with("name", "red rose").with("price", 1.5));
-      assertNote(read, "row names");
-    }
-    String unquoted = "name price\n1 rose 1.5\n2 lily 2\n";
-    assertNote(read("a.txt", unquoted), "--separator ' '");
-    assertThat(prices(read("a.txt", unquoted, options().separator(' ')))).containsExactly(1.5, 2.0);
-    assertThat(read("a.csv", "id,name\n1,Smith, John\n2,Doe, Jane").refused()).hasSize(2);
-  }
-
   private static String wrap(String template) {
     return template.replace('\'', '"').formatted(DOCUMENTS.get(0), DOCUMENTS.get(1));
   }
 
   @Test
-  void json_wrapper_yieldsTheDocumentsOfItsArray() {
-    for (String template :
-        List.of(
-            "{'data': [%s, %s], 'count': 2}",
-            "{'rows': [\n%s,\n%s\n]}",
-            "{'next': null, 'meta': {'a': 1}, 'errors': [], 'results': [%s, %s]}",
-            "{'data': {'plants': [%s, %s]}}",
-            "{'total_rows': 2, 'rows': [{'id': 1, 'key': 1, 'value': {}, 'doc': %s}, {'doc': %s}]}")) {
-      ReadResult read = read("a.json", wrap(template));
-      assertThat(read.documents()).as(template).isEqualTo(clean());
-      assertNote(read, "--array '.'", "array(\".\")");
-      assertThat(read("a.json", wrap(template), options().array(".")).documents())
-          .containsExactly(Document.parse(wrap(template)));
-    }
-    assertThat(read("a.json", wrap("{'data': [], 'count': 0}")).documents()).isEmpty();
+  void json_objectThatMayBeAWrapper_isRefusedUntilThePathIsGiven() {
+    Map.of(
+            "{'data': [%s, %s], 'count': 2}", "data",
+            "{'rows': [\n%s,\n%s\n]}", "rows",
+            "{'next': null, 'meta': {'a': 1}, 'results': [%s, %s], 'errors': []}", "results",
+            "{'data': {'plants': [%s, %s]}}", "data.plants",
+            "{'customer': 'Ada', 'items': [%s, %s]}", "items")
+        .forEach(
+            (template, path) -> {
+              String json = wrap(template);
+              assertInvalidFile(
+                  () -> read("a.json", json), OptionNames.array(path), OptionNames.array("."));
+              assertThat(read("a.json", json, options().array(path)).documents())
+                  .isEqualTo(clean());
+              assertThat(read("a.json", json, options().array(".")).documents())
+                  .containsExactly(Document.parse(json));
+            });
+    assertInvalidFile(() -> read("a.json", wrap("{'data': [], 'count': 0}")), "--array 'data'");
+    String couchDb = wrap("{'total_rows': 2, 'rows': [{'id': 1, 'doc': %s}, {'doc': %s}]}");
+    assertThat(read("a.json", couchDb, options().array("rows.doc")).documents()).isEqualTo(clean());
   }
 
   @Test
@@ -633,22 +589,12 @@ class FileVariantsTest {
   }
 
   @Test
-  void json_doubtfulWrapper_isDocumentUnlessArrayIsSpecified() {
-    for (String template :
-        List.of(
-            "{'customer': 'Ada', 'items': [%s, %s]}",
-            "{'status': 'open', 'total': 30, 'items': [\n%s,\n%s]}",
-            "{'items': [%s, %s], 'users': [{}]}",
-            "{'items': [%s]}\n{'items': [%s]}")) {
-      ReadResult read = read("a.json", wrap(template));
-      assertThat(read.documents().get(0).get("items")).isPresent();
-      assertNote(read, "--array 'items'");
-      assertThat(read("a.json", wrap(template), options().array("items")).documents())
-          .isEqualTo(clean());
-    }
+  void json_objectWithOneReading_isADocument() {
+    String pages = wrap("{'items': [%s]}\n{'items': [%s]}");
+    assertThat(read("a.json", pages).documents()).hasSize(2).allMatch(one -> one.id().isEmpty());
+    assertThat(read("a.json", pages, options().array("items")).documents()).isEqualTo(clean());
     assertThat(read("a.json", wrap("{'_id': 1, 'items': [%s, %s]}")).documents()).hasSize(1);
     assertThat(read("a.jsonl", wrap("{'items': [%s, %s]}")).documents()).hasSize(1);
-    assertNote(read("a.json", wrap("{'a': %s, 'b': %s}")), "as one document");
     assertInvalidFile(() -> read("a.json", wrap("{'data': [\n{'a': NaN},\n%s\n]}")), "'NaN'");
     assertInvalidFile(() -> read("a.json", "{}", options().array("x")), "no field 'x'", "--array");
     assertInvalidFile(() -> read("a.csv", CLEAN, options().array("x")), "needs JSON");
@@ -658,7 +604,7 @@ class FileVariantsTest {
   void json_commentLines_areSkipped() {
     for (String comment :
         List.of("// plants\n", "# plants\r\n", "/* a\n * [b] **/\n", "```json\n")) {
-      for (String template : List.of("[\n%s,\n  // next\n%s\n]", "%s\n%s", "{'data': [%s, %s]}")) {
+      for (String template : List.of("[\n%s,\n  // next\n%s\n]", "%s\n%s")) {
         ReadResult read = read("a", comment + wrap(template));
         assertThat(read.documents()).as(comment + template).isEqualTo(clean());
         assertThat(read.refused()).isEmpty();

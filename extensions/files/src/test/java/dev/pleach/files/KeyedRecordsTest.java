@@ -109,8 +109,6 @@ class KeyedRecordsTest {
         .isEqualTo(documents("{'n': 1}"));
     assertThat(read("{'*': {'n': 1}, 'a': {'n': 2}}", "*").allNotes())
         .contains("only that field is imported", "rename that field");
-    assertThat(read("{'*': [{'n': 1}], 'count': 1}", "").documents())
-        .isEqualTo(documents("{'n': 1}"));
   }
 
   @Test
@@ -118,7 +116,7 @@ class KeyedRecordsTest {
     Document expected = Document.of("_id", "a", "t", "Party \ufffd");
 
     assertThat(read("{'a': {'t': 'Party \\ud83c'}}", "*").documents()).containsExactly(expected);
-    for (String layout : List.of("%s", "[%s]", "{'data': [%s]}")) {
+    for (String layout : List.of("%s", "[%s]")) {
       String json = layout.formatted("{'_id': 'a', 't': 'Party \\ud83c'}");
       assertThat(read(json, "").documents()).as(json).containsExactly(expected);
     }
@@ -128,7 +126,7 @@ class KeyedRecordsTest {
   void cutEmoji_inAKey_isStoredAsTheReplacementCharacter() {
     assertThat(read("{'a\\ud83c': {'n': 1}}", "*").documents())
         .containsExactly(Document.of("_id", "a\ufffd", "n", 1));
-    for (String layout : List.of("%s", "[%s]", "{'data': [%s]}")) {
+    for (String layout : List.of("%s", "[%s]")) {
       String json = layout.formatted("{'k\\uD83C': 1}");
       assertThat(read(json, "").documents()).as(json).containsExactly(Document.of("k\ufffd", 1));
     }
@@ -161,8 +159,9 @@ class KeyedRecordsTest {
             .collect(Collectors.joining(",", "{'users': {", "}}"));
 
     assertThat(read(json, "users.*").documents()).hasSize(101);
-    ParsedFile withoutPath = read(json, "");
-    assertThat(withoutPath.allNotes()).contains(OptionNames.array("users.*"));
+    assertThatThrownBy(() -> read(json, "")).hasMessageContaining(OptionNames.array("users.*"));
+    ParsedFile withoutPath =
+        ParsedFile.of(json.replace('\'', '"'), ImportOptions.builder().format(DocumentForm.JSONL));
     assertThat(withoutPath.refused())
         .containsExactly("1: the document has more than " + Json.CHARS_MAX + " characters");
   }
@@ -173,24 +172,26 @@ class KeyedRecordsTest {
       quoteCharacter = '"',
       textBlock =
           """
-          {'-NxA1': {'n': 1}, '-NxB2': {'m': 2}}                            | ""    | *
-          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                 | ""    | users.*
-          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                 | users | users.*
-          {'v': 3, 'users': {'ann': {'n': 1}, 'bob': {'n': 2, 'a': [{}]}}}  | ""    | users.*
-          {'users': {'1': {'n': 1}, '2': {'n': 2}}, 'on': {'1': true}}      | ""    | users.*
-          {'users': {'1': {'n': 1}}, 'on': {'1': true, '2': true}}          | on    | on.*
-          {'chats': {'-NxA1': {'-NxB2': {'n': 1}, '-NxC3': {'n': 2}}}}      | chats | chats.*.*
-          {'__collections__': {'a': {'x': {'n': 1}, 'y': {'n': 2}}}} | "" | __collections__.a.*
-          {'users': [null, {'n': 1}, {'n': 2}]}                             | ""    | users.*
-          {'users': [null, {'n': 1}, {'n': 2}]}                             | users | users.*
-          [null, {'n': 1}, {'n': 2}]                                        | ""    | *
+          {'-NxA1': {'n': 1}, '-NxB2': {'m': 2}}                           | *
+          {'users': {'-NxA1': {'n': 1}, '-NxB2': {'n': 2}}}                | users.*
+          {'v': 3, 'users': {'ann': {'n': 1}, 'bob': {'n': 2, 'a': [{}]}}} | users.*
+          {'users': {'1': {'n': 1}, '2': {'n': 2}}, 'on': {'1': true}}     | users.*
+          {'__collections__': {'a': {'x': {'n': 1}, 'y': {'n': 2}}}}       | __collections__.a.*
+          {'users': [null, {'n': 1}, {'n': 2}]}                            | users.*
           """)
-  void noWildcard_keyedRecords_noteNamesTheOptionThatImportsThem(
-      String json, String given, String suggested) {
-    assertThat(read(json, given).allNotes()).contains(OptionNames.array(suggested));
+  void noPath_keyedRecords_areRefusedWithTheOptionThatImportsThem(String json, String suggested) {
+    assertThatThrownBy(() -> read(json, ""))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining(OptionNames.array(suggested));
     assertThat(read(json, suggested).documents())
         .hasSize(2)
         .allMatch(found -> found.id().isPresent());
+  }
+
+  @Test
+  void noWildcard_pathSelectsKeyedRecords_noteNamesTheWildcard() {
+    assertThat(read("{'users': {'a': {'n': 1}, 'b': {'n': 2}}}", "users").allNotes())
+        .contains(OptionNames.array("users.*"));
   }
 
   @ParameterizedTest
@@ -203,10 +204,10 @@ class KeyedRecordsTest {
           {'_id': 1, 'users': {'-NxA1': {'n': 1}}}                               | ""
           {'users': {'-NxA1': {'n': 1}}}                                         | .
           """)
-  void noWildcard_oneDocument_isImportedWithoutThatNote(String json, String given) {
+  void noWildcard_oneDocument_isImportedWithoutANote(String json, String given) {
     ParsedFile parsed = read(json, given);
 
     assertThat(parsed.documents()).isEqualTo(documents(json));
-    assertThat(parsed.allNotes()).doesNotContain("seems to have records");
+    assertThat(parsed.notes()).isEmpty();
   }
 }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an import loses no row, unit or digit. A slash separates the lines of a file. */
 @Tag("long")
@@ -79,7 +80,7 @@ class LosslessImportTest {
           """
           800.00/45.10/JPY 45000 | 800/45.1/"JPY 45000"  | --text
           2.50/75¢/80¢           | 2.5/"75¢"/"80¢"       | --text
-          １２/5                 | "１２"/5              | --text
+          １２．５/5             | 12.5/5                | as numbers
           (20)/$5/$6             | "(20)"/"$5"/"$6"      | --text
           /JPY 45000/            | "JPY 45000"           | --as-decimal
           EUR-1001/EUR-1002      | "EUR-1001"/"EUR-1002" | --as-decimal
@@ -91,30 +92,35 @@ class LosslessImportTest {
           612 345 678/112        | "612 345 678"/112     | --as-decimal
           12,50 TL/3,00 TL       | 12.5/3                | as numbers
           $5/0.00/$6             | 5/0/6                 | as numbers
-          1.200 €/9,50 €         | 1200/9.5              | such as 1200;
+          1.200 €/9,50 €         | 1200/9.5              | as numbers
           +1500.00/+20.50        | 1500/20.5             | as numbers
           +5/-3                  | 5/-3                  | as numbers
           11'413.50/12’000.25    | 11413.5/12000.25      | as numbers
           11'413/12'000          | 11413/12000           | as numbers
           1 234,50/7,25          | 1234.5/7.25           | as numbers
-          983,727/2,192,098      | 983727/2192098        | thousands
-          2.192.098/983.727      | 2192098/983727        | thousands
-          1.234/0.5              | 1.234/0.5             | a fraction
+          983,727/2,192,098      | 983727/2192098        | ``
+          2.192.098/983.727      | 2192098/983727        | ``
+          1.234/0.5              | 1.234/0.5             | ``
           """)
   void csv_amounts_becomeNumbersOnlyWithoutLoss(String cells, String values, String note)
       throws IOException {
     Imported imported = read(column(cells));
     assertThat(imported.values()).isEqualTo(values);
     assertThat(imported.notes()).contains(note);
+    assertThat(imported.notes().isEmpty()).isEqualTo(note.isEmpty());
   }
 
-  @Test
-  void csv_styleOfAnotherColumn_neverGivesMoneyThreeDecimals() throws IOException {
-    Imported doubtful = read("rating,n/4.5,1.200 €/3.8,950 €");
-    assertThat(doubtful.values()).isEqualTo("\"1.200 €\"/\"950 €\"");
-    assertThat(doubtful.notes()).contains("--decimal");
-    assertThat(read("rating;n/4,5;1.200 €/3,8;950 €").values()).isEqualTo("1200/950");
-    assertThat(read("share;n/42.10%;$65,548/20.55%;$48,200").values()).isEqualTo("65548/48200");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "rating,n/4.5,1.200 €/3.8,950 €",
+        "rating;n/4,5;1.200 €/3,8;950 €",
+        "share;n/42.10%;$65,548/20.55%;$48,200"
+      })
+  void csv_onlyAnotherColumnShowsTheStyle_isRefused(String lines) {
+    assertThatThrownBy(() -> read(lines))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContainingAll("'n'", "--decimal");
   }
 
   @ParameterizedTest
@@ -132,39 +138,30 @@ class LosslessImportTest {
           red,,1/green,,2/blue,,1/,,4/black,,7                      | 5
           red,,1/green,,2/blue,,1/,,4                               | 5
           a,,7/Total,,40/b,,20/c,,30/Total,,50                      | 3,6
+          a,,1/b,,2/Total,,3/Source: survey,,                       | 4
+          a,,10.25/b,,2.13/Subtotal,,12.38/Shipping,,4              | 4
+          a,1.5,10/b,2.5,20/c,2,30/Total,2,60                       | 5
+          a,x,10/b,y,20/c,z,30/Total expenses,,60                   | 5
+          a,,1/b,,2/Total,,9                                        | 4
+          a,,1200.5/b,,310.25/Kokku,,1510.75                        | 4
           """)
-  void csv_sumMayBeCoincidence_keepsRowAndNamesOption(String rows, String lines)
-      throws IOException {
-    Imported imported = read("name,other,n/" + rows);
-    assertThat(imported.documents()).hasSameSizeAs(rows.split("/"));
-    assertThat(imported.notes()).contains("--skip-lines " + lines + " ");
+  void csv_rowMayBeATotal_isRefusedWithItsLine(String rows, String lines) {
+    assertThatThrownBy(() -> read("name,other,n/" + rows))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining("--skip-lines " + lines + " ");
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          a,,1/b,,2/Total,,3/Source: survey,,             | 1/2
-          a,,1/b,,2/Total,,3/Average,,1.5                 | 1/2/1.5
-          a,,10.25/b,,2.13/Subtotal,,12.38/Shipping,,4    | 10.25/2.13/4
-          a,1.5,10/b,2.5,20/c,2,30/Total,2,60             | 10/20/30
-          a,x,10/b,y,20/c,z,30/Total expenses,,60         | 10/20/30
-          a,x,50/Total Station,,50/b,y,4/Grand total,,104 | 50/50/4
-          a,,7/Total,,40/b,,20/Total,,67                  | 7/40/20
-          """)
-  void csv_confirmedTotal_isTheOnlySkippedRow(String rows, String values) throws IOException {
-    assertThat(read("name,other,n/" + rows).values()).isEqualTo(values);
-  }
-
-  @Test
-  void csv_rowsThatResembleTitlesOrFences_areKept() throws IOException {
-    for (String lines : List.of("name,/Alpha,x/Beta,y/Gamma,z", "plant,/Alpha,/Beta,x/Gamma,")) {
-      assertThat(read(lines).documents()).as(lines).hasSize(3);
-      assertThat(read(lines).notes()).contains("if the line is a title", "--header");
-    }
-    assertThat(read("Garden,/plant,n/rose,red/lily,white").values()).isEqualTo("\"red\"/\"white\"");
-    assertThat(read("name/a/```ls``` fails").documents()).hasSize(2);
+  @ValueSource(
+      strings = {
+        "a,,1/b,,2/c,,3",
+        "Suma,,34/Ann,,20",
+        "Alien,,1979/Total Recall,,1990",
+        ",,1/,,1/,,2",
+        "a,,1/```ls``` fails,,2"
+      })
+  void csv_rowOnlyResemblesATotalOrAFence_isKept(String rows) throws IOException {
+    assertThat(read("name,other,n/" + rows).documents()).hasSameSizeAs(rows.split("/"));
   }
 
   @Test

@@ -162,9 +162,7 @@ class RoundTripTest {
     List<Document> documents = new ArrayList<>();
     try (InputFile opened = InputFile.of(file, StandardCharsets.UTF_8)) {
       DocumentSource source = DocumentSource.of(opened, options);
-      assertThat(source.check())
-          .allMatch(
-              note -> note.contains("decimal comma") || note.contains("has numbers, such as"));
+      assertThat(source.check()).allMatch(note -> note.contains("has numbers, such as"));
       source.read(
           new DocumentSource.Receiver() {
             @Override

@@ -79,7 +79,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = "--decimal",
       paramLabel = "SIGN",
-      description = "CSV: the decimal separator, . or , (default: detected from the numbers).")
+      description = "CSV: the decimal separator, . or , (default: inferred for each column).")
   private @Nullable String decimal;
 
   @Option(

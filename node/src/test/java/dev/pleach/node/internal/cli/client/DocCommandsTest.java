@@ -403,7 +403,7 @@ class DocCommandsTest {
 
   @Test
   void import_someInvalidLines_importsOthersAndIsRepeatable() throws IOException {
-    String file = file("plants.csv", "_id,n\nhedge,1\nhedge,2\n1.5,3\nlawn,4\n");
+    String file = file("plants.csv", "_id,n\nhedge,1\nhedge,2\n{},3\nlawn,4\n");
     CommandRun first = doc("import", file);
     assertThat(first.exitCode()).as(first.messages()).isEqualTo(4);
     assertThat(counts(first)).isEqualTo("2 0 0 0 2");
@@ -493,8 +493,9 @@ class DocCommandsTest {
   void import_rowAndArrayOptions_selectDocuments() throws IOException {
     String table = file("sales.csv", "_id,price\na,$4.50\nb,$3.5\nTotal,$8.00\n");
     CommandRun run = doc("import", table);
-    assertThat(counts(run)).isEqualTo("2 0 0 0 0");
-    assertThat(run.messages()).contains("skipped: line 4", "--all-rows");
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.messages()).contains("--skip-lines 4", "--all-rows");
+    assertThat(counts(doc("import", table, "--skip-lines", "4"))).isEqualTo("2 0 0 0 0");
     assertThat(counts(doc("import", table, "--all-rows"))).isEqualTo("1 2 0 0 0");
     assertThat(counts(doc("import", table, "--skip-lines", "2,4"))).isEqualTo("0 1 0 0 0");
     String order = file("order.json", "{\"shop\": 1, \"items\": [{\"_id\": 1}, {\"_id\": 2}]}");
