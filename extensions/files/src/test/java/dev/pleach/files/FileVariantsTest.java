@@ -192,8 +192,11 @@ class FileVariantsTest {
   void csv_numberStyle_comesOnlyFromItsOwnColumn() {
     for (String text :
         List.of(
+            "lat\n52.520",
             "lat;share\n52.520;12,5%",
-            "lat;price\n52.520;1,5", "lat;price\n52.520;1.5", "lat,price\n52.520,\"1,5\"")) {
+            "lat;price\n52.520;1,5",
+            "lat;price\n52.520;1.5",
+            "lat,price\n52.520,\"1,5\"")) {
       assertInvalidFile(() -> read("a.csv", text), "'lat'", "'52.520' in line 2", "--decimal");
       assertThat(read("a.csv", text, options().decimal('.')).documents().get(0).number("lat"))
           .hasValue(52.52);

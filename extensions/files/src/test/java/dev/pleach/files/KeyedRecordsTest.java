@@ -104,11 +104,9 @@ class KeyedRecordsTest {
   }
 
   @Test
-  void wildcard_fieldWithThatName_selectsOnlyTheField() {
-    assertThat(read("{'*': [{'n': 1}], 'count': 1}", "*").documents())
-        .isEqualTo(documents("{'n': 1}"));
-    assertThat(read("{'*': {'n': 1}, 'a': {'n': 2}}", "*").allNotes())
-        .contains("only that field is imported", "rename that field");
+  void wildcard_fieldWithThatName_isOneOfTheRecords() {
+    assertThat(read("{'*': {'n': 1}, 'a': {'n': 2}}", "*").documents())
+        .isEqualTo(documents("{'_id': '*', 'n': 1}", "{'_id': 'a', 'n': 2}"));
   }
 
   @Test
