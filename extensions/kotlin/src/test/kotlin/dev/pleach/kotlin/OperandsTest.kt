@@ -2,9 +2,11 @@ package dev.pleach.kotlin
 
 import dev.pleach.adapter.inmem.InMemKeyStore
 import dev.pleach.adapter.inmem.InMemStore
+import dev.pleach.docdb.Expression.number
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.PleachOptions
+import dev.pleach.docdb.Sort
 import dev.pleach.docdb.Update
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.AfterEach
@@ -55,5 +57,14 @@ class OperandsTest {
     accounts.deleteById(bob.id)
     assertThat(accounts.findById(ann.id)).hasValue(ann.copy(manager = UserId("zoe")))
     assertThat(accounts.findById(bob.id)).isEmpty()
+  }
+
+  @Test
+  fun builders_importedOrPassedAsReferences_work() {
+    val conditions = listOf(Filter.expr(number("rank").add(1).gt(1)), Filter.lt("rank", 9))
+
+    val found = accounts.find(conditions.reduce(Filter::and)).sort(Sort.descending("rank"))
+
+    assertThat(found.toList()).containsExactly(bob, ann)
   }
 }
