@@ -1,7 +1,6 @@
 package dev.pleach.docdb.internal.mapping;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.Document;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Collection;
@@ -17,20 +16,34 @@ public record MutabilityCheck(ObjectReader reader) {
    * change a part of the object in place, or the object may contain a fallback.
    */
   public boolean needsSnapshot(@Nullable Object object) {
-    return switch (object) {
-      case null -> false;
-      case String _, Integer _, Long _, Double _, Boolean _, Value _, Document _ -> false;
-      case Enum<?> constant ->
-          reader.fallbacks().constantOf(constant.getDeclaringClass()).equals(Optional.of(constant));
-      case ZonedDateTime time -> time.getZone().equals(ZoneOffset.UTC);
-      case Optional<?> optional -> needsSnapshot(optional.orElse(null));
-      case Collection<?> items ->
-          !isUnmodifiable(items) || items.stream().anyMatch(this::needsSnapshot);
-      case Map<?, ?> map ->
-          !isUnmodifiable(map) || map.values().stream().anyMatch(this::needsSnapshot);
-      case Date _, byte[] _ -> true;
-      default -> !ObjectReader.isScalar(object.getClass()) && !isImmutableObject(object);
-    };
+    if (object == null || object instanceof Value || isImmutableScalar(object.getClass())) {
+      return false;
+    }
+    if (object instanceof Collection<?> items) {
+      return !isUnmodifiable(items) || items.stream().anyMatch(this::needsSnapshot);
+    }
+    if (object instanceof Map<?, ?> map) {
+      return !isUnmodifiable(map) || map.values().stream().anyMatch(this::needsSnapshot);
+    }
+    if (object instanceof Optional<?> optional) {
+      return needsSnapshot(optional.orElse(null));
+    }
+    if (object instanceof Enum<?> constant) {
+      return reader
+          .fallbacks()
+          .constantOf(constant.getDeclaringClass())
+          .equals(Optional.of(constant));
+    }
+    return object instanceof ZonedDateTime time
+        ? time.getZone().equals(ZoneOffset.UTC)
+        : !isImmutableObject(object);
+  }
+
+  static boolean isImmutableScalar(Class<?> type) {
+    return ObjectReader.isScalar(type)
+        && type != Object.class
+        && type != Date.class
+        && type != byte[].class;
   }
 
   /** Recognizes the results of {@code List.copyOf} and its siblings, which are no views. */

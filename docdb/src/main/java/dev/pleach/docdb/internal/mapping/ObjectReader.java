@@ -44,6 +44,25 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectReader {
   private static final Map<Class<?>, Function<Value, Optional<?>>> SCALARS = new HashMap<>();
 
+  private static final Map<Class<?>, Class<?>> WRAPPERS =
+      Map.of(
+          boolean.class,
+          Boolean.class,
+          char.class,
+          Character.class,
+          byte.class,
+          Byte.class,
+          short.class,
+          Short.class,
+          int.class,
+          Integer.class,
+          long.class,
+          Long.class,
+          float.class,
+          Float.class,
+          double.class,
+          Double.class);
+
   static {
     scalar(String.class, v -> v instanceof Value.Text text ? text.value() : null);
     scalar(Boolean.class, v -> v instanceof Value.Bool bool ? bool.value() : null);
@@ -242,7 +261,7 @@ public final class ObjectReader {
   }
 
   static Class<?> boxed(Class<?> type) {
-    return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0).getClass() : type;
+    return WRAPPERS.getOrDefault(type, type);
   }
 
   private static @Nullable Object defaultValue(JavaType type) {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,14 @@ public final class ObjectType {
   private final Map<String, Field> fields;
   private final ObjectConstructor constructor;
 
+  /** The types of the fields, unless the class has type arguments. */
+  private final Map<Field, JavaType> fieldTypes = new IdentityHashMap<>();
+
+  /** The fields whose types allow a mutable value or a fallback. */
+  private final List<Field> possiblyMutable = new ArrayList<>();
+
+  private final boolean hasOnlyFinalFields;
+
   /** Returns the name of the object's class, for messages. */
   static String name(Object object) {
     return object.getClass().getName();
@@ -58,6 +67,14 @@ public final class ObjectType {
     constructor.parameters().forEach(field -> fields.put(field.getName(), field));
     fields.putAll(declared);
     IgnoredFields.requireNone(type, fields.values());
+    for (Field field : fields.values()) {
+      fieldTypes.put(field, JavaType.of(type).fieldType(field));
+      if (!MutabilityCheck.isImmutableScalar(field.getType())) {
+        possiblyMutable.add(field);
+      }
+    }
+    this.hasOnlyFinalFields =
+        fields.values().stream().allMatch(field -> Modifier.isFinal(field.getModifiers()));
     try {
       fields.values().forEach(field -> field.setAccessible(true));
       constructor.makeAccessible();
@@ -175,9 +192,11 @@ public final class ObjectType {
 
   /** Returns true if a field is not final, or has a mutable value. */
   boolean hasMutableField(Object object, Predicate<@Nullable Object> isMutable) {
-    for (Field field : fields.values()) {
-      if (!Modifier.isFinal(field.getModifiers())
-          || (!field.getType().isPrimitive() && isMutable.test(get(field, object)))) {
+    if (!hasOnlyFinalFields) {
+      return true;
+    }
+    for (Field field : possiblyMutable) {
+      if (isMutable.test(get(field, object))) {
         return true;
       }
     }
@@ -277,10 +296,13 @@ public final class ObjectType {
     if (constructor.isGuessed()) {
       verifyArgumentOrder(object, arguments, missing);
     }
-    fields.values().stream()
-        .skip(arguments.size())
-        .filter(field -> replacesInitialValue(field, object, values.get(field.getName())))
-        .forEach(field -> set(field, object, value(reader, declared, field, values, path)));
+    int index = 0;
+    for (Field field : fields.values()) {
+      if (index++ >= arguments.size()
+          && replacesInitialValue(field, object, values.get(field.getName()))) {
+        set(field, object, value(reader, declared, field, values, path));
+      }
+    }
     return object;
   }
 
@@ -331,10 +353,14 @@ public final class ObjectType {
     }
   }
 
-  private static @Nullable Object value(
+  private @Nullable Object value(
       ObjectReader reader, JavaType declared, Field field, Map<String, Value> values, String path) {
     Value value = values.getOrDefault(field.getName(), Value.NULL);
-    return reader.read(declared.fieldType(field), value, path + field.getName());
+    JavaType known = declared.arguments().isEmpty() ? fieldTypes.get(field) : null;
+    return reader.read(
+        known != null ? known : declared.fieldType(field),
+        value,
+        path.isEmpty() ? field.getName() : path + field.getName());
   }
 
   private static void set(Field field, Object object, @Nullable Object value) {
