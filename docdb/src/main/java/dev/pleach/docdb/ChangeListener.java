@@ -17,12 +17,16 @@ public interface ChangeListener {
   void changed(ChangeEvent event);
 
   /**
-   * Handles the end of a watch that has lost events, because the listener was so far behind that
-   * the events did not fit into memory, and could not be read from the history either. To continue,
-   * start a new watch and read the documents again. The default implementation logs the failure.
-   * {@link Pleach#watchProblems} also reports the end.
+   * Handles a failure. The default implementation logs the failure.
+   *
+   * <p>An {@link InvalidQueryException} names a document for which the filter's expression fails.
+   * The watch continues, and the document does not match until it is repaired.
+   *
+   * <p>Any other failure ends a watch that has lost events, for example because the listener was so
+   * far behind that the events did not fit into memory. To continue, start a new watch and read the
+   * documents again. {@link Pleach#watchProblems} also reports the end.
    */
   default void failed(RuntimeException failure) {
-    ApplicationWarnings.of(ChangeListener.class).error("a watch has ended", failure);
+    ApplicationWarnings.of(ChangeListener.class).error("a watch has failed", failure);
   }
 }

@@ -4,7 +4,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
-import dev.pleach.docdb.internal.filter.ObservedCondition;
 import dev.pleach.docdb.internal.filter.OperandLists;
 import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
@@ -14,6 +13,7 @@ import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.WellFormedText;
 import java.util.List;
@@ -87,7 +87,20 @@ final class FilterImpl implements Filter {
   }
 
   static FilterImpl parse(Value.MapValue source, QueryContext context) {
-    return of(FilterParser.parse(source, context)).withSource(() -> source);
+    return parse(new ParsedSource(source, Map.of()), context);
+  }
+
+  /** The document of a filter, with the views through which its clauses read a mapped class. */
+  record ParsedSource(Value.MapValue document, Map<Map.Entry<String, Value>, List<PathView>> views)
+      implements Supplier<Value> {
+    @Override
+    public Value get() {
+      return document;
+    }
+  }
+
+  static FilterImpl parse(ParsedSource source, QueryContext context) {
+    return of(FilterParser.parse(source.document, context, source.views)).withSource(source);
   }
 
   static FilterImpl of(FilterLike filter) {
@@ -125,18 +138,12 @@ final class FilterImpl implements Filter {
     if (!context.hasCollation() && !condition().needsContext()) {
       return this;
     }
-    FilterImpl bound = parse((Value.MapValue) toValue(), context);
-    return condition() instanceof ObservedCondition observed
-        ? bound.observedBy(observed.observer())
-        : bound;
+    return source instanceof ParsedSource parsed
+        ? parse(parsed, context)
+        : parse((Value.MapValue) toValue(), context);
   }
 
-  /** Returns a copy of this filter that reports each tested document to an observer. */
-  FilterImpl observedBy(ObservedCondition.Observer observer) {
-    return withCondition(new ObservedCondition(condition(), observer));
-  }
-
-  private FilterImpl withCondition(Condition other) {
+  FilterImpl withCondition(Condition other) {
     FilterImpl plain = withOperands(OperandConverter.PLAIN);
     return new FilterImpl(other, plain.fields, plain.nesting, plain.conditions, plain.source);
   }

@@ -16,15 +16,17 @@ public interface ResultListener {
    * @param documents the complete result
    * @param changes the edits that transform the previous result into this result when they are
    *     applied in order. In the first call, every document is reported as inserted. The list can
-   *     be empty only in the first call
+   *     be empty only in the first call, and in the first call after a failure
    */
   void changed(List<Document> documents, List<ResultChange> changes);
 
   /**
-   * Handles the end of the watch after the query has failed or its collection has been removed. The
-   * default implementation logs the failure.
+   * Handles a failure of the query. An {@link InvalidQueryException} or an {@link
+   * InvalidDocumentException} concerns one document, so the watch continues, and delivers the
+   * result again after the repair of that document. Any other failure, such as the removal of the
+   * collection, ends the watch. The default implementation logs the failure.
    */
   default void failed(RuntimeException failure) {
-    ApplicationWarnings.of(ResultListener.class).error("a watched query has ended", failure);
+    ApplicationWarnings.of(ResultListener.class).error("a live query has failed", failure);
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.dag.CheckReturnValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -14,11 +15,11 @@ import java.util.stream.Stream;
  */
 public final class TypedAggregation<T> {
   private final Aggregation aggregation;
-  private final Mapping<T> mapping;
+  private final Function<Document, T> reader;
 
-  TypedAggregation(Aggregation aggregation, Mapping<T> mapping) {
+  TypedAggregation(Aggregation aggregation, Function<Document, T> reader) {
     this.aggregation = aggregation;
-    this.mapping = mapping;
+    this.reader = reader;
   }
 
   /**
@@ -26,21 +27,21 @@ public final class TypedAggregation<T> {
    */
   @CheckReturnValue
   public TypedAggregation<T> maxTime(Duration time) {
-    return new TypedAggregation<>(aggregation.maxTime(time), mapping);
+    return new TypedAggregation<>(aggregation.maxTime(time), reader);
   }
 
   /** Runs the pipeline and returns all resulting objects. */
   public List<T> toList() {
-    return aggregation.toList().stream().map(mapping::toObject).toList();
+    return aggregation.toList().stream().map(reader).toList();
   }
 
   /** Runs the pipeline and returns the first object, or empty if there is none. */
   public Optional<T> first() {
-    return aggregation.first().map(mapping::toObject);
+    return aggregation.first().map(reader);
   }
 
   /** Runs the pipeline and returns the objects as a stream. See {@link Aggregation#stream}. */
   public Stream<T> stream() {
-    return aggregation.stream().map(mapping::toObject);
+    return aggregation.stream().map(reader);
   }
 }

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.mapping.Template;
+import dev.pleach.docdb.internal.update.MappedUpdate;
 import dev.pleach.docdb.internal.update.PipelineUpdate;
 import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.UpdateAction;
@@ -42,15 +43,23 @@ final class UpdateImpl implements Update {
    */
   private final List<Template<UpdateImpl>> parts;
 
+  private final MappedUpdate mapped;
+
   UpdateImpl(List<UpdateStep> steps) {
-    this(steps, List.of(), null, List.of());
+    this(steps, List.of(), MappedUpdate.NONE);
+  }
+
+  UpdateImpl(List<UpdateStep> steps, List<StageDefinition> stages, MappedUpdate mapped) {
+    this(steps, stages, mapped, null, List.of());
   }
 
   private UpdateImpl(
       List<UpdateStep> steps,
       List<StageDefinition> stages,
+      MappedUpdate mapped,
       @Nullable Template<UpdateImpl> template,
       List<Template<UpdateImpl>> parts) {
+    this.mapped = mapped;
     this.template = template;
     this.parts = parts;
     this.stages = stages;
@@ -81,7 +90,11 @@ final class UpdateImpl implements Update {
 
   static UpdateImpl ofStages(List<StageDefinition> definitions) {
     var _ = PipelineUpdate.bind(definitions, QueryContext.UNBOUND); // Validates the stages.
-    return new UpdateImpl(List.of(), definitions, null, List.of());
+    return new UpdateImpl(List.of(), definitions, MappedUpdate.NONE);
+  }
+
+  MappedUpdate mapped() {
+    return mapped;
   }
 
   List<StageDefinition> stages() {
@@ -102,7 +115,7 @@ final class UpdateImpl implements Update {
   private static UpdateImpl of(Template<UpdateImpl> template, List<Template<UpdateImpl>> parts) {
     return template.isConstant()
         ? template.get(OperandConverter.PLAIN)
-        : new UpdateImpl(List.of(), List.of(), template, parts);
+        : new UpdateImpl(List.of(), List.of(), MappedUpdate.NONE, template, parts);
   }
 
   /** Returns this update with stored values in place of its Java operands. */

@@ -240,15 +240,15 @@ class TypedCollectionTest {
 
   /** A newer version of the application may have more enum constants than this version. */
   @Test
-  void unmappableDocument_isSkippedAndReported_andCanBeReplaced() throws InterruptedException {
+  void unmappableDocument_canBeSkipped_isListed_andCanBeReplaced() throws InterruptedException {
     TypedCollection<Todo> todos = todos(pair.aliceCollection());
     BlockingQueue<TypedChangeEvent<Todo>> events = new LinkedBlockingQueue<>();
     try (Watch watch = todos.watch(Filter.all(), WatchStart.NOW, events::add)) {
       pair.aliceCollection()
           .insertOne(Document.of("_id", "a", "priority", "URGENT", "colour", "red"));
       todos.insertOne(hedge);
-      assertThat(todos.find().toList()).containsExactly(hedge);
-      assertThat(todos.find().first()).hasValue(hedge);
+      assertThat(todos.find().skipUnreadable().toList()).containsExactly(hedge);
+      assertThat(todos.find().skipUnreadable().first()).hasValue(hedge);
       assertThat(todos.schemaViolations().map(Misfit::id)).containsExactly(Value.of("a"));
 
       Todo known = new Todo("a", "known", false, null, Priority.LOW, List.of(), null);
@@ -279,7 +279,7 @@ class TypedCollectionTest {
             .toList());
     List<Job> all =
         IntStream.range(0, 15).mapToObj(i -> new Job(28 - 2 * i, Priority.LOW)).toList();
-    TypedFind<Job> newest = jobs.find().sort(Sort.descending("_id"));
+    TypedFind<Job> newest = jobs.find().skipUnreadable().sort(Sort.descending("_id"));
 
     assertThat(newest.first()).hasValue(all.get(0));
     for (int skip : List.of(0, 1, 14, 15, 40)) {

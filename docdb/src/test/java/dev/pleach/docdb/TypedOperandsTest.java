@@ -63,6 +63,10 @@ class TypedOperandsTest {
     node.close();
   }
 
+  private static Value unconverted(Object operand) {
+    return Mapping.of(Document.class).toValue(operand);
+  }
+
   private Bill open() {
     return bills.findById(OPEN.id()).orElseThrow();
   }
@@ -184,7 +188,9 @@ class TypedOperandsTest {
             Filter.eq("count", two),
             Filter.eq("at", at),
             Filter.eq("extra.at", at));
-    items.updateOne(filter, Update.combine(Update.inc("price", two), Update.set("other", at)));
+    items
+        .documents()
+        .updateOne(filter, Update.combine(Update.inc("price", two), Update.set("other", at)));
 
     Document stored = items.documents().findById(1).orElseThrow();
     assertThat(stored.int64("price")).hasValue(400);
@@ -194,7 +200,7 @@ class TypedOperandsTest {
   }
 
   @Test
-  void builtInOperand_whereTheTypeIsUnknown_keepsItsStoredForm() {
+  void builtInOperand_whereTheTypeIsUnknown_isRefusedUnlessItIsAValue() {
     record Event(int id, Instant at) {}
     Mapping<Event> mapping =
         Mapping.of(Event.class)
@@ -205,10 +211,14 @@ class TypedOperandsTest {
     Collection events = database.createCollection("events").as(mapping).documents();
     events.insertOne(mapping.toDocument(new Event(1, at)));
     Expression date = Expression.field("at").convertToDate();
-    Stage isAt = Stage.match(Filter.eq("at", at));
+    Stage isAt = Stage.match(Filter.eq("at", unconverted(at)));
 
-    assertThat(events.countDocuments(Filter.expr(date.eq(at)))).isOne();
-    assertThat(events.aggregate(Stage.limit(9), isAt).toList()).hasSize(1);
+    assertThat(events.aggregate(Stage.limit(9), Stage.match(Filter.eq("at", at))).toList())
+        .hasSize(1);
+    assertThatThrownBy(() -> events.countDocuments(Filter.expr(date.eq(at))))
+        .isInstanceOf(InvalidQueryException.class)
+        .hasMessageContaining("mapping.toValue(operand)");
+    assertThat(events.countDocuments(Filter.expr(date.eq(unconverted(at))))).isOne();
     assertThat(events.aggregate(Stage.set("at", date), isAt).toList()).hasSize(1);
     assertThat(events.aggregate(Stage.unionWith("dated", isAt)).toList()).hasSize(2);
     assertThat(
@@ -233,7 +243,8 @@ class TypedOperandsTest {
                         Instant.class, Long.class, Instant::toEpochMilli, Instant::ofEpochMilli));
     Instant at = Instant.ofEpochMilli(7);
     tasks.insertOne(new Task(1, Status.OPEN, "OPEN", Instant.EPOCH));
-    Expression paid = Expression.now().gt(Instant.EPOCH).cond(Status.PAID, Status.OPEN);
+    Expression paid =
+        Expression.now().gt(unconverted(Instant.EPOCH)).cond(Status.PAID, Status.OPEN);
 
     tasks.updateMany(
         Filter.all(),
@@ -250,17 +261,19 @@ class TypedOperandsTest {
   }
 
   @Test
-  void enumOperand_forAnotherCollection_keepsItsName() {
+  void enumOperand_forAnotherCollection_mustBeItsName() {
     Collection named = database.createCollection("named");
     named.insertOne(Document.of("_id", "n", "status", Status.OPEN));
     Stage isOpen = Stage.match(IS_OPEN);
-    assertThat(bills.documents().aggregate(isOpen, Stage.unionWith("named", isOpen)).toList())
-        .hasSize(2);
-    assertThat(named.aggregate(isOpen, Stage.unset("status")).as(MAPPING).toList()).hasSize(1);
+    Stage hasName = Stage.match(Filter.eq("status", "OPEN"));
+    assertThatThrownBy(() -> bills.aggregate(isOpen, Stage.unionWith("named", isOpen)))
+        .isInstanceOf(InvalidQueryException.class);
+    assertThat(bills.aggregate(isOpen, Stage.unionWith("named", hasName)).toList()).hasSize(2);
+    assertThat(named.aggregate(hasName, Stage.unset("status")).as(MAPPING).toList()).hasSize(1);
   }
 
   @Test
-  void converterToTheSameTypeOrOfAList_leavesStoredOperandsUnchanged() {
+  void converterToTheSameTypeOrOfAList_convertsJavaOperandsButNoValues() {
     record Note(int id, String text, List<String> tags) {}
     TypedCollection<Note> notes =
         database
@@ -274,7 +287,11 @@ class TypedOperandsTest {
     notes.insertOne(new Note(1, "a", List.of("x")));
 
     notes.updateOne(
-        Filter.and(Filter.eq("text", "#a"), Filter.in("tags", "x", "y")), Update.set("text", "#b"));
+        Filter.and(
+            Filter.eq("text", "a"),
+            Filter.eq("text", Value.of("#a")),
+            Filter.in("tags", Value.of("x"), Value.of("y"))),
+        Update.set("text", "b"));
 
     assertThat(notes.findById(1)).hasValue(new Note(1, "b", List.of("x")));
   }
@@ -301,7 +318,7 @@ class TypedOperandsTest {
         IntStream.range(1, Update.PATHS_MAX)
             .mapToObj(i -> Update.set("f" + i, i))
             .reduce(Update.set("sum", new Money(1)), Update::combine);
-    bills.updateOne(IS_OPEN, all);
+    bills.documents().updateOne(IS_OPEN, all);
     assertThat(open().sum()).isEqualTo(new Money(1));
   }
 

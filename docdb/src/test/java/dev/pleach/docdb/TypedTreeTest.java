@@ -50,7 +50,8 @@ class TypedTreeTest {
   void concurrentMoveAndEdit_bothApply_andUnknownFieldsArePreserved() {
     Checklist original = checklist(open("bath", open("tap")), open("kitchen"));
     aliceLists.insertOne(original);
-    aliceLists.updateOne(Filter.all(), Update.set("steps.tap.by", "Bob"));
+    assertThat(aliceLists.find(Filter.eq("steps.children.id", "tap")).count()).isOne();
+    aliceLists.documents().updateOne(Filter.all(), Update.set("steps.tap.by", "Bob"));
     pair.sync();
     aliceLists.updateOne(original, checklist(open("kitchen", open("tap"))));
     bobLists.updateOne(

@@ -64,21 +64,32 @@ public final class StageParser {
 
   /** Returns the definition of a stage. The operand is validated when the definition is bound. */
   public static StageDefinition parse(Value stage) {
-    Operand source = new Operand("a stage", stage).onlyField("exactly one field, one of " + STAGES);
-    return context -> {
-      ExpressionParser parser = new ExpressionParser(context);
-      return switch (source.subject()) {
-        case "$count" -> count(source.text(), parser);
-        case "$sortByCount" ->
-            List.of(
-                GroupStage.of(
-                    parser.parse(requireComputed(source)),
-                    Fields.of("count", GroupStage.COUNT),
-                    parser),
-                StageExecutor.Sorting.of(ApiBridge.order(Sort.descending("count")), context));
-        case "$fill" -> WindowStage.fill(source, parser);
-        default -> List.of(named(source.subject(), bind(source, parser)));
-      };
+    Operand source = operandOf(stage);
+    if (!source.subject().equals("$facet")) {
+      return new StageDefinition(stage, (one, context) -> bind(operandOf(one), context));
+    }
+    Map<String, List<StageDefinition>> facets = new LinkedHashMap<>();
+    Fields.names(source.map()).forEach(name -> facets.put(name, pipeline(source.get(name))));
+    return StageDefinition.facet(facets);
+  }
+
+  private static Operand operandOf(Value stage) {
+    return new Operand("a stage", stage).onlyField("exactly one field, one of " + STAGES);
+  }
+
+  private static List<StageExecutor> bind(Operand source, QueryContext context) {
+    ExpressionParser parser = new ExpressionParser(context);
+    return switch (source.subject()) {
+      case "$count" -> count(source.text(), parser);
+      case "$sortByCount" ->
+          List.of(
+              GroupStage.of(
+                  parser.parse(requireComputed(source)),
+                  Fields.of("count", GroupStage.COUNT),
+                  parser),
+              StageExecutor.Sorting.of(ApiBridge.order(Sort.descending("count")), context));
+      case "$fill" -> WindowStage.fill(source, parser);
+      default -> List.of(named(source.subject(), bind(source, parser)));
     };
   }
 
@@ -115,7 +126,7 @@ public final class StageParser {
                       : source.options("coll pipeline?").get("coll"))
                   .text(),
               Pipeline.bind(pipeline(source.get("pipeline")), context));
-      case "$facet" -> facet(source, context);
+
       case "$unwind" -> UnwindStage.parse(source);
       case "$sort" ->
           StageExecutor.Sorting.of(requirePaths(SortOrder.parse(source.value())), context);
@@ -168,12 +179,6 @@ public final class StageParser {
         GroupStage.of(_ -> Value.NULL, Fields.of(field, GroupStage.COUNT), parser),
         new StageExecutor.Transform(
             row -> Row.of(Fields.of(field, Fields.get(row.value(), field))), true));
-  }
-
-  private static StageExecutor facet(Operand source, QueryContext context) {
-    Map<String, List<StageDefinition>> facets = new LinkedHashMap<>();
-    Fields.names(source.map()).forEach(name -> facets.put(name, pipeline(source.get(name))));
-    return FacetStage.bind(facets, context);
   }
 
   private static StageExecutor project(Projection projection, QueryContext context) {

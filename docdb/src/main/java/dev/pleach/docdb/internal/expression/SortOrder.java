@@ -10,6 +10,7 @@ import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.SortBuffer;
 import java.util.ArrayList;
@@ -36,9 +37,18 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
 
   private static final Value SCORE_DIRECTION = Fields.of("$meta", Value.of("textScore"));
 
-  public record Key(FieldPath path, boolean isAscending) {
+  /**
+   * One path of a sort.
+   *
+   * @param view gives the values and the enum order of a mapped class
+   */
+  public record Key(FieldPath path, boolean isAscending, Optional<PathView> view) {
     /** Sorts by descending text score. No field and no index can have this path. */
     public static final Key SCORE = new Key(new FieldPath(List.of("$score")), false);
+
+    public Key(FieldPath path, boolean isAscending) {
+      this(path, isAscending, Optional.empty());
+    }
   }
 
   /** Parses a map from paths to 1 or -1, or a list of such maps. */
@@ -219,7 +229,10 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
   }
 
   private Value sortValue(Key key, Value document) {
-    PathValues found = PathValues.of(key.path(), document);
+    Optional<PathView> view = key.view();
+    PathValues found =
+        PathValues.of(
+            key.path(), view.isPresent() ? view.get().reader().apply(document) : document);
     List<Value> candidates = new ArrayList<>();
     for (Value value : found.values()) {
       if (value instanceof Value.ListValue list) {
@@ -233,6 +246,9 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
         || (found.isMissing()
             && key.path().parts().stream().allMatch(part -> FieldPath.index(part).isEmpty()))) {
       candidates.add(Value.NULL);
+    }
+    if (view.isPresent()) {
+      candidates.replaceAll(view.get()::toSortKey);
     }
     return key.isAscending()
         ? Collections.min(candidates, values)

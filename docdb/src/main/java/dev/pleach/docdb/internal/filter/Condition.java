@@ -10,6 +10,8 @@ import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.LinkedHashMap;
@@ -160,7 +162,16 @@ public interface Condition {
     return new Condition() {
       @Override
       public boolean matches(Value root) {
-        return LogicOperators.isTrue(expression.apply(Row.of(root)));
+        try {
+          return LogicOperators.isTrue(expression.apply(Row.of(root)));
+        } catch (InvalidQueryException e) {
+          throw new InvalidQueryException(
+              "$expr fails for the document "
+                  + JsonText.abbreviated(Fields.get(root, FieldPath.ID))
+                  + ": "
+                  + e.getMessage()
+                  + "; repair the document, or exclude it with $type or skipUnreadable()");
+        }
       }
 
       @Override

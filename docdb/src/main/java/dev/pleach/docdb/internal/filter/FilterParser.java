@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.ModOperator;
 import dev.pleach.docdb.internal.value.PathKeys;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.TypeNames;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -76,14 +77,33 @@ public final class FilterParser {
   /** Whether the filter applies to an element of a list and not to a document. */
   private final boolean isForElement;
 
+  /** The views through which a clause, given as its key and its operand, reads a document. */
+  private final Map<Map.Entry<String, Value>, List<PathView>> views;
+
   private FilterParser(QueryContext context, boolean isForElement) {
+    this(context, isForElement, Map.of());
+  }
+
+  private FilterParser(
+      QueryContext context,
+      boolean isForElement,
+      Map<Map.Entry<String, Value>, List<PathView>> views) {
+    this.views = views;
     this.context = context;
     this.order = context.equality();
     this.isForElement = isForElement;
   }
 
   public static Filter parse(Value.MapValue filter, QueryContext context) {
-    return new FilterParser(context, false).parse(filter, 1);
+    return parse(filter, context, Map.of());
+  }
+
+  /** Parses a filter whose clauses read the documents through the views of a mapped class. */
+  public static Filter parse(
+      Value.MapValue filter,
+      QueryContext context,
+      Map<Map.Entry<String, Value>, List<PathView>> views) {
+    return new FilterParser(context, false, views).parse(filter, 1);
   }
 
   private Filter parse(Value.MapValue filter, int depth) {
@@ -94,7 +114,7 @@ public final class FilterParser {
         .forEach(
             (key, operand) -> {
               if (!key.equals(COMMENT) && !key.equals(EXPR)) {
-                parts.add(parseClause(key, operand, depth));
+                parts.add(viewed(key, operand, parseClause(key, operand, depth)));
               }
             });
     // An expression is tested last, so that the other conditions can exclude invalid operands.
@@ -104,9 +124,17 @@ public final class FilterParser {
         throw new InvalidQueryException(
             "$expr applies only to a whole document; use $filter inside $expr to test elements");
       }
-      parts.add(ApiBridge.newFilter(Condition.expression(expression, context)));
+      parts.add(
+          viewed(EXPR, expression, ApiBridge.newFilter(Condition.expression(expression, context))));
     }
     return parts.isEmpty() ? Filter.all() : ApiBridge.joinFilters(parts, Condition::and);
+  }
+
+  private Filter viewed(String key, Value operand, Filter clause) {
+    List<PathView> found = views.isEmpty() ? null : views.get(Map.entry(key, operand));
+    return found == null
+        ? clause
+        : ApiBridge.withCondition(clause, new ViewedCondition(ApiBridge.condition(clause), found));
   }
 
   private static void requireDepth(int depth) {

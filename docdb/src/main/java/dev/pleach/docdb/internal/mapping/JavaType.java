@@ -26,12 +26,12 @@ public record JavaType(Class<?> raw, List<JavaType> arguments) {
   }
 
   /** Returns a type argument, or {@code Object} if this type is raw. */
-  JavaType argument(int index) {
+  public JavaType argument(int index) {
     return index < arguments.size() ? arguments.get(index) : OBJECT;
   }
 
   /** Returns the type of a field that this class declares or inherits. */
-  JavaType fieldType(Field field) {
+  public JavaType fieldType(Field field) {
     return field.getDeclaringClass() == raw
         ? resolve(field.getGenericType())
         : resolve(Objects.requireNonNull(raw.getGenericSuperclass())).fieldType(field);
@@ -40,7 +40,7 @@ public record JavaType(Class<?> raw, List<JavaType> arguments) {
   /**
    * Returns a subtype with the type arguments that the subtype passes directly to its supertypes.
    */
-  JavaType narrowTo(Class<?> subtype) {
+  public JavaType narrowTo(Class<?> subtype) {
     if (subtype == raw) {
       return this;
     }

@@ -17,7 +17,7 @@ public final class KotlinValueClasses {
 
   private KotlinValueClasses() {}
 
-  static boolean isInstance(Object object) {
+  public static boolean isInstance(Object object) {
     return findUnwrapper(object).isPresent();
   }
 

@@ -113,7 +113,7 @@ public final class MapKeys {
   }
 
   /** Returns true if the keys look like operators, such as {@code $gt}, and not like data. */
-  static boolean areOperators(Set<?> keys) {
+  public static boolean areOperators(Set<?> keys) {
     return !keys.isEmpty()
         && keys.stream()
             .allMatch(

@@ -139,7 +139,7 @@ public final class ObjectReader {
     return found;
   }
 
-  static boolean isScalar(Class<?> type) {
+  public static boolean isScalar(Class<?> type) {
     return type.isPrimitive() || SCALARS.containsKey(type);
   }
 
@@ -202,7 +202,7 @@ public final class ObjectReader {
     return read(JavaType.of(type), value, path);
   }
 
-  @Nullable Object read(JavaType type, Value value, String path) {
+  public @Nullable Object read(JavaType type, Value value, String path) {
     Class<?> boxed = boxed(type.raw());
     for (Converter<?, ?> converter : converters) {
       if (converter.type() == boxed && value.kind() != Value.Kind.NULL) {
@@ -260,7 +260,7 @@ public final class ObjectReader {
             + "; register a converter in a Mapping, or the subtypes of an abstract type");
   }
 
-  static Class<?> boxed(Class<?> type) {
+  public static Class<?> boxed(Class<?> type) {
     return WRAPPERS.getOrDefault(type, type);
   }
 

@@ -122,7 +122,7 @@ public final class ObjectType {
    * Returns true for records, and for classes outside the JDK that have an {@link
    * ObjectConstructor}.
    */
-  static boolean isMadeOfFields(Class<?> type) {
+  public static boolean isMadeOfFields(Class<?> type) {
     if (isRecord(type) || CACHE.containsKey(type)) {
       return true;
     }
@@ -148,7 +148,7 @@ public final class ObjectType {
   }
 
   /** Returns the stored fields of a class and its superclasses. */
-  static Stream<Field> fields(Class<?> type) {
+  public static Stream<Field> fields(Class<?> type) {
     Class<?> parent = type.getSuperclass();
     Stream<Field> ownFields =
         Arrays.stream(type.getDeclaredFields())
@@ -167,7 +167,7 @@ public final class ObjectType {
    * Returns the field values of an object. Fields that are null or an empty {@link Optional} are
    * omitted, unless an omitted field would be read back as a default value.
    */
-  Map<String, Object> read(Object object) {
+  public Map<String, Object> read(Object object) {
     Map<String, Object> values = presentValues(object);
     boolean mayHaveDefaults =
         constructor.withDefaults().isPresent() || constructor.parameters().size() < fields.size();

@@ -113,12 +113,17 @@ public final class Subtypes {
     }
   }
 
-  boolean hasConverter(Type type) {
+  /** Returns the stored name of a subtype, or empty if the class is stored without a name. */
+  public Optional<String> nameOfClass(Class<?> type) {
+    return Optional.ofNullable(names.get(type));
+  }
+
+  public boolean hasConverter(Type type) {
     return converters.stream().anyMatch(converter -> converter.type() == type);
   }
 
   /** Returns the type to which the first converter for a type converts. */
-  Optional<Class<?>> storedType(Class<?> type) {
+  public Optional<Class<?>> storedType(Class<?> type) {
     return converters.stream()
         .filter(converter -> converter.type() == type)
         .findFirst()

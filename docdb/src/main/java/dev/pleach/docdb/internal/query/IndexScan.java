@@ -111,11 +111,16 @@ record IndexScan(IndexSegment segment, List<KeyRanges> bounds, boolean isExact) 
   List<IndexScan> split(int part) {
     List<IndexScan> scans = new ArrayList<>();
     for (KeyRange range : bounds.get(part).ranges()) {
-      List<KeyRanges> narrower = new ArrayList<>(bounds);
-      narrower.set(part, KeyRanges.of(range));
-      scans.add(new IndexScan(segment, narrower, isExact));
+      scans.add(withBounds(part, KeyRanges.of(range)));
     }
     return scans;
+  }
+
+  /** Returns a scan that accepts only some of the values of a part. */
+  IndexScan withBounds(int part, KeyRanges values) {
+    List<KeyRanges> narrower = new ArrayList<>(bounds);
+    narrower.set(part, values);
+    return new IndexScan(segment, narrower, isExact);
   }
 
   boolean accepts(byte[] key, int firstPart) {

@@ -1,9 +1,11 @@
 package dev.pleach.docdb.internal.query;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.value.KeyRanges;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathKeys;
+import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +36,12 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
     if (whole.isComplete || next == scan.bounds().size()) {
       return List.of(whole);
     }
+    List<IndexScan> byConstant = whole.hasOrder() ? List.of() : splitByConstant(scan, next, sort);
+    if (byConstant.size() > 1 && byConstant.size() <= scansMax) {
+      return byConstant.stream()
+          .flatMap(one -> of(one, sort, scansMax / byConstant.size()).stream())
+          .toList();
+    }
     KeyRanges values = scan.bounds().get(next);
     if (values.ranges().size() > scansMax || !values.hasOnlyPoints()) {
       return List.of(whole);
@@ -43,6 +51,34 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
     return split.get(0).isComplete || (split.get(0).hasOrder() && !whole.hasOrder())
         ? split
         : List.of(whole);
+  }
+
+  /**
+   * An index orders the constants of an enum by name. If a sort has an enum at a part, this method
+   * returns one scan for each constant, and one scan for all other values.
+   */
+  private static List<IndexScan> splitByConstant(IndexScan scan, int part, SortOrder sort) {
+    IndexSegment segment = scan.segment();
+    List<IndexScan> scans = new ArrayList<>();
+    KeyRanges rest = scan.bounds().get(part);
+    for (SortOrder.Key key : sort.keys()) {
+      if (key.view().isPresent()
+          && key.path().equals(segment.paths().get(part))
+          && segment.shapes().get(part) == PathKeys.Shape.SINGLE
+          && segment.orderOf(part).strings().isEmpty()) {
+        for (Value constant : key.view().get().constants()) {
+          KeyRanges point = KeyRanges.startingWith(OrderedKey.of(constant));
+          if (rest.containsAll(point)) {
+            scans.add(scan.withBounds(part, point));
+            rest = rest.intersect(point.complement());
+          }
+        }
+      }
+    }
+    if (!rest.isEmpty()) {
+      scans.add(scan.withBounds(part, rest));
+    }
+    return scans;
   }
 
   private static OrderedScan match(IndexScan scan, SortOrder sort) {
@@ -65,11 +101,7 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
       IndexScan scan, SortOrder.Key key, QueryOrder order, List<Integer> directions) {
     IndexSegment segment = scan.segment();
     int part = segment.paths().indexOf(key.path());
-    boolean isUsable =
-        part >= 0
-            && (segment.shapes().get(part) == PathKeys.Shape.MISSING
-                || (segment.shapes().get(part) == PathKeys.Shape.SINGLE
-                    && segment.orderOf(part).strings().equals(order.strings())));
+    boolean isUsable = part >= 0 && followsKeys(scan, part, key, order);
     if (isUsable
         && scan.bounds().get(part).isPoint()
         && !OrderedKey.isTruncated(scan.bounds().get(part).span().from())) {
@@ -86,6 +118,19 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
       directions.add(0);
     }
     return false;
+  }
+
+  /** Returns true if the order of one part of the keys is the order of a sort key. */
+  private static boolean followsKeys(
+      IndexScan scan, int part, SortOrder.Key key, QueryOrder order) {
+    Optional<PathView> view = key.view();
+    return switch (scan.segment().shapes().get(part)) {
+      case MISSING, NULL -> view.isEmpty() || view.get().defaults() == PathView.Defaults.UNIFORM;
+      case SINGLE ->
+          scan.segment().orderOf(part).strings().equals(order.strings())
+              && (view.isEmpty() || view.get().keepsOrderOf(scan.bounds().get(part), order));
+      case INSIDE_LIST, LIST, OMITTED -> false;
+    };
   }
 
   /** Returns true if the first results are known before the whole scan is read. */

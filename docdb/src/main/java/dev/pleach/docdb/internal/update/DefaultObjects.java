@@ -83,7 +83,7 @@ final class DefaultObjects {
   }
 
   /** Writes field by field, because two objects that are set as a whole are never merged. */
-  private static void store(UpdateTarget target, Value value) {
+  static void store(UpdateTarget target, Value value) {
     if (value instanceof Value.ListValue list) {
       ListPatch.create(target, list.values(), list.values());
     } else if (value instanceof Value.MapValue map

@@ -68,11 +68,28 @@ final class ListOperators {
 
   static UpdateAction addToSet(Value operand) {
     List<Value> added = each(operand, modifiers("$addToSet", operand, ADD_MODIFIERS));
-    return target -> {
+    return new Union(added);
+  }
+
+  /** Adds the values that a list lacks. */
+  private record Union(List<Value> added) implements UpdateAction {
+    @Override
+    public void apply(UpdateTarget target) {
+      evaluate(target::current).apply(target);
+    }
+
+    @Override
+    public UpdateAction evaluate(Supplier<Optional<Value>> current) {
       TreeSet<Value> members = new TreeSet<>(DocumentOrder.INSTANCE);
-      members.addAll(target.list("$addToSet"));
-      target.pushOnce(added.stream().filter(members::add).toList());
-    };
+      if (current.get().orElse(Value.NULL) instanceof Value.ListValue list) {
+        members.addAll(list.values());
+      }
+      List<Value> absent = added.stream().filter(members::add).toList();
+      return target -> {
+        target.list("$addToSet"); // Throws if the value is not a list.
+        target.pushOnce(absent);
+      };
+    }
   }
 
   /**

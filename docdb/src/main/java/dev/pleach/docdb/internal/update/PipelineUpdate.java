@@ -73,7 +73,8 @@ public record PipelineUpdate(List<StageExecutor.Transform> stages) {
         changed.forEach(
             (name, after) -> {
               UpdateTarget field = root.child(name);
-              new ValuePatch(new SetLists()).apply(field, field.current(), after, field.current());
+              Optional<Value> before = FieldPath.child(current.toValue(), name);
+              new ValuePatch(new SetLists()).apply(field, before, after, before);
             });
   }
 }

@@ -3,8 +3,17 @@ package dev.pleach.docdb.internal.update;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 
-/** One validated operator of an update, together with the path that the operator applies to. */
-public record UpdateStep(FieldPath path, UpdateAction action, Kind kind, Value operand) {
+/**
+ * One validated operator of an update, together with the path that the operator applies to.
+ *
+ * @param operator the name in MongoDB syntax, or an empty string if the step has no such name
+ */
+public record UpdateStep(FieldPath path, UpdateAction action, String operator, Value operand) {
+  /** Creates a step without an operator, which computes its result from the document. */
+  public UpdateStep(FieldPath path, UpdateAction action) {
+    this(path, action, "", Value.NULL);
+  }
+
   /** How a step depends on the current value. */
   public enum Kind {
     /** The step applies only to a new document. */
@@ -32,13 +41,22 @@ public record UpdateStep(FieldPath path, UpdateAction action, Kind kind, Value o
     }
   }
 
+  public Kind kind() {
+    return Kind.of(operator, operand);
+  }
+
+  /** Returns true if the result of the operator depends on the current value at the path. */
+  public boolean readsItsValue() {
+    return !operator.isEmpty() && (kind() == Kind.ADDITION || kind() == Kind.COMPUTATION);
+  }
+
   public boolean isForInsertOnly() {
-    return kind == Kind.INSERT_ONLY;
+    return kind() == Kind.INSERT_ONLY;
   }
 
   /** Returns true if the result depends on the current value, or on the elements of a list. */
   public boolean readsDocument() {
-    return kind == Kind.COMPUTATION
+    return kind() == Kind.COMPUTATION
         || path.hasPositions()
         || path.parts().stream().anyMatch(part -> FieldPath.index(part).isPresent());
   }

@@ -31,6 +31,9 @@ public record PathKeys(Shape shape, List<byte[]> parts) {
   /** The placeholder for an empty list. */
   public static final KeyRanges EMPTY_LIST = KeyRanges.startingWith(placeholder(EMPTY_LIST_PART));
 
+  /** The part of the value null. */
+  public static final KeyRanges NULL = KeyRanges.startingWith(OrderedKey.of(Value.NULL));
+
   /** Replaces keys that an index does not store. */
   public static final PathKeys OMITTED =
       new PathKeys(Shape.OMITTED, List.of(placeholder(OMITTED_PART)));
@@ -50,7 +53,9 @@ public record PathKeys(Shape shape, List<byte[]> parts) {
     LIST,
 
     /** The keys are not stored. */
-    OMITTED;
+    OMITTED,
+    /** The path has the single value null, which a mapped class may read as a default. */
+    NULL;
 
     /** Returns true if a document can have several parts. */
     public boolean isMultikey() {
@@ -62,6 +67,7 @@ public record PathKeys(Shape shape, List<byte[]> parts) {
       return switch (this) {
         case SINGLE -> KeyRanges.VALUES;
         case MISSING -> PathKeys.MISSING;
+        case NULL -> PathKeys.NULL;
         case INSIDE_LIST, LIST -> KeyRanges.ALL;
         case OMITTED -> KeyRanges.startingWith(placeholder(OMITTED_PART));
       };
@@ -91,7 +97,8 @@ public record PathKeys(Shape shape, List<byte[]> parts) {
     if (found.isMissing()) {
       parts.add(placeholder(MISSING_PART));
     }
-    return new PathKeys(shape, new ArrayList<>(parts));
+    boolean isNull = shape == Shape.SINGLE && found.values().get(0).equals(Value.NULL);
+    return new PathKeys(isNull ? Shape.NULL : shape, new ArrayList<>(parts));
   }
 
   private static boolean crossesList(FieldPath path, Value document) {

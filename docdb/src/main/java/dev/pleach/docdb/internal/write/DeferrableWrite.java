@@ -100,7 +100,10 @@ final class DeferrableWrite<R> {
   private CompletionStage<R> attempt() {
     remainingNanos = ATTEMPT_NANOS * budgetMultiple();
     return commit
-        .apply(edits.stream().map(edit -> access.newEdit(edit.id(), edit)).toList())
+        .apply(
+            edits.stream()
+                .map(edit -> edit.phases.withResultCheck(access.newEdit(edit.id(), edit)))
+                .toList())
         .thenApply(
             done -> {
               if (isTooEarly) {

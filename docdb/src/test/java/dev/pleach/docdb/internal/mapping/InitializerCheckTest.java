@@ -50,7 +50,8 @@ class InitializerCheckTest {
 
   private static Object readOld(Supplier<Object> initializer) {
     INITIALIZER.set(initializer);
-    return Mapping.of(Holder.class).toObject(OLD).value;
+    // A mapping remembers whether an initializer varies, so each initializer needs a new mapping.
+    return Mapping.of(Holder.class).withRenamed("former", "value").toObject(OLD).value;
   }
 
   @Test

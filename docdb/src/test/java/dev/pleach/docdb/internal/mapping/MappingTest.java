@@ -110,7 +110,7 @@ class MappingTest {
     documents.insertOne(json("{'_id':'misfit','sum':'much'}"));
     BlockingQueue<List<Bill>> results = new LinkedBlockingQueue<>();
     Bill paid = new Bill(rent.id(), new Money(0), rent.parts());
-    try (Watch watch = bills.find().watch(results::add)) {
+    try (Watch watch = bills.find().skipUnreadable().watch(results::add)) {
       assertThat(results.poll(60, TimeUnit.SECONDS)).containsExactly(rent);
       bills.updateOne(rent, paid);
       assertThat(results.poll(60, TimeUnit.SECONDS)).containsExactly(paid);

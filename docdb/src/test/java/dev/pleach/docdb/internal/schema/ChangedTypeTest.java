@@ -122,12 +122,12 @@ class ChangedTypeTest {
 
   @ParameterizedTest
   @CsvSource({"400.25, ACTIVE", "2147483648, ACTIVE", "400, QUARANTINE"})
-  void withoutRecipe_unreadableValue_hidesTheDocumentUntilTheUpgrade(String weight, Status status) {
+  void withoutRecipe_unreadableValue_failsTheQueryUntilTheUpgrade(String weight, Status status) {
     Animal animal = new Animal("cow", new BigDecimal(weight), status);
     withoutRecipe.insertOne(animal);
     pair.sync();
 
-    assertThat(oldDevice.find().toList()).isEmpty();
+    assertThatThrownBy(() -> oldDevice.find().toList()).hasMessageContaining("cow");
     assertThatThrownBy(() -> oldDevice.findById("cow"))
         .isInstanceOf(InvalidDocumentException.class);
     assertThat(oldDevice.schemaViolations()).hasSize(1);

@@ -41,12 +41,12 @@ final class FarmForm<L, T> {
   }
 
   private Optional<T> shown(String id) {
-    return installed.find(Filter.eq("_id", id)).first();
+    return installed.find(Filter.eq("_id", id)).skipUnreadable().first();
   }
 
   /** Counts the matching documents that the installed version can read. */
   int count(Filter filter) {
-    return installed.find(filter).toList().size();
+    return installed.find(filter).skipUnreadable().toList().size();
   }
 
   long countViolations() {

@@ -1,0 +1,207 @@
+package dev.pleach.docdb.internal.typed;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.mapping.JavaType;
+import dev.pleach.docdb.internal.mapping.ObjectReader;
+import dev.pleach.docdb.internal.mapping.Subtypes;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.NonFiniteOrder;
+import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.TypedValue;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the paths and operands that no object of a mapped class can have. A condition with such a
+ * mistake would match nothing, and its negation would match everything.
+ *
+ * @param isStrict whether a mistake is refused; otherwise the methods return false for a mistake
+ */
+record OperandCheck(MappedClass mapped, boolean isStrict) {
+  static final String REMEDY = ", or use documents() to work with the stored documents";
+
+  /** Tells what a query does with an operand. */
+  enum Use {
+    /** The operand is compared for equality with the value, or with an element of the value. */
+    EQUALITY,
+    /** The operand is the bound of a range. */
+    BOUND,
+    /** The operand is a string, or a pattern for strings. */
+    TEXT,
+    /** The operand becomes the value. */
+    ASSIGNMENT
+  }
+
+  /** Returns the path if the path has one meaning. */
+  MappedClass.Path resolve(String path) {
+    if (isStrict && mapped.isAmbiguous(path)) {
+      throw new InvalidQueryException(
+          "'"
+              + path
+              + "' names a field of "
+              + className()
+              + ", but also the stored form of another field; use the other name of the field"
+              + REMEDY);
+    }
+    return mapped.resolve(path);
+  }
+
+  boolean isKnown(MappedClass.Path path) {
+    if (path.types().isEmpty() && refuses()) {
+      Set<String> fields = new TreeSet<>();
+      mapped.classes().forEach(one -> fields.addAll(mapped.paths().fieldsOf(one).keySet()));
+      throw new InvalidQueryException(
+          path.stored().isPresent()
+              ? className()
+                  + " has no field '"
+                  + path.stored().get()
+                  + "'; use a path in one of "
+                  + fields
+                  + REMEDY
+              : "the input has no field '" + path.name() + "'; correct the path" + REMEDY);
+    }
+    return !path.types().isEmpty() || !mapped.knowsStoredFields();
+  }
+
+  boolean accepts(MappedClass.Path path, Value operand, Use use) {
+    for (JavaType type : path.types()) {
+      if (accepts(type, operand, use)) {
+        return true;
+      }
+    }
+    return path.types().isEmpty() || refuse(path, "the value " + JsonText.abbreviated(operand));
+  }
+
+  boolean isList(MappedClass.Path path) {
+    return path.types().isEmpty()
+        || path.types().stream()
+            .map(type -> mapped.paths().storedType(DeclaredPaths.withoutOptional(type)))
+            .anyMatch(
+                type ->
+                    DeclaredPaths.isUnknown(type)
+                        || type.raw().isArray()
+                        || Iterable.class.isAssignableFrom(type.raw()))
+        || refuse(path, "elements");
+  }
+
+  /** Throws in a strict check, and returns false otherwise. */
+  boolean refuse(MappedClass.Path path, String impossible) {
+    if (refuses()) {
+      throw new InvalidQueryException(
+          "'"
+              + path.name()
+              + "' has the type "
+              + describe(path.types())
+              + ", and cannot have "
+              + impossible
+              + "; pass an operand of that type"
+              + REMEDY);
+    }
+    return false;
+  }
+
+  /** Refuses an operator that would order the constants of an enum by their stored values. */
+  void requireNoEnum(Set<JavaType> types, String operator, String remedy) {
+    if (!mapped.constantsOf(types).isEmpty()) {
+      throw new InvalidQueryException(
+          operator
+              + " cannot compare the constants of "
+              + describe(types)
+              + " in their declared order; "
+              + remedy);
+    }
+  }
+
+  private boolean refuses() {
+    return isStrict && mapped.knowsStoredFields();
+  }
+
+  private String className() {
+    return mapped.type().raw().getSimpleName();
+  }
+
+  static String describe(Set<JavaType> types) {
+    return types.stream().map(OperandCheck::describe).sorted().collect(Collectors.joining(" or "));
+  }
+
+  private static String describe(JavaType type) {
+    return type.arguments().isEmpty() || type.raw().isArray()
+        ? type.raw().getSimpleName()
+        : type.arguments().stream()
+            .map(OperandCheck::describe)
+            .collect(Collectors.joining(", ", type.raw().getSimpleName() + "<", ">"));
+  }
+
+  private boolean accepts(JavaType declared, Value operand, Use use) {
+    JavaType type = DeclaredPaths.withoutOptional(declared);
+    JavaType stored = mapped.paths().storedType(type);
+    if (DeclaredPaths.isUnknown(stored)) {
+      return true;
+    }
+    if (operand.equals(Value.NULL)) {
+      return !type.raw().isPrimitive();
+    }
+    if (use != Use.ASSIGNMENT
+        && mapped.paths().isList(stored)
+        && accepts(stored.argument(0), operand, use)) {
+      return true;
+    }
+    Class<?> raw = ObjectReader.boxed(stored.raw());
+    boolean isText = raw == String.class || raw == Character.class || raw == LocalTime.class;
+    if (use == Use.TEXT) {
+      return isText || raw.isEnum() || Subtypes.isAbstract(raw);
+    }
+    if (use == Use.BOUND && !type.raw().isEnum()) {
+      boolean isNumber =
+          TypedValue.number(operand).isPresent() || NonFiniteOrder.isNonFinite(operand);
+      if (isNumber && (Number.class.isAssignableFrom(raw) || raw == Duration.class)) {
+        return true;
+      }
+      if (isText && operand instanceof Value.Text) {
+        return true;
+      }
+    }
+    Value read = mapped.readBack(type, operand);
+    boolean mustBeSame = use == Use.EQUALITY || type.raw().isEnum();
+    return !Missing.is(read) && (!mustBeSame || isSame(operand, read));
+  }
+
+  /** An object may lack the fields that have defaults, but must have no unknown field. */
+  private static boolean isSame(Value operand, Value read) {
+    if (PathValues.isObject(operand)) {
+      return ((Value.MapValue) operand)
+          .entries().entrySet().stream()
+              .allMatch(
+                  field ->
+                      field.getValue().equals(Value.NULL)
+                          || !Missing.is(Fields.get(read, field.getKey())));
+    }
+    return operand instanceof Value.ListValue || DocumentOrder.equal(operand, read);
+  }
+
+  /** Returns an operand that is an object as the class would store the object. */
+  Value normalize(MappedClass.Path path, Value operand) {
+    if (operand instanceof Value.ListValue list) {
+      return Value.of(list.values().stream().map(item -> normalize(path, item)).toList());
+    }
+    if (PathValues.isObject(operand) && path.types().size() == 1) {
+      Value read =
+          mapped.readBack(mapped.paths().elementOf(path.types().iterator().next()), operand);
+      return Missing.is(read) ? operand : read;
+    }
+    return operand;
+  }
+
+  static boolean hasObject(Value operand) {
+    return operand instanceof Value.ListValue list
+        ? list.values().stream().anyMatch(OperandCheck::hasObject)
+        : PathValues.isObject(operand);
+  }
+}

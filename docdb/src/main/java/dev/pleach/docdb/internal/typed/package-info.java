@@ -1,0 +1,2 @@
+/** Translates the queries and updates of mapped classes to the stored documents. */
+package dev.pleach.docdb.internal.typed;

@@ -1,0 +1,94 @@
+package dev.pleach.docdb.internal.value;
+
+import dev.pleach.dag.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Describes how the values that a mapped class reads at a path differ from the stored values. A
+ * query evaluates the values of the class, whereas an index contains the stored values. Immutable
+ * and thread-safe.
+ *
+ * @param reader returns a stored document with the values of the class at the path
+ * @param substitutes documents that together have each value which the reader can substitute
+ * @param constants the stored values of an enum in declaration order; empty for another type
+ */
+public record PathView(
+    FieldPath path,
+    UnaryOperator<Value> reader,
+    Defaults defaults,
+    Replaced replaced,
+    List<Value> substitutes,
+    List<Value> constants) {
+  private static final KeyRanges ABSENT_KEYS =
+      PathKeys.MISSING.union(PathKeys.NO_OBJECTS).union(PathKeys.NULL);
+
+  /** Tells which values the class reads in place of a missing value. */
+  public enum Defaults {
+    /** All documents have the same default. */
+    UNIFORM,
+    /** Each document has one of the substitutes, or has no default. */
+    LISTED,
+    /** The class computes the default from other fields. */
+    COMPUTED
+  }
+
+  /** Tells which stored values the reader replaces, in addition to null and a missing value. */
+  public enum Replaced {
+    NOTHING_ELSE,
+    UNKNOWN_CONSTANTS,
+    OBJECTS
+  }
+
+  /** Returns the index keys of the stored values that the reader may replace. */
+  public KeyRanges replacedKeys(QueryOrder order) {
+    return switch (replaced) {
+      case NOTHING_ELSE -> ABSENT_KEYS;
+      case OBJECTS -> KeyRanges.ALL;
+      case UNKNOWN_CONSTANTS -> {
+        List<KeyRange> known = new ArrayList<>();
+        if (order.strings().isEmpty()) {
+          constants.forEach(constant -> known.add(KeyRange.of(OrderedKey.of(constant))));
+        }
+        yield KeyRanges.of(known).complement();
+      }
+    };
+  }
+
+  /** Returns false if no substituted value would have one of the given index keys. */
+  public boolean maySubstitute(KeyRanges keys, QueryOrder order) {
+    if (defaults == Defaults.COMPUTED || replaced == Replaced.OBJECTS) {
+      return true;
+    }
+    for (Value document : substitutes) {
+      for (byte[] key : PathKeys.of(path, document, order).parts()) {
+        if (keys.contains(key)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns true if the stored values with the given keys sort as the values of the class do. */
+  public boolean keepsOrderOf(KeyRanges keys, QueryOrder order) {
+    return replaced != Replaced.OBJECTS
+        && (constants.isEmpty() || (keys.isPoint() && order.strings().isEmpty()));
+  }
+
+  /** Returns the position of an enum constant, and any other value unchanged. */
+  public Value toSortKey(Value value) {
+    int rank = constants.indexOf(value);
+    return rank < 0 ? value : Value.of(rank);
+  }
+
+  /** Returns a document with the values of the class at the paths of all views. */
+  public static Value readAll(List<PathView> views, Value document) {
+    Value result = document;
+    for (PathView view : views) {
+      result = view.reader.apply(result);
+    }
+    return result;
+  }
+}

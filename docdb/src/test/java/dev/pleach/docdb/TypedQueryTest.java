@@ -1,0 +1,363 @@
+package dev.pleach.docdb;
+
+import static dev.pleach.docdb.Expression.date;
+import static dev.pleach.docdb.Expression.number;
+import static dev.pleach.docdb.FilterTest.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Value;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the cases of typed queries that {@link TypedQueryProperties} does not draw. */
+@Tag("long")
+class TypedQueryTest {
+  enum Level {
+    LOW,
+    MEDIUM,
+    HIGH
+  }
+
+  static final class Settings {
+    boolean mail = true;
+    boolean push = true;
+  }
+
+  static final class Line {
+    String name;
+    int quantity = 1;
+  }
+
+  static final class Item {
+    String id;
+    String title;
+    int stock = 10;
+    Level level = Level.MEDIUM;
+    Settings settings = new Settings();
+    List<Line> lines;
+  }
+
+  private static final Mapping<Item> ITEMS = Mapping.of(Item.class).withRenamed("name", "title");
+  private static final Filter A = Filter.eq("id", "a");
+
+  private final Node node = Node.isolated();
+  private final Collection stored = node.pleach().privateDatabase("app").createCollection("c");
+  private final TypedCollection<Item> items = stored.as(ITEMS);
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void insert(String... documents) {
+    stored.insertMany(Stream.of(documents).map(FilterTest::json).toList());
+  }
+
+  private static List<String> ids(TypedFind<Item> query) {
+    return query.stream().map(item -> item.id).toList();
+  }
+
+  private static void assertRefused(String message, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOf(InvalidQueryException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void exists_testsTheStoredField_besideConditionsOnTheDefault() {
+    insert("{'_id':'a'}", "{'_id':'b','stock':10}");
+    assertThat(ids(items.find(Filter.exists("stock", false)))).containsExactly("a");
+    assertThat(ids(items.find(Filter.parse(json("{'stock':{'$exists':true,'$gt':9}}")))))
+        .containsExactly("b");
+    assertThat(ids(items.find(Filter.eq("stock", 10)).collation(Collation.of(Locale.UK))))
+        .containsExactly("a", "b");
+  }
+
+  @Test
+  void index_excludesOldDocumentsUnlessTheirDefaultMatches_andGivesTheOrder() {
+    stored.insertMany(IntStream.range(0, 60).mapToObj(i -> Document.of("_id", "old" + i)).toList());
+    stored.insertMany(
+        IntStream.range(0, 60)
+            .mapToObj(i -> Document.of("stock", i, "name", "n" + i, "level", Level.values()[i % 3]))
+            .toList());
+    Stream.of("stock", "title", "level").map(Index::ascending).forEach(items::createIndex);
+    Collection documents = items.documents();
+
+    assertThat(documents.find(Filter.eq("stock", 3)).explain().documentsExamined()).isOne();
+    assertThat(documents.find(Filter.eq("title", "n3")).explain().documentsExamined()).isOne();
+    assertThat(documents.countDocuments(Filter.eq("stock", 10))).isEqualTo(61);
+    assertThat(documents.distinct("level", Filter.exists("level", false)))
+        .containsExactly(Value.of("MEDIUM"));
+    for (String path : List.of("stock", "level")) {
+      assertThat(documents.find().sort(Sort.ascending(path)).limit(2).explain().documentsExamined())
+          .isLessThan(10);
+    }
+  }
+
+  @Test
+  void documents_acceptsOtherPathsAndValues_andStillAppliesTheDefaults() {
+    insert("{'_id':'a','extra':1}", "{'_id':'b','stock':'many'}");
+    Collection documents = items.documents();
+    assertThat(documents.countDocuments(Filter.eq("extra", 1))).isOne();
+    assertThat(documents.countDocuments(Filter.eq("stock", "many"))).isOne();
+    assertThat(documents.countDocuments(Filter.eq("stock", Value.NULL))).isOne();
+
+    documents.bulkWrite(List.of(WriteModel.updateOne(A, Update.inc("stock", -1))));
+    documents.updateOne(Filter.eq("id", "c"), Update.inc("stock", 2), UpdateOptions.upsert());
+
+    assertThat(stored.findById("a")).hasValue(json("{'_id':'a','extra':1,'stock':9}"));
+    assertThat(stored.findById("c")).hasValue(json("{'_id':'c','stock':12}"));
+  }
+
+  @Test
+  void unknownPath_isRefusedByEachCall() {
+    assertRefused(
+        "Item has no field 'stok'", () -> items.find().sort(Sort.ascending("stok")).toList());
+    assertRefused("documents()", () -> items.createIndex(Index.ascending("stok")));
+    assertRefused("'stok'", () -> items.watch(Filter.eq("stok", 1), WatchStart.NOW, _ -> {}));
+    assertRefused("'stok'", () -> items.updateMany(Filter.all(), Update.unset("stok")));
+    assertRefused("'stok'", () -> items.find(Filter.expr(number("stok").gt(1))).toList());
+    assertRefused("'stok'", () -> items.aggregate(Stage.group("stok")).toList());
+    assertRefused(
+        "'lines.n'", () -> items.find(Filter.elemMatch("lines", Filter.eq("n", 1))).toList());
+    assertRefused(
+        "'title'",
+        () -> items.aggregate(Stage.group("level"), Stage.sort(Sort.ascending("title"))).toList());
+    assertThat(items.deleteManyAsync(Filter.ne("stok", 1))).isCompletedExceptionally();
+  }
+
+  sealed interface Shape {}
+
+  record Circle(int radius) implements Shape {}
+
+  record Open(
+      String id,
+      Map<String, Circle> map,
+      Object any,
+      Document document,
+      Shape shape,
+      ZonedDateTime start) {}
+
+  @Test
+  void pathsOfTheStoredForm_stayValid() {
+    TypedCollection<Open> all = stored.as(Mapping.of(Open.class));
+    for (String path :
+        List.of("_id", "map.a.b.c", "any.a", "document.a", "shape._subtype", "shape.radius")) {
+      assertThat(all.find(Filter.exists(path, true)).count()).isZero();
+    }
+    ZonedDateTime start = ZonedDateTime.parse("2026-05-01T10:00+02:00[Europe/Paris]");
+    all.insertOne(new Open("a", Map.of(), 1, Document.EMPTY, new Circle(1), start));
+    assertThat(all.find(Filter.gt("start.at", start.minusHours(1))).count()).isOne();
+    assertThat(all.find(Filter.eq("start", start.toInstant())).count()).isOne();
+    assertThat(all.find(Filter.expr(date("start").lt(start.toInstant().plusSeconds(1)))).count())
+        .isOne();
+  }
+
+  @Test
+  void nameOfOneFieldAndStoredNameOfAnother_isRefused() {
+    record Moved(String id, String b, String a) {}
+    TypedCollection<Moved> moved =
+        stored.as(Mapping.of(Moved.class).withRenamed("a", "b").withRenamed("c", "a"));
+    moved.insertOne(new Moved("x", "in b", "in a"));
+    assertRefused("other name", () -> moved.deleteMany(Filter.ne("a", "in a")));
+    assertThat(moved.find(Filter.and(Filter.eq("b", "in b"), Filter.eq("c", "in a"))).count())
+        .isOne();
+  }
+
+  @Test
+  void lift_filtersSeeItsFields_andAnUpdateWithoutEffectIsRefused() {
+    record Person(String id, String shout) {}
+    TypedCollection<Person> people =
+        stored.as(
+            Mapping.of(Person.class)
+                .withLift(
+                    one -> one.without("name").with("shout", one.text("name").orElse("") + "!"),
+                    one ->
+                        one.without("shout")
+                            .with("name", one.text("shout").orElse("").replace("!", ""))));
+    people.documents().createIndex(Index.ascending("shout"));
+    people.insertMany(List.of(new Person("a", "ann!"), new Person("b", "bob!")));
+
+    assertThat(people.find(Filter.eq("shout", "ann!")).count()).isOne();
+    assertThat(people.find(Filter.eq("name", "ann")).count()).isOne();
+    assertThatThrownBy(() -> people.updateOne(A, Update.set("shout", "al!")))
+        .hasMessageContaining("a lift computes 'shout'");
+  }
+
+  @Test
+  void id_ofAnotherType_isRefusedUnlessItIsAValue() {
+    record Keyed(UUID id) {}
+    TypedCollection<Keyed> keyed = stored.as(Mapping.of(Keyed.class));
+    UUID id = new UUID(1, 2);
+    keyed.insertOne(new Keyed(id));
+    insert("{'_id':'a'}");
+
+    assertRefused("UUID", () -> keyed.findById(id.toString()));
+    assertRefused("UUID", () -> keyed.deleteById(id.toString()));
+    assertRefused("UUID", () -> keyed.deleteMany(Filter.ne("id", id.toString())));
+    keyed.schemaViolations().toList().forEach(misfit -> keyed.deleteById(misfit.id()));
+
+    assertThat(keyed.find().toList()).containsExactly(new Keyed(id));
+  }
+
+  @Test
+  void duration_isComparedByLength_andOnlyWithADurationField() {
+    record Lap(String id, Duration time, long seconds) {}
+    TypedCollection<Lap> laps = stored.as(Mapping.of(Lap.class));
+    laps.insertOne(new Lap("a", Duration.ofSeconds(90), 90));
+    assertThat(laps.find(Filter.gt("time", Duration.ofMinutes(1))).count()).isOne();
+    assertRefused("Duration", () -> laps.find(Filter.gt("time", "PT1M")).count());
+    assertRefused("Duration", () -> laps.find(Filter.gt("seconds", Duration.ofMinutes(1))).count());
+  }
+
+  @Test
+  void update_whoseResultIsUnreadable_changesNoDocument() {
+    insert("{'_id':'a','stock':1}", "{'_id':'b','stock':2147483647}", "{'_id':'c','level':'TOP'}");
+    List<Document> before = stored.find().toList();
+
+    assertThatThrownBy(() -> items.updateMany(Filter.all(), Update.inc("stock", 1)))
+        .isInstanceOf(InvalidDocumentException.class)
+        .hasMessageContainingAll("document \"b\"", "documents()");
+    assertThatThrownBy(
+            () -> items.updateOne(A, Update.pipeline(Stage.set("title", number("stock")))))
+        .isInstanceOf(InvalidDocumentException.class);
+    assertRefused("declared order", () -> items.updateOne(A, Update.max("level", Level.HIGH)));
+    assertThat(stored.find().toList()).isEqualTo(before);
+
+    items.updateOne(Filter.eq("id", "c"), Update.inc("stock", 1));
+    assertThat(stored.findById("c").orElseThrow().int64("stock")).hasValue(11);
+  }
+
+  @Test
+  void update_insideADefaultObjectOrOfSelectedElements_keepsTheOtherDefaults() {
+    insert(
+        "{'_id':'a','lines':[{'name':'x','quantity':2},{'name':'y'},{'name':'z','quantity':1}]}");
+
+    items.updateOne(A, Update.set("settings.mail", false));
+    items.updateOne(Filter.eq("lines.quantity", 1), Update.set("lines.$.name", "first"));
+    items
+        .documents()
+        .updateOne(
+            A,
+            Update.inc("lines.$[one].quantity", 4),
+            UpdateOptions.defaults().withArrayFilters(Filter.eq("one.quantity", 1)));
+
+    Item item = items.findById("a").orElseThrow();
+    assertThat(List.of(item.settings.mail, item.settings.push)).containsExactly(false, true);
+    assertThat(item.lines)
+        .extracting(line -> line.name + line.quantity)
+        .containsExactly("x2", "first5", "z5");
+  }
+
+  @Test
+  void inc_ofADefaultOnTwoOfflineDevices_addsUp() {
+    try (NodePair pair = new NodePair()) {
+      pair.aliceCollection().insertOne(Document.of("_id", "a"));
+      pair.sync();
+      for (Collection each : List.of(pair.aliceCollection(), pair.bobCollection())) {
+        each.as(ITEMS).updateOne(A, Update.inc("stock", -1));
+        each.as(ITEMS)
+            .documents()
+            .updateOne(Filter.eq("id", "new"), Update.inc("stock", -1), UpdateOptions.upsert());
+      }
+      pair.sync();
+      assertThat(pair.bobCollection().as(ITEMS).find().stream().map(item -> item.stock))
+          .containsExactly(8, 8);
+    }
+  }
+
+  enum Tolerant {
+    @FallbackConstant
+    OTHER,
+    OPEN,
+    CLOSED
+  }
+
+  @Test
+  void fallbackConstant_standsForUnknownConstantsInFiltersAndSorts() {
+    record Bill(String id, Tolerant status) {}
+    TypedCollection<Bill> bills = stored.as(Mapping.of(Bill.class));
+    insert("{'_id':'a','status':'CLOSED'}", "{'_id':'b','status':'OVERDUE'}");
+    bills.createIndex(Index.ascending("status"));
+
+    assertThat(bills.find(Filter.eq("status", Tolerant.OTHER)).toList())
+        .containsExactly(new Bill("b", Tolerant.OTHER));
+    assertThat(bills.documents().countDocuments(Filter.ne("status", Tolerant.OTHER))).isOne();
+    assertThat(bills.find().sort(Sort.ascending("status")).first().map(Bill::id)).hasValue("b");
+    assertRefused("OPNE", () -> bills.updateMany(Filter.all(), Update.set("status", "OPNE")));
+  }
+
+  @Test
+  void aggregation_seesDefaultsRenamesAndTheEnumOrder() {
+    record Total(Level id, long stock, String title) {}
+    insert("{'_id':'a','name':'x'}", "{'_id':'b','stock':1}", "{'_id':'c','level':'HIGH'}");
+
+    assertThat(
+            items
+                .aggregate(
+                    Stage.group(
+                        "level",
+                        Accumulator.sum("stock", "stock"),
+                        Accumulator.max("title", "title")),
+                    Stage.sort(Sort.ascending("_id")))
+                .as(Total.class)
+                .toList())
+        .containsExactly(new Total(Level.MEDIUM, 11, "x"), new Total(Level.HIGH, 10, null));
+    assertThat(items.aggregate(Stage.match(A), json("{'$project':{'title':1,'stock':1}}")).toList())
+        .containsExactly(json("{'_id':'a','title':'x','stock':10}"));
+    assertThat(
+            items
+                .aggregate(
+                    json(
+                        "{'$facet':{'top':[{'$sort':{'level':-1}},{'$limit':1},{'$project':{'_id':1}}]}}"))
+                .toList())
+        .containsExactly(json("{'top':[{'_id':'c'}]}"));
+    assertRefused(
+        "declared order",
+        () -> items.aggregate(Stage.groupAll(Accumulator.max("top", "level"))).toList());
+  }
+
+  @Test
+  void aggregation_thatWouldShiftADayOrLacksAField_isRefused() {
+    record Expense(String id, LocalDate day, Instant at, long cents) {}
+    record Month(LocalDate id, long cents) {}
+    TypedCollection<Expense> expenses = stored.as(Mapping.of(Expense.class));
+    LocalDate first = LocalDate.of(2026, 12, 1);
+    expenses.insertOne(new Expense("a", first, Instant.parse("2026-12-01T12:00:00Z"), 9));
+    ZoneId zone = ZoneId.of("Europe/Berlin");
+    Accumulator sum = Accumulator.sum("cents", "cents");
+    Stage byDay = Stage.group(date("day").truncatedTo(DateExpression.Unit.MONTH), sum);
+    Stage byInstant =
+        Stage.group(date("at").inZone(zone).truncatedTo(DateExpression.Unit.MONTH), sum);
+
+    assertThat(expenses.aggregate(byDay).as(Month.class).toList())
+        .containsExactly(new Month(first, 9));
+    assertRefused(
+        "omit the zone",
+        () ->
+            expenses.documents().aggregate(Stage.group(date("day").inZone(zone).month())).toList());
+    assertRefused("declare an Instant", () -> stored.aggregate(byInstant).as(Month.class).toList());
+    assertRefused(
+        "no result has the field 'cents'",
+        () ->
+            stored
+                .aggregate(Stage.group("day", Accumulator.sum("sum", "cents")))
+                .as(Month.class)
+                .toList());
+    assertRefused("time zone", () -> expenses.updateOne(A, Update.currentDate("day")));
+  }
+}
