@@ -373,6 +373,7 @@ class TypedOperandsTest {
             () -> bills.deleteById(OPEN),
             () -> bills.deleteById(List.of("a", "b")),
             () -> bills.deleteById(Document.of("_id", "a")),
+            () -> documents.findById(List.of("a")),
             () -> documents.findByIdAndDelete(List.of("a")),
             () -> documents.findByIdAndUpdate(OPEN.id(), Update.inc("sum", 1), Returned.AFTER));
     for (Runnable call : calls) {

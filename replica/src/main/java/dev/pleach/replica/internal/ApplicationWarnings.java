@@ -51,13 +51,6 @@ public final class ApplicationWarnings {
     printIfDiscarded(logger, message, failure);
   }
 
-  /** Like {@link #warn(String)}, but also logs the same message only once with a provider. */
-  public void warnOnce(String message) {
-    if (shouldPrint("once: " + message)) {
-      warn(message);
-    }
-  }
-
   /**
    * Reports an exception of the application's code. Two reports are the same if their exceptions
    * have the same class and stack trace, so the message may name a document or a peer.

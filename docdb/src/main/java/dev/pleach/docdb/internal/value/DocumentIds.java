@@ -5,7 +5,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.port.Entropy;
-import dev.pleach.replica.internal.ApplicationWarnings;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
@@ -22,10 +21,6 @@ import java.util.UUID;
 public final class DocumentIds {
   static final int TEXT_CHARS_MAX = 1_024;
   private static final int RANDOM_BYTES = 12;
-
-  private static final ApplicationWarnings WARNINGS = ApplicationWarnings.of(DocumentIds.class);
-  private static final String PASS_ONLY_THE_ID =
-      "; pass only the id, or select several documents with Filter.in(\"_id\", ids)";
 
   private DocumentIds() {}
 
@@ -95,30 +90,13 @@ public final class DocumentIds {
    *     any field of a document
    */
   public static Value requireNoContainer(Object given, Value id) {
-    if (isContainer(given, id)) {
+    if (!(given instanceof Value) && (PathValues.isObject(id) || id instanceof Value.ListValue)) {
       throw new InvalidDocumentException(
           "an _id cannot be an object or a list, got "
               + JsonText.abbreviated(id)
-              + PASS_ONLY_THE_ID);
+              + "; pass only the id, or select several documents with Filter.in(\"_id\", ids)");
     }
     return id;
-  }
-
-  /**
-   * Like {@link #requireNoContainer}, but only warns. For a read, "not found" is a true answer, and
-   * a program may look up whatever a request or a field contains.
-   */
-  public static Value warnIfContainer(Object given, Value id) {
-    if (isContainer(given, id)) {
-      WARNINGS.warnOnce(
-          "findById finds nothing, because an _id cannot be an object or a list"
-              + PASS_ONLY_THE_ID);
-    }
-    return id;
-  }
-
-  private static boolean isContainer(Object given, Value id) {
-    return !(given instanceof Value) && (PathValues.isObject(id) || id instanceof Value.ListValue);
   }
 
   public static Value require(Value id) {

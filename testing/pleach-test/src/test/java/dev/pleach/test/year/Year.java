@@ -1,6 +1,7 @@
 package dev.pleach.test.year;
 
 import dev.pleach.docdb.Diagnosis;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.replica.Problem;
 import dev.pleach.test.year.StatusChecks.Expected;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ abstract class Year<A extends App> implements Screens<A> {
     ledger.record(operation, device.copy, world.day());
     operation.state = Operation.State.UNCERTAIN;
     devices
-        .call(device, operation.description, call::getAsBoolean)
+        .call(device, operation.description, () -> findsDocument(call))
         .ifPresentOrElse(
             hasMatched -> recordResult(device, operation, hasMatched),
             () -> interrupted.put(device, operation));
@@ -134,6 +135,15 @@ abstract class Year<A extends App> implements Screens<A> {
     }
     resolveInterruptedWrite(device);
     return isDone;
+  }
+
+  /** Returns false also if a subscriber refuses the write, because the document was evicted. */
+  private static boolean findsDocument(BooleanSupplier call) {
+    try {
+      return call.getAsBoolean();
+    } catch (PeerTimeoutException _) {
+      return false;
+    }
   }
 
   private void recordResult(Device<A> device, Operation operation, boolean hasMatched) {
