@@ -28,6 +28,9 @@ public final class Observation {
      * reported individually.
      */
     default void onCollectionRemoved() {}
+
+    /** Announces a change of a document whose former state has only the {@code _id}. */
+    default void onFormerStateLost(Value id) {}
   }
 
   private final Observer observer;
@@ -61,6 +64,10 @@ public final class Observation {
   /** Compares keys, because long ids can share a key, and the scan continues after that key. */
   private static boolean isScanned(Value id, Value last) {
     return Backports.compareUnsigned(OrderedKey.of(id), OrderedKey.of(last)) <= 0;
+  }
+
+  void onFormerStateLost(Value id) {
+    observer.onFormerStateLost(id);
   }
 
   void onCollectionRemoved() {

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -18,6 +19,7 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.WatchStart;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.CorruptDataException;
@@ -26,6 +28,7 @@ import dev.pleach.port.IndexStore;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.Problem;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -280,5 +283,23 @@ class CorruptViewRowsTest {
     ChangeEvent event = events.take();
     assertThat(event.kind()).isEqualTo(ChangeEvent.Kind.REMOVED);
     assertThat(event.before()).contains(person(7));
+  }
+
+  @Test
+  void watch_largeDocumentWithCorruptBlocksIsErased_reportsTheLostEvent() {
+    // The text is compressed, so the blocks of the document fit into one row.
+    Document large = Document.of("_id", "large", "kind", "long", "text", "x".repeat(100_000));
+    pleach.privateDatabase("texts").createCollection("texts").insertOne(large);
+    pleach.close();
+    pleach = open();
+    Collection texts = pleach.privateDatabase("texts").collection("texts");
+    BlockingQueue<Problem.Kind> problems = new LinkedBlockingQueue<>();
+    pleach.watchProblems(problem -> problems.add(problem.kind()));
+    texts.watch(Filter.eq("kind", "long"), WatchStart.NOW, _ -> {});
+    store.corruptBody(texts.documentId("large"));
+
+    texts.eraseById("large");
+
+    await().until(() -> problems.contains(Problem.Kind.MISSED));
   }
 }
