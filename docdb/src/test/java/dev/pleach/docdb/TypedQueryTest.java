@@ -358,6 +358,14 @@ class TypedQueryTest {
                 .aggregate(Stage.group("day", Accumulator.sum("sum", "cents")))
                 .as(Month.class)
                 .toList());
+    assertRefused(
+        "no result has the field 'cents'",
+        () -> stored.aggregate(byDay, Stage.unset("cents")).as(Month.class).toList());
+    assertThat(
+            expenses
+                .aggregate(json("{'$group':{'_id':{'date':'$day','timezone':'$id'}}}"))
+                .toList())
+        .hasSize(1);
     assertRefused("time zone", () -> expenses.updateOne(A, Update.currentDate("day")));
   }
 }

@@ -95,13 +95,16 @@ final class ExpressionTranslator {
     if (!PathValues.isObject(expression) || !Missing.is(Fields.get(expression, "$literal"))) {
       return expression;
     }
-    requireNoShiftedDay(expression);
+
     Map<String, Value> entries = Fields.copy((Value.MapValue) expression);
     entries.replaceAll(this::translateArgument);
     return Fields.of(entries, Fields.hasKnownOrder((Value.MapValue) expression));
   }
 
   private Value translateArgument(String operator, Value argument) {
+    if (operator.startsWith("$")) {
+      requireNoShiftedDay(argument);
+    }
     if ((ORDERS.contains(operator) || operator.equals("$eq") || operator.equals("$ne"))
         && argument instanceof Value.ListValue pair
         && pair.values().size() == 2) {

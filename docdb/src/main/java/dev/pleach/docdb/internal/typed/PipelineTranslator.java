@@ -222,7 +222,7 @@ final class PipelineTranslator {
     return switch (stage) {
       case "$set", "$addFields" -> set(operand);
       case "$project" -> project(operand);
-      case "$unset" -> mapPaths(operand, path -> checked(resolve(path)).name());
+      case "$unset" -> mapPaths(operand, this::remove);
       case "$group", "$count", "$sortByCount", "$bucket", "$bucketAuto" -> group(stage, operand);
       case "$replaceWith" -> replaceRoot(operand);
       case "$replaceRoot" -> Fields.of("newRoot", replaceRoot(Fields.get(operand, "newRoot")));
@@ -235,9 +235,14 @@ final class PipelineTranslator {
     };
   }
 
-  private Path checked(Path path) {
+  /** Returns the translation of a path that a stage removes. */
+  private String remove(String name) {
+    Path path = resolve(name);
     check.isKnown(path);
-    return path;
+    if (others == OtherFields.NONE) {
+      computed.keySet().removeIf(other -> (other + ".").startsWith(name + "."));
+    }
+    return path.name();
   }
 
   private static Value mapPaths(Value paths, UnaryOperator<String> translation) {
@@ -297,7 +302,7 @@ final class PipelineTranslator {
       String path = field.getKey();
       Value value = field.getValue();
       if (excludes(value)) {
-        translated.put(checked(resolve(path)).name(), value);
+        translated.put(isNested(value) ? resolve(path).name() : remove(path), value);
       } else if (includes(value)) {
         String source = expressions.read(path);
         // A result has the name that the stage has used, if the field can simply be copied.
