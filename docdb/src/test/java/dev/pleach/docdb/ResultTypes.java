@@ -23,10 +23,10 @@ final class ResultTypes {
   private static final Set<String> EXCLUDED =
       Set.of(
           """
-          Accumulator Aggregation Attachments BackupOptions Builder BulkWriteOptions Collection
-          DatabaseOptions Filter Find HostTerms Hosting InviteSecret Mapping Members MessageTopic
-          PleachOptions RelayAddress ScopeMembership ScopeSecret SigningKey Sort Stage Subscriptions
-          Transaction TypedAggregation TypedCollection TypedFind Update UpdateOptions WriteModel
+          Aggregation Attachments BackupOptions Builder Collection
+          DatabaseOptions Find HostTerms Hosting InviteSecret Mapping Members MessageTopic
+          PleachOptions RelayAddress ScopeMembership ScopeSecret SigningKey Subscriptions
+          Transaction TypedAggregation TypedCollection TypedFind
           """
               .split("\\s+"));
 
@@ -52,7 +52,7 @@ final class ResultTypes {
 
   private static boolean isResult(Class<?> type) {
     return !EXCLUDED.contains(type.getSimpleName())
-        && (!type.isInterface() || type == Value.class)
+        && (!type.isInterface() || type == Value.class || type == Index.class)
         && Stream.of(AutoCloseable.class, Expression.class, Throwable.class)
             .noneMatch(base -> base.isAssignableFrom(type));
   }
@@ -63,10 +63,11 @@ final class ResultTypes {
         || type == PleachOptions.class) {
       return;
     }
+    boolean isCallback = type.isInterface() && !type.isSealed();
     for (Method method : type.getMethods()) {
       visit(method.getGenericReturnType());
       Stream.of(method.getParameters())
-          .filter(parameter -> type.isInterface() || parameter.getType() == Consumer.class)
+          .filter(parameter -> isCallback || parameter.getType() == Consumer.class)
           .forEach(parameter -> visit(parameter.getParameterizedType()));
     }
   }
@@ -82,7 +83,9 @@ final class ResultTypes {
         && raw.getName().startsWith("dev.pleach.")
         && visited.add(raw)) {
       if (raw.isSealed() && raw != Value.class) {
-        Stream.of(raw.getPermittedSubclasses()).forEach(this::visit);
+        Stream.of(raw.getPermittedSubclasses())
+            .filter(one -> Modifier.isPublic(one.getModifiers()))
+            .forEach(this::visit);
       }
       // The engine and the ports are a separate API, but a storage sync has a status.
       if (isResult(raw) || raw == StorageSync.class) {
