@@ -109,12 +109,12 @@ export class Client {
     this.#calls.delete(id)
   }
 
-  /** Dispatches an event. Events are arrays. An object is the failure that ends the observation. */
+  /** Dispatches an event. Events are arrays. An object is a failure, which ends the observation unless it is temporary. */
   #onEvent (name, event) {
     const observation = this.#observations.get(name)
     if (!observation) return
     if (Array.isArray(event)) return observation.listener(event)
-    this.#observations.delete(name)
+    if (!event.isTemporary) this.#observations.delete(name)
     observation.failed(new PleachError(event.kind, event.message))
   }
 

@@ -74,6 +74,7 @@ export class Find extends Results {
   limit (count) { return this.#with({ limit: count }) }
   project (paths) { return this.#with({ projection: projectionOf(paths, this.#options) }) }
   collation (collation) { return this.#with({ collation }) }
+  skipUnreadable () { return this.#with({ skipUnreadable: true }) }
   async explain () { return this.#client.call('explain', this.#encode()) }
 
   /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
@@ -90,7 +91,11 @@ export class Find extends Results {
   /** Subscribes an observer, for RxJS and other libraries that accept observables. */
   subscribe (observer, failed) {
     const { next, error } = typeof observer === 'function' ? { next: observer, error: failed } : observer
-    return { unsubscribe: this.observe(result => next?.(result), e => error?.(e)) }
+    const unsubscribe = this.observe(result => next?.(result), e => {
+      unsubscribe() // An observable delivers nothing after an error.
+      error?.(e)
+    })
+    return { unsubscribe }
   }
 
   [Symbol.observable ?? '@@observable'] () { return this }

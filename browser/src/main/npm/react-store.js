@@ -81,6 +81,7 @@ export class QueryStore {
         result.every((document, i) => isSameValue(document, previous[i]))
       equalDocuments ??= new WeakMap(isUnchanged ? result.map((document, i) => [document, previous[i]]) : [])
       this.#hasOwnResult = true
+      this.#failure = undefined
       if (isUnchanged) return
       this.#snapshot = { result: result.map(document => equalDocuments.get(document) ?? document) }
       changed()

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import path from 'node:path'
 import { after, test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { Decimal, ObjectId, Uuid, open } from '../../../target/npm/node.js'
 import { write } from '../../../target/npm/values.js'
 
@@ -84,6 +85,34 @@ test('other code can write while the function of a transaction runs, and the fun
   ended.resolve()
   await late
   assert.deepEqual(await log.distinct('_id'), ['concurrent', 'late', 'observer'])
+})
+
+test('a failing expression is reported, and observations continue after the repair', { timeout: 30_000 }, async t => {
+  const bills = database.collection('bills')
+  await bills.insertOne({ _id: 'a', cents: 1 })
+  const filter = { $expr: { $gt: [{ $add: ['$cents', 1] }, 0] } }
+  const events = { observe: [], watch: [], subscribe: [], skipping: [] }
+  const onResult = name => documents => events[name].push(documents.map(({ _id }) => _id).join())
+  const onError = name => error => events[name].push(error.kind)
+  const awaitCounts = async counts => {
+    while (Object.entries(counts).some(([name, count]) => events[name].length < count)) await setImmediate(undefined, { signal: t.signal })
+  }
+  t.after(bills.find(filter).observe(onResult('observe'), onError('observe')))
+  t.after(bills.find(filter).skipUnreadable().observe(onResult('skipping'), onError('skipping')))
+  t.after(bills.watch(filter, ({ type, _id }) => events.watch.push(`${type} ${_id}`), onError('watch')))
+  bills.find(filter).subscribe({ next: onResult('subscribe'), error: onError('subscribe') })
+  await awaitCounts({ observe: 1, subscribe: 1, skipping: 1 })
+
+  await bills.insertOne({ _id: 'b', cents: 'two' })
+  await assert.rejects(bills.find(filter).toArray(), { kind: 'InvalidQuery', message: /"b"/ })
+  assert.deepEqual(await bills.find(filter).skipUnreadable(), [{ _id: 'a', cents: 1 }])
+  await awaitCounts({ observe: 2, watch: 1, subscribe: 2 })
+
+  await bills.updateOne({ _id: 'b' }, { $set: { cents: 2 } })
+  await awaitCounts({ observe: 3, watch: 2, skipping: 2 })
+  assert.deepEqual(events, {
+    observe: ['a', 'InvalidQuery', 'a,b'], watch: ['InvalidQuery', 'added b'], subscribe: ['a', 'InvalidQuery'], skipping: ['a', 'a,b']
+  })
 })
 
 test('invites expire at the requested time', async () => {

@@ -73,9 +73,10 @@ final class LiveListSender implements ResultListener {
   /** The list of a dropped collection ends empty, which is not a failure for a page. */
   @Override
   public void failed(RuntimeException failure) {
-    if (!(failure instanceof UnknownCollectionException)) {
-      observations.send(name, Failure.of(failure).toValue());
+    if (failure instanceof UnknownCollectionException) {
+      observations.end(name);
+    } else {
+      observations.sendQueryFailure(name, failure);
     }
-    observations.end(name);
   }
 }

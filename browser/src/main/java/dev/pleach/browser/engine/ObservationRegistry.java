@@ -1,6 +1,8 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Watch;
 import dev.pleach.port.Scheduler;
@@ -15,7 +17,8 @@ import java.util.function.Supplier;
  * operations are subscriptions to events and uploads in several parts. An operation runs until its
  * page stops it or is closed.
  *
- * <p>An event is an array. A failure is an object, and is the last event.
+ * <p>An event is an array. A failure is an object, and is the last event unless the object has
+ * {@code isTemporary}.
  */
 final class ObservationRegistry {
   private final Scheduler executor;
@@ -51,6 +54,23 @@ final class ObservationRegistry {
 
   void send(String name, Value event) {
     events.accept(name, Json.write(event));
+  }
+
+  /**
+   * Sends the failure of a live query or of a watch. The observation continues if an expression has
+   * failed for a document, because the document can be repaired. Any other failure ends it.
+   */
+  void sendQueryFailure(String name, RuntimeException cause) {
+    Failure failure = Failure.of(cause);
+    if (cause instanceof InvalidQueryException) {
+      send(
+          name,
+          Document.of("kind", failure.kind(), "message", failure.message(), "isTemporary", true)
+              .toValue());
+    } else {
+      send(name, failure.toValue());
+      end(name);
+    }
   }
 
   /**

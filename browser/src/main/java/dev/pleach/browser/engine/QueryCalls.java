@@ -6,6 +6,7 @@ import dev.pleach.docdb.ChangeListener;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionRequest;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Find;
 import dev.pleach.docdb.WatchStart;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class QueryCalls {
         "aggregate",
         in -> CallResults.ofDocuments(request(in).aggregate().stream()),
         "explain",
-        in -> Value.of(request(in).find().explain().toString()),
+        in -> Value.of(query(in).explain().toString()),
         "count",
         in -> Value.of(request(in).count()),
         "distinct",
@@ -44,15 +45,20 @@ final class QueryCalls {
     return new CollectionRequest(collections.apply(in), in);
   }
 
+  private Find query(Arguments in) {
+    Find find = request(in).find();
+    return in.isSet("skipUnreadable") ? find.skipUnreadable() : find;
+  }
+
   private Value find(Arguments in) {
-    try (Stream<Document> found = request(in).find().stream()) {
+    try (Stream<Document> found = query(in).stream()) {
       return CallResults.ofDocuments(found);
     }
   }
 
   private Value observe(Arguments in) {
     String name = ObservationRegistry.name(in);
-    observations.begin(name, request(in).find().watch(new LiveListSender(observations, name)));
+    observations.begin(name, query(in).watch(new LiveListSender(observations, name)));
     return CallHandler.noResult();
   }
 
@@ -74,8 +80,7 @@ final class QueryCalls {
 
       @Override
       public void failed(RuntimeException failure) {
-        observations.send(name, Failure.of(failure).toValue());
-        observations.end(name);
+        observations.sendQueryFailure(name, failure);
       }
     };
   }
