@@ -151,7 +151,7 @@ public final class AttachmentRecall
     collector
         .get()
         .ifPresent(
-            gc -> gc.offloaded().suspendUntil(backup.thenRunAsync(() -> {}, scheduler::run)));
+            gc -> gc.offloaded().suspendUntil(backup.thenAcceptAsync(_ -> {}, scheduler::run)));
     return !hasAny()
         ? done()
         : find(one -> scopes.test(one.scope())).thenCompose(all -> download(all, true));
