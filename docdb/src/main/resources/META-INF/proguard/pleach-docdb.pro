@@ -12,6 +12,11 @@
 -keep @interface dev.pleach.docdb.Stored
 -keepnames @interface **.JsonIgnore, **.Transient
 
+# A mapping finds these classes of Kotlin by name, and creates their objects by reflection.
+-keep class kotlin.time.Duration, kotlin.UByte, kotlin.UShort, kotlin.UInt, kotlin.ULong { *** *box-impl(...); }
+-keep class kotlin.time.Instant, kotlin.uuid.Uuid { *** Companion; }
+-keep class kotlin.time.Instant$Companion, kotlin.uuid.Uuid$Companion { *** parse(...); }
+
 # This class identifies the constructor that supplies the default values of a Kotlin class.
 -keepnames class kotlin.jvm.internal.DefaultConstructorMarker
 

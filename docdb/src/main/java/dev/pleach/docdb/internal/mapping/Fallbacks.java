@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Knows the values that one mapping reads in place of stored values which this program cannot
- * represent: the fallback constants of enums, and the substitutes of time zones. Thread-safe.
+ * represent: the fallback constants of enums, the substitutes of time zones, and the current forms
+ * of {@linkplain KotlinType Kotlin's types}. Thread-safe.
  */
 public final class Fallbacks {
   /** The fallback constant of each enum that the mapping has read. */
@@ -57,9 +58,11 @@ public final class Fallbacks {
    * @param read the stored form of the object that the mapping has read
    */
   public boolean isFallback(String field, Value stored, Value read) {
-    if (stored.equals(read)
-        || !(stored instanceof Value.Text storedName && read instanceof Value.Text readName)) {
+    if (stored.equals(read)) {
       return false;
+    }
+    if (!(stored instanceof Value.Text storedName && read instanceof Value.Text readName)) {
+      return KotlinType.isFormerForm(stored, read);
     }
     if (field.equals(StandardConverters.ZONE)
         && StandardConverters.zoneOrUtc(storedName.value()).getId().equals(readName.value())) {

@@ -166,7 +166,12 @@ final class InitializerCheck {
     try {
       return Optional.of(
           ValueConverter.ofObject(
-              object, part -> converterOf(part).map(one -> one.write(part)).orElse(part)));
+              object,
+              part ->
+                  converterOf(part)
+                      .map(one -> one.write(part))
+                      .or(() -> KotlinValueClasses.unwrap(part))
+                      .orElse(part)));
     } catch (InvalidDocumentException _) {
       return Optional.empty(); // A value that cannot be stored cannot be compared either.
     }

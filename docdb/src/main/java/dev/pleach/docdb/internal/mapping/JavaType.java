@@ -12,11 +12,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a declared type whose type variables and wildcards are resolved.
  *
- * @param arguments the type arguments, or the component type of an array; empty for a raw type
+ * @param arguments the type arguments, the component type of an array, or the primitive type to
+ *     which Kotlin has compiled the field of a value class; empty for a raw type
  */
 public record JavaType(Class<?> raw, List<JavaType> arguments) {
   static final JavaType OBJECT = of(Object.class);
@@ -28,6 +30,18 @@ public record JavaType(Class<?> raw, List<JavaType> arguments) {
   /** Returns a type argument, or {@code Object} if this type is raw. */
   public JavaType argument(int index) {
     return index < arguments.size() ? arguments.get(index) : OBJECT;
+  }
+
+  /** Returns the Kotlin type of a field that has only the primitive value, or else null. */
+  public @Nullable KotlinType unboxedKotlinType() {
+    return arguments.isEmpty() ? null : KotlinType.of(raw);
+  }
+
+  /** Returns the type of a field as its source code declares the field, also in Kotlin. */
+  public JavaType sourceType(Field field) {
+    return KotlinType.declaredClassOf(field)
+        .map(declared -> new JavaType(declared, List.of(of(field.getType()))))
+        .orElseGet(() -> fieldType(field));
   }
 
   /** Returns the type of a field that this class declares or inherits. */

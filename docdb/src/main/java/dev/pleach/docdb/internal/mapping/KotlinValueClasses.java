@@ -18,12 +18,23 @@ public final class KotlinValueClasses {
   private KotlinValueClasses() {}
 
   public static boolean isInstance(Object object) {
-    return findUnwrapper(object).isPresent();
+    return KotlinType.of(object.getClass()) != null || findUnwrapper(object).isPresent();
   }
 
-  /** Returns the wrapped value, or empty if the object is not an instance of a value class. */
+  /**
+   * Returns the wrapped value of a value class, the stored value of a {@link KotlinType}, or empty
+   * for any other object.
+   */
   public static Optional<Object> unwrap(Object object) {
-    return findUnwrapper(object).map(method -> invoke(method, object));
+    KotlinType type = KotlinType.of(object.getClass());
+    return type != null
+        ? Optional.of(type.toValue(object))
+        : findUnwrapper(object).map(method -> invoke(method, object));
+  }
+
+  /** Returns the primitive value inside a {@link KotlinType} that is a value class. */
+  static Object unbox(Object object) {
+    return invoke(unwrapperOf(object.getClass()).orElseThrow(), object);
   }
 
   @SuppressWarnings("ReferenceEquality") // Class loaders have no other equality.
@@ -38,6 +49,10 @@ public final class KotlinValueClasses {
         || ObjectType.isMadeOfFields(type)) {
       return Optional.empty();
     }
+    return unwrapperOf(type);
+  }
+
+  private static Optional<Method> unwrapperOf(Class<?> type) {
     return Arrays.stream(type.getDeclaredMethods())
         .filter(method -> method.getName().equals(UNWRAP))
         .findFirst();

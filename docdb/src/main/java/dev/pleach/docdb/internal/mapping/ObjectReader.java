@@ -140,7 +140,7 @@ public final class ObjectReader {
   }
 
   public static boolean isScalar(Class<?> type) {
-    return type.isPrimitive() || SCALARS.containsKey(type);
+    return type.isPrimitive() || SCALARS.containsKey(type) || KotlinType.of(type) != null;
   }
 
   /** Reads a value whose declared type is {@code Object}. Converters do not apply. */
@@ -186,7 +186,7 @@ public final class ObjectReader {
         : null;
   }
 
-  private static Optional<BigInteger> bigInteger(Value value) {
+  static Optional<BigInteger> bigInteger(Value value) {
     return TypedValue.number(value)
         .filter(number -> number.signum() == 0 || number.stripTrailingZeros().scale() <= 0)
         .map(BigDecimal::toBigInteger);
@@ -203,6 +203,11 @@ public final class ObjectReader {
   }
 
   public @Nullable Object read(JavaType type, Value value, String path) {
+    KotlinType unboxed = type.unboxedKotlinType();
+    if (unboxed != null) {
+      // Earlier releases applied no converter of the value class to such a field either.
+      return readStored(type, value.kind() == Value.Kind.NULL ? Value.of(0L) : value, path);
+    }
     Class<?> boxed = boxed(type.raw());
     for (Converter<?, ?> converter : converters) {
       if (converter.type() == boxed && value.kind() != Value.Kind.NULL) {
@@ -232,6 +237,10 @@ public final class ObjectReader {
     Function<Value, Optional<?>> scalar = SCALARS.get(boxed(raw));
     if (scalar != null) {
       return scalar.apply(value).orElseThrow(() -> typeMismatch(raw, value, path));
+    }
+    KotlinType kotlin = KotlinType.of(raw);
+    if (kotlin != null) {
+      return kotlin.read(raw, value).orElseThrow(() -> typeMismatch(raw, value, path));
     }
     return raw.isArray() ? readArray(type, value, path) : readObject(type, value, path);
   }

@@ -51,6 +51,9 @@ public final class ObjectType {
 
   private final boolean hasOnlyFinalFields;
 
+  /** The declared types of the primitive fields that contain a {@link KotlinType}. */
+  private final Map<String, JavaType> unboxedTypes = new LinkedHashMap<>();
+
   /** Returns the name of the object's class, for messages. */
   static String name(Object object) {
     return object.getClass().getName();
@@ -68,6 +71,9 @@ public final class ObjectType {
     fields.putAll(declared);
     IgnoredFields.requireNone(type, fields.values());
     for (Field field : fields.values()) {
+      if (KotlinType.declaredClassOf(field).isPresent()) {
+        unboxedTypes.put(field.getName(), JavaType.of(type).sourceType(field));
+      }
       fieldTypes.put(field, JavaType.of(type).fieldType(field));
       if (!MutabilityCheck.isImmutableScalar(field.getType())) {
         possiblyMutable.add(field);
@@ -127,6 +133,7 @@ public final class ObjectType {
       return true;
     }
     return !isOfJdk(type)
+        && KotlinType.of(type) == null
         && !type.isSynthetic()
         && !type.isAnonymousClass()
         && !type.isInterface()
@@ -169,6 +176,11 @@ public final class ObjectType {
    */
   public Map<String, Object> read(Object object) {
     Map<String, Object> values = presentValues(object);
+    unboxedTypes.forEach(
+        (name, declared) ->
+            values.computeIfPresent(
+                name,
+                (_, bits) -> Objects.requireNonNull(declared.unboxedKotlinType()).toValue(bits)));
     boolean mayHaveDefaults =
         constructor.withDefaults().isPresent() || constructor.parameters().size() < fields.size();
     if (mayHaveDefaults && values.size() < fields.size()) {
@@ -356,6 +368,11 @@ public final class ObjectType {
   private @Nullable Object value(
       ObjectReader reader, JavaType declared, Field field, Map<String, Value> values, String path) {
     Value value = values.getOrDefault(field.getName(), Value.NULL);
+    JavaType unboxed = unboxedTypes.get(field.getName());
+    if (unboxed != null) {
+      return KotlinValueClasses.unbox(
+          Objects.requireNonNull(reader.read(unboxed, value, path + field.getName())));
+    }
     JavaType known = declared.arguments().isEmpty() ? fieldTypes.get(field) : null;
     return reader.read(
         known != null ? known : declared.fieldType(field),

@@ -60,6 +60,9 @@ public final class RoundTripCheck {
         return;
       }
     }
+    if (KotlinType.of(written.getClass()) == KotlinType.DURATION && read instanceof Number) {
+      throw failure(path, written + " would be read as " + read + "; declare the type Duration");
+    }
     if (written instanceof Optional<?> one && read instanceof Optional<?> other) {
       compare(one.orElse(null), other.orElse(null), path);
     } else if (written instanceof Collection<?> one && read instanceof Collection<?> other) {

@@ -40,7 +40,7 @@ final class DeclaredPaths {
         _ -> {
           Map<String, JavaType> fields = new LinkedHashMap<>();
           ObjectType.fields(type.raw())
-              .forEach(field -> fields.putIfAbsent(field.getName(), type.fieldType(field)));
+              .forEach(field -> fields.putIfAbsent(field.getName(), type.sourceType(field)));
           return fields;
         });
   }

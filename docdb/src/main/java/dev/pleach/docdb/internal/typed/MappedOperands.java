@@ -66,7 +66,9 @@ record MappedOperands(OperandCheck check, List<Converter<?, ?>> converters)
    */
   private record Conversion(
       MappedOperands mapping, String path, boolean mayBeMapped, boolean isCondition) {
-    Value convert(Set<JavaType> types, @Nullable Object operand) {
+    Value convert(Set<JavaType> types, @Nullable Object given) {
+      Object operand =
+          given == null ? null : KotlinOperands.adapt(mapping.paths(), path, types, given);
       if (operand == null || operand instanceof Value || operand instanceof Document) {
         return ValueConverter.ofNullable(operand);
       }

@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.mapping.JavaType;
+import dev.pleach.docdb.internal.mapping.KotlinType;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -102,6 +103,8 @@ final class ObjectViews {
       Value fallback = fallbackOf(element);
       if (depth != Depth.SHALLOW && isComposite(element, depth)) {
         replaced = PathView.Replaced.OBJECTS;
+      } else if (KotlinType.hasFormerForm(element.raw())) {
+        replaced = types.size() == 1 ? PathView.Replaced.FORMER_FORMS : PathView.Replaced.OBJECTS;
       } else if (!Missing.is(fallback) && replaced != PathView.Replaced.OBJECTS) {
         replaced = PathView.Replaced.UNKNOWN_CONSTANTS;
         substitutes.add(Fields.with(Missing.VALUE, parts, fallback));
@@ -163,7 +166,9 @@ final class ObjectViews {
     DeclaredPaths paths = mapped.paths();
     if (paths.isMap(element)) {
       JavaType item = paths.elementOf(element.argument(1));
-      return isComposite(item, depth) || !Missing.is(fallbackOf(item));
+      return isComposite(item, depth)
+          || KotlinType.hasFormerForm(item.raw())
+          || !Missing.is(fallbackOf(item));
     }
     return !paths.classesOf(element).isEmpty()
         || (depth == Depth.EXACT && mapped.isZonedTime(element));
@@ -192,6 +197,9 @@ final class ObjectViews {
       List<String> inner = isPosition ? rest(path) : path;
       return Value.of(
           list.values().stream().map(item -> read(type.argument(0), item, inner, depth)).toList());
+    }
+    if (KotlinType.hasFormerForm(type.raw()) && !isAbsent(value)) {
+      return readBack(type, value);
     }
     if (type.raw().isEnum()) {
       boolean isKnown = isAbsent(value) || mapped.constantsOf(Set.of(type)).contains(value);

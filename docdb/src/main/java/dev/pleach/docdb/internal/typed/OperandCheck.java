@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.typed;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.mapping.JavaType;
+import dev.pleach.docdb.internal.mapping.KotlinType;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.value.DocumentOrder;
@@ -169,7 +170,10 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
       }
     }
     Value read = mapped.readBack(type, operand);
-    boolean mustBeSame = use == Use.EQUALITY || type.raw().isEnum();
+    boolean mustBeSame =
+        use == Use.EQUALITY
+            || type.raw().isEnum()
+            || (use == Use.ASSIGNMENT && KotlinType.hasFormerForm(raw));
     return !Missing.is(read) && (!mustBeSame || isSame(operand, read));
   }
 

@@ -13,6 +13,7 @@ import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.mapping.Converter;
 import dev.pleach.docdb.internal.mapping.JavaType;
+import dev.pleach.docdb.internal.mapping.KotlinType;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
 import dev.pleach.docdb.internal.update.PositionalResolver;
@@ -133,7 +134,12 @@ public final class TypedQueryMapper implements QueryMapper {
    * @throws InvalidQueryException if the class cannot have the id, and the mapper is strict
    */
   public Value toStoredId(Object id) {
-    Value stored = DocumentIds.requireNoContainer(id, mapped.toValue(id));
+    Object adapted =
+        KotlinType.of(id.getClass()) == null
+            ? id
+            : KotlinOperands.adapt(
+                mapped.paths(), Document.ID, mapped.resolve(Document.ID).types(), id);
+    Value stored = DocumentIds.requireNoContainer(id, mapped.toValue(adapted));
     if (!(id instanceof Value)) {
       check.accepts(mapped.resolve(Document.ID), stored, OperandCheck.Use.EQUALITY);
     }

@@ -3,7 +3,9 @@ package dev.pleach.docdb.internal.update;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.PathView;
+import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +74,25 @@ public record MappedUpdate(
         }
         return;
       }
+      // An operator such as $max must compare with the value, not with its former stored form.
+      prefix
+          .valueIn(read)
+          .filter(shown -> isFormerForm(current.orElseThrow(), shown))
+          .ifPresent(shown -> defaults.put(prefix, shown));
     }
+  }
+
+  /**
+   * Recognizes the forms in which earlier releases stored Kotlin's instants and unsigned numbers.
+   */
+  private static boolean isFormerForm(Value stored, Value shown) {
+    return PathValues.isObject(stored)
+        ? TypedValue.isTyped(shown)
+        : stored instanceof Value.Int bits
+            && bits.big().signum() < 0
+            && TypedValue.number(shown)
+                .filter(number -> number.doubleValue() > Byte.MAX_VALUE)
+                .isPresent();
   }
 
   /** Writes the result of {@link #defaults}. */

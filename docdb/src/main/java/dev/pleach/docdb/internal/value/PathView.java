@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.value;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -38,6 +39,8 @@ public record PathView(
   public enum Replaced {
     NOTHING_ELSE,
     UNKNOWN_CONSTANTS,
+    /** The objects and negative numbers as which earlier releases stored Kotlin's types. */
+    FORMER_FORMS,
     OBJECTS
   }
 
@@ -45,6 +48,12 @@ public record PathView(
   public KeyRanges replacedKeys(QueryOrder order) {
     return switch (replaced) {
       case NOTHING_ELSE -> ABSENT_KEYS;
+      case FORMER_FORMS ->
+          ABSENT_KEYS
+              .union(KeyRanges.startingWith(OrderedKey.bracketOf(Value.of(Map.of()))))
+              .union(
+                  KeyRanges.of(
+                      new KeyRange(OrderedKey.bracketOf(Value.of(0)), OrderedKey.of(Value.of(0)))));
       case OBJECTS -> KeyRanges.ALL;
       case UNKNOWN_CONSTANTS -> {
         List<KeyRange> known = new ArrayList<>();
@@ -58,7 +67,9 @@ public record PathView(
 
   /** Returns false if no substituted value would have one of the given index keys. */
   public boolean maySubstitute(KeyRanges keys, QueryOrder order) {
-    if (defaults == Defaults.COMPUTED || replaced == Replaced.OBJECTS) {
+    if (defaults == Defaults.COMPUTED
+        || replaced == Replaced.OBJECTS
+        || replaced == Replaced.FORMER_FORMS) {
       return true;
     }
     for (Value document : substitutes) {
@@ -74,6 +85,7 @@ public record PathView(
   /** Returns true if the stored values with the given keys sort as the values of the class do. */
   public boolean keepsOrderOf(KeyRanges keys, QueryOrder order) {
     return replaced != Replaced.OBJECTS
+        && replaced != Replaced.FORMER_FORMS
         && (constants.isEmpty() || (keys.isPoint() && order.strings().isEmpty()));
   }
 
