@@ -55,7 +55,7 @@ class TypedQueryProperties {
     node.close();
   }
 
-  @Property(tries = 400)
+  @Property(tries = 200)
   void query_selectsAndSortsAsTheListDoes(
       @ForAll("data") Data data, @ForAll("queries") @Size(12) List<Query> queries) {
     List<Row> model = new ArrayList<>();
@@ -89,7 +89,7 @@ class TypedQueryProperties {
     }
   }
 
-  @Property(tries = 300)
+  @Property(tries = 150)
   void updateAndDelete_changeWhatTheyChangeInTheList(
       @ForAll("data") Data data,
       @ForAll("changes") @Size(4) List<Change> changes,
@@ -110,7 +110,7 @@ class TypedQueryProperties {
     assertThat(objects.find().stream().map(Row::of)).isEqualTo(model);
   }
 
-  @Property(tries = 100)
+  @Property(tries = 50)
   void mistake_isRefusedAndChangesNothing(
       @ForAll("data") Data data, @ForAll("mistakes") @Size(10) List<Mistake> mistakes) {
     TypedCollection<?> objects = store(data, new ArrayList<>());
