@@ -181,7 +181,7 @@ test('a recovery that another tab has ended stays ended, even if the engine stop
   const ended = []
   for (const end of ['delete', 'leave', 'signOut']) {
     const { address } = await recover()
-    await (await otherTab.join(address))[end]({ discardUnsent: true })
+    await (await otherTab.join(address))[end](end === 'signOut' ? {} : { discardUnsent: true })
     ended.push(await otherTab.join(address))
   }
   const shared = await recover()
