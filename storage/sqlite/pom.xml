@@ -16,6 +16,7 @@
   <description>A store in one SQLite file.</description>
 
   <properties>
+    <pleach.recompress.phase>package</pleach.recompress.phase>
     <pleach.coverage.includes>dev.pleach.adapter.sqlite.*</pleach.coverage.includes>
     <pleach.android.skip>false</pleach.android.skip>
   </properties>
