@@ -87,10 +87,10 @@ final class CsvHeaderValidator {
       throw twoHeaders(header, other.get().header());
     }
     boolean isAlone = data.size() > 1 && data.get(0).followsEmptyRow();
-    if (header.nonBlankCount() == 1
-        && isAlone
-        && !data.get(1).followsEmptyRow()
-        && !isHeader(header, data)) {
+    boolean looksLikeTitle =
+        (header.nonBlankCount() == 1 && isAlone && !data.get(1).followsEmptyRow())
+            || (data.size() > 1 && hasCommonName(data.get(0)));
+    if (looksLikeTitle && !isHeader(header, data)) {
       throw twoHeaders(header, data.get(0));
     }
   }
@@ -157,8 +157,11 @@ final class CsvHeaderValidator {
 
   /** Returns true if a row has a common column name, or a name above a column of values. */
   static boolean isHeader(Row row, List<Row> data) {
-    return row.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate())
-        || hasNameAboveValues(row, data);
+    return hasCommonName(row) || hasNameAboveValues(row, data);
+  }
+
+  private static boolean hasCommonName(Row row) {
+    return row.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate());
   }
 
   static boolean hasNameAboveValues(Row row, List<Row> data) {

@@ -91,7 +91,9 @@ final class TotalRowDetector {
     if (isLabelled) {
       labelled.add(row.line());
     }
-    boolean isUnlikely = areAllSums && Arrays.stream(values).anyMatch(TotalRowDetector::isLong);
+    boolean isUnlikely =
+        (areAllSums && Arrays.stream(values).anyMatch(TotalRowDetector::isLong))
+            || (hasEmptyLabel && countMatches(values, 2) > 0);
     last = isLabelled || isUnlikely ? Optional.of(row.line()) : Optional.empty();
     isFirstColumnFull &= !row.cell(0).isBlank();
     sinceStart.add(values);

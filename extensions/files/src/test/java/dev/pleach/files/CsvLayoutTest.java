@@ -257,4 +257,14 @@ class CsvLayoutTest {
           .hasMessageContainingAll("line 3 is oversized", "" + Json.CHARS_MAX);
     }
   }
+
+  @Test
+  void read_titleWithTheSeparator_isRefused() {
+    assertRefused("Sales report, May/name,city/ann,Bonn/bob,Ulm", "--header 1 ", "--header 2 ");
+  }
+
+  @Test
+  void read_unlabelledSumBesideAnAverage_isRefused() {
+    assertRefused("name,amount,average/a,5,2/b,7,4/,12,3", "totals", "--skip-lines 4 ");
+  }
 }
