@@ -368,4 +368,20 @@ class TypedQueryTest {
         .hasSize(1);
     assertRefused("time zone", () -> expenses.updateOne(A, Update.currentDate("day")));
   }
+
+  @Test
+  void aggregation_stageReadsAFieldThatItRemovesOrReplaces() {
+    insert("{'_id':'a'}", "{'_id':'b'}");
+    Stage group = Stage.group("level", Accumulator.count("n"));
+    Document project = json("{'$project':{'_id':0,'level':'$_id','n':1}}");
+    Document set = json("{'$set':{'_id':'$$REMOVE','level':'$_id'}}");
+    for (Document stage : List.of(project, set)) {
+      assertThat(items.aggregate(group, stage).toList())
+          .containsExactly(json("{'level':'MEDIUM','n':2}"));
+    }
+    assertThat(
+            items.aggregate(json("{'$count':'n'}"), json("{'$project':{'_id':0,'n':1}}")).toList())
+        .containsExactly(json("{'n':2}"));
+    assertRefused("'_id'", () -> items.aggregate(group, project, set).toList());
+  }
 }

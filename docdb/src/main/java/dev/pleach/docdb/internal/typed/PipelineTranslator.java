@@ -238,7 +238,9 @@ final class PipelineTranslator {
   /** Returns the translation of a path that a stage removes. */
   private String remove(String name) {
     Path path = resolve(name);
-    check.isKnown(path);
+    if (!isId(name)) {
+      check.isKnown(path); // A projection often excludes an id that its input does not have.
+    }
     if (others == OtherFields.NONE) {
       computed.keySet().removeIf(other -> (other + ".").startsWith(name + "."));
     }
@@ -302,7 +304,7 @@ final class PipelineTranslator {
       String path = field.getKey();
       Value value = field.getValue();
       if (excludes(value)) {
-        translated.put(isNested(value) ? resolve(path).name() : remove(path), value);
+        translated.put(resolve(path).name(), value);
       } else if (includes(value)) {
         String source = expressions.read(path);
         // A result has the name that the stage has used, if the field can simply be copied.
@@ -316,6 +318,10 @@ final class PipelineTranslator {
         translated.put(name, expressions.translate(value));
       }
     }
+    // All expressions read the input of the stage, so the fields are removed only now.
+    given.keySet().stream()
+        .filter(path -> excludes(Fields.get(operand, path)) && !isNested(Fields.get(operand, path)))
+        .forEach(this::remove);
     if (!isExclusion) {
       replaceFields(OtherFields.NONE, outputs);
     }
