@@ -61,7 +61,7 @@ final class ExpressionTranslator {
 
   /** Returns the translation of a path whose values are read. */
   String read(String name) {
-    Path path = scope.apply(name);
+    Path path = check.requireUnconverted(scope.apply(name));
     if (check.isKnown(path)) {
       mapped.views().of(path, ObjectViews.Depth.COMPLETE).ifPresent(views::add);
     }
@@ -72,10 +72,10 @@ final class ExpressionTranslator {
   private void readAllFields() {
     for (JavaType type : mapped.classes()) {
       for (String field : mapped.paths().fieldsOf(type).keySet()) {
-        mapped
-            .views()
-            .of(scope.apply(mapped.storedName(field)), ObjectViews.Depth.COMPLETE)
-            .ifPresent(views::add);
+        String name = mapped.storedName(field);
+        if (!check.isConverted(mapped.resolve(name))) {
+          mapped.views().of(scope.apply(name), ObjectViews.Depth.COMPLETE).ifPresent(views::add);
+        }
       }
     }
   }

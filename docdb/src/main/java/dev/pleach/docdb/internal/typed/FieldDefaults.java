@@ -30,7 +30,7 @@ final class FieldDefaults {
   private static final int SAMPLE_DEPTH_MAX = 4;
 
   /** The candidates for the fields of the two samples. A field gets the first that it can read. */
-  private static final List<List<Value>> SAMPLES =
+  static final List<List<Value>> SAMPLES =
       List.of(candidates(1, "a", false), candidates(1_000_000, "Bb@example.org", true));
 
   /**
@@ -134,7 +134,7 @@ final class FieldDefaults {
         mapped.subtypes().nameOfClass(type.raw()).<Value>map(Value::of).orElse(Missing.VALUE));
   }
 
-  private Value sampleObject(JavaType type, boolean isRoot, List<Value> candidates, int depth) {
+  Value sampleObject(JavaType type, boolean isRoot, List<Value> candidates, int depth) {
     Map<String, Value> fields = new HashMap<>(emptyObject(type).entries());
     for (Map.Entry<String, JavaType> field : mapped.paths().fieldsOf(type).entrySet()) {
       String name = isRoot ? mapped.storedName(field.getKey()) : field.getKey();

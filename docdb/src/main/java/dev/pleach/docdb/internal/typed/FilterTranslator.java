@@ -179,7 +179,7 @@ final class FilterTranslator {
       return entry(operator, operand);
     }
     if (operator.equals("$elemMatch")) {
-      views.addAll(viewOf(path, false));
+      mapped.views().of(path, Depth.SHALLOW).ifPresent(views::add);
       return entry(operator, element(path, operand, views));
     }
     if (operator.equals("$all") && isElementMatches(operand)) {
@@ -234,7 +234,10 @@ final class FilterTranslator {
     }
     Map<String, Value> operators = ((Value.MapValue) condition).entries();
     if (operators.keySet().stream().noneMatch(FilterTranslator::isFieldOperator)) {
-      return new FilterTranslator(check, name -> child(list, name), (_, more) -> views.addAll(more))
+      return new FilterTranslator(
+              check,
+              name -> check.requireUnconverted(child(list, name)),
+              (_, more) -> views.addAll(more))
           .filter(condition, false);
     }
     Map<String, Value> translated = new HashMap<>();
@@ -315,16 +318,18 @@ final class FilterTranslator {
   }
 
   private List<PathView> viewOf(Path path, boolean isExact) {
+    Depth depth = isExact ? Depth.EXACT : Depth.SHALLOW;
     return mapped
         .views()
-        .of(path, isExact ? Depth.EXACT : Depth.SHALLOW)
+        .of(path, check.isConverted(path) ? Depth.LIFTED : depth)
         .map(List::of)
         .orElse(List.of());
   }
 
   private Value viewed(String key, Value operand, List<PathView> views) {
     if (!views.isEmpty()) {
-      onViews.accept(Map.entry(key, operand), views);
+      // A lift must not be applied to its own result.
+      onViews.accept(Map.entry(key, operand), views.stream().distinct().toList());
     }
     return entry(key, operand);
   }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Relates the paths of a query to the stored fields and the types of a mapping. Thread-safe. */
 public final class MappedClass {
@@ -38,6 +39,7 @@ public final class MappedClass {
    * @param defaulted the fields to which an upcast gives a default
    * @param trees the stored fields whose nodes store their {@code id} as {@code _id}
    * @param hasLift whether an upcast has an effect that only its function knows
+   * @param upcast applies the upcasts to a stored document
    * @param toFields reads a stored document, and returns the fields of the object
    * @param toStored converts the fields of an object to the stored document
    */
@@ -46,6 +48,7 @@ public final class MappedClass {
       Set<String> defaulted,
       List<String> trees,
       boolean hasLift,
+      UnaryOperator<Document> upcast,
       UnaryOperator<Document> toFields,
       UnaryOperator<Document> toStored) {}
 
@@ -58,6 +61,11 @@ public final class MappedClass {
    * @param isInList whether the path may have several values
    */
   record Path(String name, Set<JavaType> types, Optional<FieldPath> stored, boolean isInList) {
+    /** Returns the whole path, also if the name is relative to an element of a list. */
+    String fullName() {
+      return stored.map(FieldPath::toString).orElse(name);
+    }
+
     Path withName(String other) {
       return new Path(other, types, stored, isInList);
     }
@@ -72,6 +80,7 @@ public final class MappedClass {
   private final ObjectViews views;
   private final Map<String, Path> resolved = new ConcurrentHashMap<>();
   private final Map<Class<?>, List<Value>> constants = new ConcurrentHashMap<>();
+  private volatile @Nullable LiftSamples lifts;
 
   public MappedClass(
       Class<?> type, Format format, ObjectReader reader, Function<Object, Value> toValue) {
@@ -101,6 +110,16 @@ public final class MappedClass {
 
   ObjectViews views() {
     return views;
+  }
+
+  /** The lifts are inspected on first use, because the inspection needs this object. */
+  LiftSamples lifts() {
+    LiftSamples known = lifts;
+    if (known == null) {
+      known = new LiftSamples(this);
+      lifts = known;
+    }
+    return known;
   }
 
   Subtypes subtypes() {

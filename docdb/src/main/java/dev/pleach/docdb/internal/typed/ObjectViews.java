@@ -35,7 +35,9 @@ final class ObjectViews {
     /** Adds all defaults to the objects. */
     COMPLETE,
     /** Also removes the fields that the class ignores, so that equal objects are equal values. */
-    EXACT
+    EXACT,
+    /** Replaces the whole top-level field with the value that the lifts give the object. */
+    LIFTED
   }
 
   private record Key(FieldPath path, Depth depth) {}
@@ -57,7 +59,10 @@ final class ObjectViews {
     Key key = new Key(path.stored().get(), depth);
     Optional<PathView> view = cache.get(key);
     if (view == null) {
-      view = create(key.path, path.types(), depth);
+      view =
+          depth == Depth.LIFTED
+              ? lifted(key.path, path.types())
+              : create(key.path, path.types(), depth);
       if (cache.size() < MappedClass.CACHED_PATHS_MAX) {
         cache.put(key, view);
       }
@@ -66,9 +71,9 @@ final class ObjectViews {
   }
 
   /** Returns the view by which a sort compares the values at a path. */
-  Optional<PathView> forSort(MappedClass.Path path) {
+  Optional<PathView> forSort(MappedClass.Path path, boolean isConverted) {
     List<Value> constants = mapped.constantsOf(path.types());
-    Optional<PathView> view = of(path, Depth.COMPLETE);
+    Optional<PathView> view = of(path, isConverted ? Depth.LIFTED : Depth.COMPLETE);
     return view.isPresent() || constants.isEmpty()
         ? view
         : Optional.of(
@@ -79,6 +84,23 @@ final class ObjectViews {
                 PathView.Replaced.NOTHING_ELSE,
                 List.of(),
                 constants));
+  }
+
+  private Optional<PathView> lifted(FieldPath path, Set<JavaType> types) {
+    String field = mapped.fieldName(path.first()).orElse(path.first());
+    return Optional.of(
+        new PathView(
+            path,
+            document -> {
+              Value fields = LiftSamples.apply(mapped.format().toFields(), document);
+              return Missing.is(fields)
+                  ? document
+                  : Fields.with(document, List.of(path.first()), Fields.get(fields, field));
+            },
+            PathView.Defaults.COMPUTED,
+            PathView.Replaced.OBJECTS,
+            List.of(),
+            mapped.constantsOf(types)));
   }
 
   private Optional<PathView> create(FieldPath path, Set<JavaType> types, Depth depth) {

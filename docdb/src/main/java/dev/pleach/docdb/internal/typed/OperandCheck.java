@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.typed;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.mapping.KotlinType;
@@ -55,7 +56,7 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
   }
 
   boolean isKnown(MappedClass.Path path) {
-    if (path.types().isEmpty() && refuses()) {
+    if (path.types().isEmpty() && refuses() && !mayBeOfLift(path)) {
       Set<String> fields = new TreeSet<>();
       mapped.classes().forEach(one -> fields.addAll(mapped.paths().fieldsOf(one).keySet()));
       throw new InvalidQueryException(
@@ -71,13 +72,41 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     return !path.types().isEmpty() || !mapped.knowsStoredFields();
   }
 
+  private boolean mayBeOfLift(MappedClass.Path path) {
+    return mapped.format().hasLift()
+        && (path.stored().isEmpty() || mapped.lifts().mayHavePath(path.fullName()));
+  }
+
+  /** Returns true if a lift converts the stored values of a path, and the query is on objects. */
+  boolean isConverted(MappedClass.Path path) {
+    return mapped.format().hasLift()
+        && refuses()
+        && path.stored().isPresent()
+        && !path.types().isEmpty()
+        && mapped.lifts().converts(path.fullName());
+  }
+
+  /** Refuses a path for an operation that can read only the stored values. */
+  MappedClass.Path requireUnconverted(MappedClass.Path path) {
+    if (isConverted(path)) {
+      throw new InvalidQueryException(
+          "a lift converts '"
+              + path.fullName()
+              + "', so this call would use other values than the objects have; read or save the"
+              + " objects"
+              + REMEDY);
+    }
+    return path;
+  }
+
   boolean accepts(MappedClass.Path path, Value operand, Use use) {
     for (JavaType type : path.types()) {
       if (accepts(type, operand, use)) {
         return true;
       }
     }
-    return path.types().isEmpty() || refuse(path, "the value " + JsonText.abbreviated(operand));
+    return path.types().isEmpty()
+        || refuse(path, "the value " + JsonText.abbreviated(operand), operand);
   }
 
   boolean isList(MappedClass.Path path) {
@@ -94,7 +123,12 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
 
   /** Throws in a strict check, and returns false otherwise. */
   boolean refuse(MappedClass.Path path, String impossible) {
-    if (refuses()) {
+    return refuse(path, impossible, Missing.VALUE);
+  }
+
+  private boolean refuse(MappedClass.Path path, String impossible, Value operand) {
+    if (refuses()
+        && !(mapped.format().hasLift() && mapped.lifts().mayHaveValue(path.fullName(), operand))) {
       throw new InvalidQueryException(
           "'"
               + path.name()
@@ -121,7 +155,7 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
   }
 
   private boolean refuses() {
-    return isStrict && mapped.knowsStoredFields();
+    return isStrict && mapped.type().raw() != Document.class;
   }
 
   private String className() {

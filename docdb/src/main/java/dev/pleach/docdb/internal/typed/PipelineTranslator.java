@@ -115,8 +115,8 @@ final class PipelineTranslator {
 
   /** Resolves a path of the current documents, whose values a stage reads. */
   private Path read(String name) {
-    Path path = resolve(name);
-    if (!path.types().isEmpty() || !mapped.knowsStoredFields()) {
+    Path path = check.requireUnconverted(resolve(name));
+    if (!path.types().isEmpty() || (!mapped.knowsStoredFields() && check.isKnown(path))) {
       mapped.views().of(path, ObjectViews.Depth.COMPLETE).ifPresent(inputs::add);
     }
     return new Path(path.name(), path.types(), Optional.empty(), path.isInList());
@@ -151,7 +151,7 @@ final class PipelineTranslator {
     }
     Path path = check.resolve(name);
     if (isUpdate) {
-      check.isKnown(path);
+      check.isKnown(check.requireUnconverted(path));
     }
     return path.name();
   }
@@ -198,7 +198,9 @@ final class PipelineTranslator {
           new SortOrder.Key(
               path.stored().orElseGet(() -> FieldPath.parse(path.name())),
               key.isAscending(),
-              check.isKnown(path) ? check.mapped().views().forSort(path) : Optional.empty()));
+              check.isKnown(path)
+                  ? check.mapped().views().forSort(path, check.isConverted(path))
+                  : Optional.empty()));
     }
     return new SortOrder(keys, order.values(), order.metadata());
   }

@@ -13,6 +13,7 @@ import dev.pleach.docdb.internal.typed.OperandCheck.Use;
 import dev.pleach.docdb.internal.update.MappedUpdate;
 import dev.pleach.docdb.internal.update.UpdateParser;
 import dev.pleach.docdb.internal.update.UpdateStep;
+import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -33,6 +34,9 @@ final class UpdateTranslator {
   private final OperandCheck check;
   private final List<PathView> views = new ArrayList<>();
   private final Set<String> changedFields = new HashSet<>();
+
+  /** The paths that a lift converts, and to which the update assigns a value of the class. */
+  private final List<String> convertedPaths = new ArrayList<>();
 
   UpdateTranslator(OperandCheck check) {
     this.mapped = check.mapped();
@@ -62,6 +66,13 @@ final class UpdateTranslator {
     Value operand = step.operand();
     if (step.operator().equals("$rename")) {
       operand = Value.of(check.resolve(((Value.Text) operand).value()).name());
+    }
+    if (step.readsItsValue() && !step.operator().equals("$pop")) {
+      check.requireUnconverted(path);
+    } else if (step.operator().equals("$set")
+        && check.isConverted(path)
+        && check.accepts(path, operand, Use.ASSIGNMENT)) {
+      convertedPaths.add(path.name());
     }
     if (check.isKnown(path)) {
       operand = translateOperand(step.operator(), path, operand);
@@ -156,14 +167,28 @@ final class UpdateTranslator {
         if (!mapped.rootTypes(name).isEmpty()
             && !Missing.isNullOrMissing(Fields.get(after.toValue(), name))
             && !written.fields().containsKey(name)) {
-          throw new InvalidDocumentException(
-              "a lift computes '"
-                  + name
-                  + "', so the update would have no effect; pass the changed object to updateOne,"
-                  + " or update the stored fields");
+          throw computedByLift(name);
+        }
+      }
+      for (String path : convertedPaths) {
+        String name = MappedClass.split(path).get(0);
+        Value shown =
+            Fields.of(name, Fields.get(fields.toValue(), mapped.fieldName(name).orElse(name)));
+        Value assigned = LiftSamples.valuesAt(path, after.toValue());
+        if (!DocumentOrder.equal(assigned, LiftSamples.valuesAt(path, shown))
+            || !DocumentOrder.equal(assigned, LiftSamples.valuesAt(path, written.toValue()))) {
+          throw computedByLift(path);
         }
       }
     }
+  }
+
+  private static InvalidDocumentException computedByLift(String path) {
+    return new InvalidDocumentException(
+        "a lift computes '"
+            + path
+            + "', so the update cannot assign this value; pass the changed object to updateOne"
+            + OperandCheck.REMEDY);
   }
 
   private boolean isReadable(Document document) {

@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Index;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.NodePair;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.TypedCollection;
+import dev.pleach.docdb.Update;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,5 +140,40 @@ class ChangedTypeTest {
     assertThat(oldDevice.schemaViolations()).hasSize(1);
     assertThat(pair.aliceCollection().as(Mapping.of(Animal.class)).findById("cow"))
         .contains(animal);
+  }
+
+  @Test
+  void lift_filtersAndSortsSeeTheObjects_andMistakesAreRefused() {
+    newDevice.insertMany(
+        List.of(cow("400.25"), new Animal("bull", new BigDecimal("400.40"), Status.ACTIVE)));
+    newDevice.createIndex(Index.ascending("weight"));
+    Filter cow = Filter.eq("weight", new BigDecimal("400.25"));
+
+    assertThat(newDevice.find(cow).toList()).containsExactly(cow("400.25"));
+    assertThat(newDevice.find(Filter.gt("weight", 400)).count()).isEqualTo(2);
+    assertThat(newDevice.find().sort(Sort.ascending("weight")).first()).contains(cow("400.25"));
+    assertThat(newDevice.find(Filter.gt("exactWeight", 400.3)).count()).isOne();
+    assertThat(newDevice.documents().countDocuments(Filter.eq("weight", 400))).isEqualTo(2);
+    List<ThrowingCallable> mistakes =
+        List.of(
+            () -> newDevice.deleteMany(Filter.ne("staus", Status.ACTIVE)),
+            () -> newDevice.deleteMany(Filter.ne("status", 1)),
+            () -> newDevice.deleteMany(Filter.ne("weight", "400")),
+            () -> newDevice.updateOne(cow, Update.inc("weight", 1)),
+            () -> newDevice.updateOne(cow, Update.set("weight", 400)),
+            () -> newDevice.updateOne(cow, Update.set("weight", new BigDecimal("410.40"))),
+            () -> newDevice.aggregate(Stage.group("staus")).toList(),
+            () -> newDevice.aggregate(Stage.group("weight")).toList());
+    mistakes.forEach(call -> assertThatThrownBy(call).hasMessageContaining("documents()"));
+
+    newDevice.updateOne(cow, Update.set("weight", 410));
+    assertThat(newDevice.findById("cow")).contains(cow("410"));
+  }
+
+  @Test
+  void lift_fieldThatOnlySomeDocumentsStore_staysValid() {
+    TypedCollection<Animal> animals =
+        pair.bobCollection().as(ANIMALS.withLift(one -> one.without("former"), one -> one));
+    assertThat(animals.find(Filter.eq("former", 1)).count()).isZero();
   }
 }
