@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -383,5 +385,48 @@ class TypedQueryTest {
             items.aggregate(json("{'$count':'n'}"), json("{'$project':{'_id':0,'n':1}}")).toList())
         .containsExactly(json("{'n':2}"));
     assertRefused("'_id'", () -> items.aggregate(group, project, set).toList());
+  }
+
+  @Test
+  void otherStoredForm_isComparedAsTheObjectShowsIt_withAndWithoutAnIndex() {
+    record Offer(String id, BigDecimal price, float share, LocalTime time) {}
+    TypedCollection<Offer> offers = stored.as(Mapping.of(Offer.class));
+    BigDecimal price = new BigDecimal("19.99");
+    LocalTime time = LocalTime.of(8, 30);
+    insert(
+        "{'_id':'a','price':19.99,'share':0.1,'time':'08:30'}",
+        "{'_id':'low','price':19.98,'share':0.09,'time':'08:29:59'}");
+    offers.insertOne(new Offer("b", price, 0.1f, time));
+    Map<String, List<Object>> operands =
+        Map.of(
+            "price", List.of(price, 19.99),
+            "share", List.of(0.1f, 0.1),
+            "time", List.of(time, "08:30"));
+    for (String path : operands.keySet()) {
+      for (int round = 0; round < 2; round++) {
+        for (Object operand : operands.get(path)) {
+          assertThat(
+                  Stream.of(
+                          Filter.eq(path, operand),
+                          Filter.in(path, operand, operand),
+                          Filter.gte(path, operand),
+                          Filter.expr(Expression.field(path).eq(operand)),
+                          Filter.lte(path, operand),
+                          Filter.lt(path, operand),
+                          Filter.ne(path, operand),
+                          Filter.gt(path, operand))
+                      .map(offers.documents()::countDocuments))
+              .as("%s %s", path, operand)
+              .containsExactly(2L, 2L, 2L, 2L, 3L, 1L, 1L, 0L);
+        }
+        offers.createIndex(Index.ascending(path));
+      }
+      Filter equal = Filter.eq(path, operands.get(path).get(0));
+      assertThat(offers.documents().find(equal).explain().documentsExamined()).isLessThan(3);
+      assertThat(offers.aggregate(Stage.group(path)).toList()).hasSize(2);
+    }
+    assertThat(offers.deleteMany(Filter.lt("price", price)).deletedCount()).isOne();
+    offers.updateOne(A, Update.set("price", 9.99));
+    assertThat(stored.countDocuments(Filter.eq("price", new BigDecimal("9.99")))).isOne();
   }
 }

@@ -64,6 +64,7 @@ final class ExpressionTranslator {
     Path path = check.requireUnconverted(scope.apply(name));
     if (check.isKnown(path)) {
       mapped.views().of(path, ObjectViews.Depth.COMPLETE).ifPresent(views::add);
+      mapped.views().of(path, ObjectViews.Depth.NORMALIZED).ifPresent(views::add);
     }
     return path.name();
   }
@@ -157,7 +158,12 @@ final class ExpressionTranslator {
       String path = pathOf(pair.get(i));
       Value literal = literalOf(pair.get(1 - i));
       if (!path.isEmpty() && !Missing.is(literal) && !literal.equals(Value.NULL)) {
-        isPossible = check.accepts(scope.apply(path), literal, isOrder ? Use.BOUND : Use.EQUALITY);
+        Path field = scope.apply(path);
+        Value normalized = mapped.normalize(field.types(), literal);
+        if (!normalized.equals(literal)) {
+          pair.set(1 - i, Fields.of("$literal", normalized));
+        }
+        isPossible = check.accepts(field, normalized, isOrder ? Use.BOUND : Use.EQUALITY);
       }
     }
     pair.replaceAll(this::translate);

@@ -174,7 +174,10 @@ final class FilterTranslator {
   }
 
   /** Translates one operator, and adds the views that the operator needs. */
-  private Value operator(Path path, String operator, Value operand, List<PathView> views) {
+  private Value operator(Path path, String operator, Value given, List<PathView> views) {
+    boolean isComparison =
+        RANGES.contains(operator) || EQUALITIES.contains(operator) || LISTS.contains(operator);
+    Value operand = isComparison ? mapped.normalize(path.types(), given) : given;
     if (OF_STORED_FORM.contains(operator) || !isPossible(path, operator, operand)) {
       return entry(operator, operand);
     }
@@ -191,6 +194,11 @@ final class FilterTranslator {
     }
     boolean hasObject = OperandCheck.hasObject(operand);
     views.addAll(viewOf(path, hasObject));
+    if (isComparison && !check.isConverted(path)) {
+      List<Value> operands =
+          LISTS.contains(operator) ? FilterParser.list(operator, operand) : List.of(operand);
+      mapped.views().near(path, operands).ifPresent(views::add);
+    }
     List<Value> constants = mapped.constantsOf(path.types());
     int rank = constants.indexOf(operand);
     if (rank >= 0 && RANGES.contains(operator)) {

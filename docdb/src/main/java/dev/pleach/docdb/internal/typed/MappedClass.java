@@ -8,8 +8,10 @@ import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Missing;
+import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,6 +33,8 @@ public final class MappedClass {
   static final int CACHED_PATHS_MAX = 1_024;
 
   private static final String ID = "id";
+  private static final Set<Class<?>> NORMALIZED =
+      Set.of(BigDecimal.class, Float.class, LocalTime.class);
 
   /**
    * The parts of a mapping that concern whole documents.
@@ -250,6 +254,34 @@ public final class MappedClass {
   boolean isLocalTime(JavaType declared) {
     Class<?> stored = paths.storedType(paths.elementOf(declared)).raw();
     return stored == LocalDate.class || stored == LocalDateTime.class;
+  }
+
+  /**
+   * Returns the class of the values or elements if that class reads several stored values as one
+   * object, such as the float and the decimal 19.99. Returns {@code Object} otherwise.
+   */
+  Class<?> normalizedType(Set<JavaType> types) {
+    Class<?> element =
+        types.size() == 1
+            ? ObjectReader.boxed(paths.elementOf(types.iterator().next()).raw())
+            : Object.class;
+    return NORMALIZED.contains(element) && !subtypes().hasConverter(element)
+        ? element
+        : Object.class;
+  }
+
+  /** Returns a value, or its elements, in the form that a {@link #normalizedType} stores. */
+  Value normalize(Set<JavaType> types, Value value) {
+    Class<?> element = normalizedType(types);
+    if (element == Object.class || Missing.isNullOrMissing(value)) {
+      return value;
+    }
+    if (value instanceof Value.ListValue list) {
+      return Value.of(list.values().stream().map(item -> normalize(types, item)).toList());
+    }
+    boolean isExact = element == BigDecimal.class && !(value instanceof Value.Float64);
+    Value read = isExact ? value : readBack(JavaType.of(element), value);
+    return Missing.is(read) ? value : read;
   }
 
   /** Returns the stored constants in declaration order if the types are one enum, or else none. */

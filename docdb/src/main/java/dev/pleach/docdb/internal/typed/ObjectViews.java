@@ -10,6 +10,9 @@ import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.PathView;
+import dev.pleach.docdb.internal.value.TypedValue;
+import java.math.BigDecimal;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,6 +39,8 @@ final class ObjectViews {
     COMPLETE,
     /** Also removes the fields that the class ignores, so that equal objects are equal values. */
     EXACT,
+    /** Gives a decimal, a float and a time of day the form in which the class would store them. */
+    NORMALIZED,
     /** Replaces the whole top-level field with the value that the lifts give the object. */
     LIFTED
   }
@@ -53,7 +58,8 @@ final class ObjectViews {
 
   /** Returns the view of a path, or empty if the class reads exactly the stored values. */
   Optional<PathView> of(MappedClass.Path path, Depth depth) {
-    if (path.stored().isEmpty()) {
+    if (path.stored().isEmpty()
+        || (depth == Depth.NORMALIZED && mapped.normalizedType(path.types()) == Object.class)) {
       return Optional.empty();
     }
     Key key = new Key(path.stored().get(), depth);
@@ -84,6 +90,47 @@ final class ObjectViews {
                 PathView.Replaced.NOTHING_ELSE,
                 List.of(),
                 constants));
+  }
+
+  /**
+   * Returns the view for comparing the values at a path with operands, or empty if each stored
+   * value compares with the operands as its normalized value does.
+   */
+  Optional<PathView> near(MappedClass.Path path, List<Value> operands) {
+    Class<?> type = mapped.normalizedType(path.types());
+    List<Value> bounds = new ArrayList<>();
+    for (Value one : type == Object.class ? List.<Value>of() : operands) {
+      if (one instanceof Value.ListValue) {
+        return of(path, Depth.NORMALIZED);
+      }
+      bounds.addAll(rangeAround(type, one));
+    }
+    return bounds.isEmpty()
+        ? Optional.empty()
+        : of(path, Depth.NORMALIZED)
+            .map(
+                view ->
+                    new PathView(
+                        view.path(),
+                        view.reader(),
+                        PathView.Defaults.COMPUTED,
+                        PathView.Replaced.IN_RANGES,
+                        bounds,
+                        List.of()));
+  }
+
+  /** Returns the bounds of the stored values that a type may read on another side of an operand. */
+  private static List<Value> rangeAround(Class<?> type, Value operand) {
+    if (type == LocalTime.class && operand instanceof Value.Text time) {
+      String minute = time.value().substring(0, Math.min(5, time.value().length()));
+      return List.of(Value.of(minute), Value.of(minute + ":99"));
+    }
+    double number = TypedValue.number(operand).map(BigDecimal::doubleValue).orElse(Double.NaN);
+    // A float has 24 significant bits. A decimal is confused only with the nearest double.
+    double margin = type == Float.class ? Math.abs(number) / (1 << 22) + Float.MIN_VALUE : 0;
+    return Double.isFinite(Math.abs(number) + margin) && (margin > 0 || number != (int) number)
+        ? List.of(TypedValue.ofDouble(number - margin), TypedValue.ofDouble(number + margin))
+        : List.of();
   }
 
   private Optional<PathView> lifted(FieldPath path, Set<JavaType> types) {
@@ -123,7 +170,7 @@ final class ObjectViews {
     for (JavaType type : types) {
       JavaType element = mapped.paths().elementOf(type);
       Value fallback = fallbackOf(element);
-      if (depth != Depth.SHALLOW && isComposite(element, depth)) {
+      if (depth == Depth.NORMALIZED || (depth != Depth.SHALLOW && isComposite(element, depth))) {
         replaced = PathView.Replaced.OBJECTS;
       } else if (KotlinType.hasFormerForm(element.raw())) {
         replaced = types.size() == 1 ? PathView.Replaced.FORMER_FORMS : PathView.Replaced.OBJECTS;
@@ -219,6 +266,9 @@ final class ObjectViews {
       List<String> inner = isPosition ? rest(path) : path;
       return Value.of(
           list.values().stream().map(item -> read(type.argument(0), item, inner, depth)).toList());
+    }
+    if (depth == Depth.NORMALIZED && path.isEmpty()) {
+      return mapped.normalize(Set.of(type), value);
     }
     if (KotlinType.hasFormerForm(type.raw()) && !isAbsent(value)) {
       return readBack(type, value);

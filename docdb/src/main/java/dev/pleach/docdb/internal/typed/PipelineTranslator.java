@@ -119,6 +119,9 @@ final class PipelineTranslator {
     if (!path.types().isEmpty() || (!mapped.knowsStoredFields() && check.isKnown(path))) {
       mapped.views().of(path, ObjectViews.Depth.COMPLETE).ifPresent(inputs::add);
     }
+    if (!isUpdate) {
+      mapped.views().of(path, ObjectViews.Depth.NORMALIZED).ifPresent(inputs::add);
+    }
     return new Path(path.name(), path.types(), Optional.empty(), path.isInList());
   }
 

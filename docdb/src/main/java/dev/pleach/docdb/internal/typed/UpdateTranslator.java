@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * strict check, the update also refuses a result that the class would not show. Not thread-safe.
  */
 final class UpdateTranslator {
+  /** The operands of these operators become values of the field, or are added to them. */
+  private static final Set<String> STORING = Set.of("$set", "$min", "$max", "$inc", "$push");
+
   private final MappedClass mapped;
   private final OperandCheck check;
   private final List<PathView> views = new ArrayList<>();
@@ -98,7 +101,11 @@ final class UpdateTranslator {
     mapped.views().of(path, depth).ifPresent(views::add);
   }
 
-  private Value translateOperand(String operator, Path path, Value operand) {
+  private Value translateOperand(String operator, Path path, Value given) {
+    Value operand =
+        check.isStrict() && STORING.contains(operator)
+            ? mapped.normalize(path.types(), given)
+            : given;
     switch (operator) {
       case "$set", "$setOnInsert" -> check.accepts(path, operand, Use.ASSIGNMENT);
       case "$min", "$max" -> {

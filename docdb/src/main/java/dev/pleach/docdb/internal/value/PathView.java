@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
  * and thread-safe.
  *
  * @param reader returns a stored document with the values of the class at the path
- * @param substitutes documents that together have each value which the reader can substitute
+ * @param substitutes documents that together have each value which the reader can substitute; for
+ *     {@link Replaced#IN_RANGES}, the first and the last value of each range
  * @param constants the stored values of an enum in declaration order; empty for another type
  */
 public record PathView(
@@ -41,6 +42,8 @@ public record PathView(
     UNKNOWN_CONSTANTS,
     /** The objects and negative numbers as which earlier releases stored Kotlin's types. */
     FORMER_FORMS,
+    /** Values in some ranges. The other replacements do not affect the condition. */
+    IN_RANGES,
     OBJECTS
   }
 
@@ -55,6 +58,15 @@ public record PathView(
                   KeyRanges.of(
                       new KeyRange(OrderedKey.bracketOf(Value.of(0)), OrderedKey.of(Value.of(0)))));
       case OBJECTS -> KeyRanges.ALL;
+      case IN_RANGES -> {
+        List<KeyRange> ranges = new ArrayList<>();
+        for (int i = 0; i < substitutes.size(); i += 2) {
+          byte[] last = OrderedKey.of(substitutes.get(i + 1), order);
+          ranges.add(
+              new KeyRange(OrderedKey.of(substitutes.get(i), order), OrderedKey.afterPrefix(last)));
+        }
+        yield KeyRanges.of(ranges);
+      }
       case UNKNOWN_CONSTANTS -> {
         List<KeyRange> known = new ArrayList<>();
         if (order.strings().isEmpty()) {
