@@ -429,4 +429,40 @@ class TypedQueryTest {
     offers.updateOne(A, Update.set("price", 9.99));
     assertThat(stored.countDocuments(Filter.eq("price", new BigDecimal("9.99")))).isOne();
   }
+
+  record Stock(String id, String title, int stock, Level level) {}
+
+  @Test
+  void aggregation_wholeDocuments_keepTheirRenamesDefaultsAndEnumOrder() {
+    record Group(Level id, List<Stock> items) {}
+    TypedCollection<Stock> stocks =
+        stored.as(Mapping.of(Stock.class).withRenamed("name", "title").withDefault("stock", 10));
+    insert(
+        "{'_id':'a','name':'y','level':'LOW'}", "{'_id':'b','name':'x','stock':1,'level':'HIGH'}");
+    Stock a = new Stock("a", "y", 10, Level.LOW);
+    Stock b = new Stock("b", "x", 1, Level.HIGH);
+    Document push = json("{'$group':{'_id':'$level','items':{'$push':'$$ROOT'}}}");
+    Document first = json("{'$group':{'_id':'$level','one':{'$first':'$$ROOT'}}}");
+    Document replace = json("{'$replaceRoot':{'newRoot':'$one'}}");
+
+    assertThat(stocks.aggregate(Stage.match(A)).as(Stock.class).toList()).containsExactly(a);
+    assertThat(
+            stocks
+                .aggregate(push, Stage.match(Filter.eq("items.title", "y")))
+                .as(Group.class)
+                .toList())
+        .containsExactly(new Group(Level.LOW, List.of(a)));
+    assertThat(
+            stocks
+                .aggregate(first, replace, Stage.sort(Sort.descending("title")))
+                .as(Stock.class)
+                .toList())
+        .containsExactly(a, b);
+    assertThat(
+            stocks
+                .aggregate(first, replace, Stage.sort(Sort.ascending("level")))
+                .as(stocks.mapping())
+                .toList())
+        .containsExactly(a, b);
+  }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Translates expressions on the objects of a class to expressions on the stored documents, and
@@ -29,6 +30,9 @@ final class ExpressionTranslator {
   static final Set<JavaType> START_IN_ZONE = Set.of(JavaType.of(ZoneId.class));
 
   static final Set<JavaType> ANY_TYPE = Set.of(DeclaredPaths.UNKNOWN);
+
+  /** Stands for the type of a whole document of the collection, which has the stored names. */
+  static final JavaType WHOLE_DOCUMENT = new JavaType(Value.class, List.of(DeclaredPaths.UNKNOWN));
 
   private static final String SORT_REMEDY = "sort by the field in a stage, and use $first or $last";
   private static final Set<String> ORDERS = Set.of("$gt", "$gte", "$lt", "$lte", "$cmp");
@@ -46,9 +50,12 @@ final class ExpressionTranslator {
   private final MappedClass mapped;
   private final OperandCheck check;
   private final Function<String, Path> scope;
+  private final Supplier<Set<JavaType>> rootTypes;
   private final Set<PathView> views = new LinkedHashSet<>();
 
-  ExpressionTranslator(OperandCheck check, Function<String, Path> scope) {
+  ExpressionTranslator(
+      OperandCheck check, Function<String, Path> scope, Supplier<Set<JavaType>> rootTypes) {
+    this.rootTypes = rootTypes;
     this.mapped = check.mapped();
     this.check = check;
     this.scope = scope;
@@ -81,8 +88,12 @@ final class ExpressionTranslator {
     }
   }
 
+  private static boolean isRoot(Value expression) {
+    return expression.equals(Value.of("$$ROOT")) || expression.equals(Value.of("$$CURRENT"));
+  }
+
   Value translate(Value expression) {
-    if (expression.equals(Value.of("$$ROOT")) || expression.equals(Value.of("$$CURRENT"))) {
+    if (isRoot(expression)) {
       readAllFields();
     }
     String path = pathOf(expression);
@@ -221,6 +232,9 @@ final class ExpressionTranslator {
 
   /** Returns the declared types of the values of an expression that is not translated yet. */
   Set<JavaType> typeOf(Value expression) {
+    if (isRoot(expression)) {
+      return rootTypes.get();
+    }
     String path = pathOf(expression);
     if (!path.isEmpty()) {
       Set<JavaType> types = scope.apply(path).types();

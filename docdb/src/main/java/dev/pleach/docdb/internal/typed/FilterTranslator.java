@@ -89,7 +89,7 @@ final class FilterTranslator {
         }
         clauses.add(entry(key, Value.of(parts)));
       } else if (key.equals("$expr")) {
-        ExpressionTranslator expression = new ExpressionTranslator(check, scope);
+        ExpressionTranslator expression = new ExpressionTranslator(check, scope, Set::of);
         clauses.add(viewed(key, expression.translate(operand), expression.views()));
       } else if (key.startsWith("$")) {
         clauses.add(entry(key, operand));

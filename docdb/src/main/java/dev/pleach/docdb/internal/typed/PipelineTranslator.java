@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.typed;
 
 import static dev.pleach.docdb.internal.typed.ExpressionTranslator.ANY_TYPE;
+import static dev.pleach.docdb.internal.typed.ExpressionTranslator.WHOLE_DOCUMENT;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
@@ -54,6 +55,10 @@ final class PipelineTranslator {
   private final boolean isUpdate;
 
   private final Set<PathView> inputs = new LinkedHashSet<>();
+
+  /** The fields that stages had computed in the documents that are now values of a field. */
+  private final Map<String, Set<JavaType>> computedInDocuments = new HashMap<>();
+
   private Map<String, Set<JavaType>> computed = new HashMap<>();
   private OtherFields others = OtherFields.OF_CLASS;
 
@@ -61,7 +66,27 @@ final class PipelineTranslator {
     this.mapped = check.mapped();
     this.check = check;
     this.isUpdate = isUpdate;
-    this.expressions = new ExpressionTranslator(check, this::read);
+    this.expressions = new ExpressionTranslator(check, this::read, this::rootTypes);
+  }
+
+  /** Returns the type of the current documents, for a stage that puts them into a field. */
+  private Set<JavaType> rootTypes() {
+    if (others != OtherFields.OF_CLASS || isUpdate) {
+      return ANY_TYPE;
+    }
+    computedInDocuments.putAll(computed);
+    return Set.of(WHOLE_DOCUMENT);
+  }
+
+  /** Returns true for the type of a whole document, or of a list of whole documents. */
+  boolean isWholeDocument(Set<JavaType> types) {
+    return types.size() == 1
+        && mapped.paths().elementOf(types.iterator().next()).equals(WHOLE_DOCUMENT);
+  }
+
+  /** Returns true if a result is a document of the collection, possibly with computed fields. */
+  boolean hasFieldsOfClass() {
+    return others == OtherFields.OF_CLASS;
   }
 
   /** Returns the views of the stored paths that the stages read, except for the leading stages. */
@@ -133,6 +158,9 @@ final class PipelineTranslator {
     for (int length = parts.size(); length > 0; length--) {
       String prefix = String.join(".", parts.subList(0, length));
       Set<JavaType> types = computed.get(prefix);
+      if (types != null && length < parts.size() && isWholeDocument(types)) {
+        return inWholeDocument(prefix, parts.subList(length, parts.size()));
+      }
       if (types != null) {
         return mapped.below(prefix, types, parts.subList(length, parts.size()));
       }
@@ -145,6 +173,21 @@ final class PipelineTranslator {
     }
     boolean isKnown = isAboveComputed || others == OtherFields.UNKNOWN;
     return new Path(name, isKnown ? ANY_TYPE : Set.of(), Optional.empty(), false);
+  }
+
+  private Path inWholeDocument(String field, List<String> rest) {
+    if (rest.size() > 1 && DeclaredPaths.isPosition(rest.get(0))) {
+      return inWholeDocument(field + "." + rest.get(0), rest.subList(1, rest.size()));
+    }
+    String given = String.join(".", rest);
+    Path inner =
+        computedInDocuments.containsKey(rest.get(0))
+            ? mapped.below(
+                rest.get(0), computedInDocuments.get(rest.get(0)), rest.subList(1, rest.size()))
+            : check.requireUnconverted(check.resolve(given));
+    mapped.views().of(inner, ObjectViews.Depth.COMPLETE).ifPresent(inputs::add);
+    Set<JavaType> types = inner.types().isEmpty() ? ANY_TYPE : inner.types();
+    return new Path(field + "." + inner.name(), types, Optional.empty(), true);
   }
 
   /** Returns the name under which a stage writes a path. A stage may add a field {@code id}. */
@@ -217,7 +260,7 @@ final class PipelineTranslator {
         (name, stages) -> {
           replaceFields(inputOthers, new HashMap<>(input));
           translated.put(name, stages.stream().map(one -> translate(one, this::read)).toList());
-          outputs.put(name, ANY_TYPE);
+          outputs.put(name, Set.of(new JavaType(List.class, List.copyOf(rootTypes()))));
         });
     replaceFields(OtherFields.NONE, outputs);
     return StageDefinition.facet(translated);
@@ -393,7 +436,16 @@ final class PipelineTranslator {
   private Value replaceRoot(Value root) {
     if (!isNested(root)) {
       Value translated = expressions.translate(root);
-      replaceFields(OtherFields.UNKNOWN, new HashMap<>());
+      boolean isOfClass =
+          isWholeDocument(expressions.typeOf(root))
+              && computed.keySet().stream()
+                  .noneMatch(
+                      path ->
+                          root.equals(Value.of("$" + MappedClass.split(path).get(0)))
+                              && path.contains("."));
+      replaceFields(
+          isOfClass ? OtherFields.OF_CLASS : OtherFields.UNKNOWN,
+          new HashMap<>(isOfClass ? computedInDocuments : Map.of()));
       return translated;
     }
     Map<String, Value> fields = new LinkedHashMap<>();

@@ -16,9 +16,13 @@ import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.mapping.KotlinType;
 import dev.pleach.docdb.internal.mapping.OperandConverter;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
+import dev.pleach.docdb.internal.typed.ObjectViews.Depth;
 import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.PathView;
 import java.util.HashMap;
 import java.util.List;
@@ -160,6 +164,8 @@ public final class TypedQueryMapper implements QueryMapper {
     }
     Set<String> outputs = new TreeSet<>(pipeline.assignedFields());
     Map<String, String> moved = new HashMap<>();
+    Map<String, JavaType> ofInput = new HashMap<>();
+    Map<String, Map<String, JavaType>> nested = new HashMap<>();
     for (Map.Entry<String, JavaType> field : result.paths().fieldsOf(result.type()).entrySet()) {
       String name = field.getKey();
       String stored = result.storedName(name);
@@ -178,6 +184,16 @@ public final class TypedQueryMapper implements QueryMapper {
         }
       }
       Set<JavaType> types = pipeline.computedTypes(moved.containsKey(name) ? name : stored);
+      if (pipeline.isWholeDocument(types)) {
+        Map<String, JavaType> fields = new HashMap<>();
+        DeclaredPaths paths = result.paths();
+        paths
+            .classesOf(paths.elementOf(field.getValue()))
+            .forEach(one -> fields.putAll(paths.fieldsOf(one)));
+        nested.put(stored, fields);
+      } else if (pipeline.hasFieldsOfClass() && stored.equals(name) && !result.equals(mapped)) {
+        ofInput.put(name, field.getValue());
+      }
       if (types.equals(ExpressionTranslator.START_IN_ZONE)
           && result.isLocalTime(field.getValue())) {
         throw new InvalidQueryException(
@@ -188,7 +204,58 @@ public final class TypedQueryMapper implements QueryMapper {
                 + " would show in UTC; declare an Instant, or format the date as a string");
       }
     }
-    return document -> rename(document, moved);
+    return document -> {
+      Value fields = withFieldsOfObject(rename(document, moved).toValue(), ofInput, outputs);
+      for (Map.Entry<String, Map<String, JavaType>> field : nested.entrySet()) {
+        Value documents = Fields.get(fields, field.getKey());
+        fields =
+            Fields.with(
+                fields,
+                List.of(field.getKey()),
+                withFieldsOfObject(documents, field.getValue(), Set.of()));
+      }
+      return ApiBridge.mergedDocument((Value.MapValue) fields);
+    };
+  }
+
+  /**
+   * Gives a document of the collection, or each document of a list, the names and the values that
+   * this mapping reads for the given fields of another class.
+   *
+   * @param computed the stored fields whose values a stage has computed
+   */
+  private Value withFieldsOfObject(
+      Value document, Map<String, JavaType> fields, Set<String> computed) {
+    if (document instanceof Value.ListValue list) {
+      return Value.of(
+          list.values().stream().map(one -> withFieldsOfObject(one, fields, computed)).toList());
+    }
+    if (!PathValues.isObject(document)) {
+      return document;
+    }
+    Value result = document;
+    for (Map.Entry<String, JavaType> field : fields.entrySet()) {
+      String name = field.getKey();
+      if (name.equals("id") && !Missing.is(Fields.get(document, name))) {
+        continue; // A stage has added the field.
+      }
+      Path source = mapped.resolve(name.equals("id") ? Document.ID : mapped.storedName(name));
+      boolean isConverted = check.isConverted(source) && source.types().contains(field.getValue());
+      Value read = document;
+      if (!computed.contains(source.name())
+          && (isConverted || Missing.is(Fields.get(document, source.name())))) {
+        read =
+            mapped
+                .views()
+                .of(source, isConverted ? Depth.LIFTED : Depth.SHALLOW)
+                .map(view -> view.reader().apply(document))
+                .orElse(document);
+      }
+      if (!read.equals(document) || !source.name().equals(name)) {
+        result = Fields.with(result, List.of(name), Fields.get(read, source.name()));
+      }
+    }
+    return result;
   }
 
   private static Document rename(Document document, Map<String, String> names) {
