@@ -465,4 +465,23 @@ class TypedQueryTest {
                 .toList())
         .containsExactly(a, b);
   }
+
+  @Test
+  void save_ofNull_clearsAFieldWithADefault() {
+    TypedCollection<Stock> stocks =
+        stored.as(Mapping.of(Stock.class).withDefault("name", "none").withRenamed("name", "title"));
+    Stock cleared = new Stock("a", null, 1, null);
+    Stock named = new Stock("a", "x", 1, null);
+    stocks.insertOne(cleared);
+    Stock inserted = stocks.findById("a").orElseThrow();
+    assertThat(inserted.title()).isEqualTo("none");
+
+    stocks.updateOne(inserted, cleared);
+    assertThat(stocks.find(Filter.eq("title", Value.NULL)).toList()).containsExactly(cleared);
+    stocks.updateOne(cleared, named);
+    assertThat(stocks.findById("a")).hasValue(named);
+    stocks.replaceOne(cleared);
+    assertThat(stocks.findById("a")).hasValue(cleared);
+    assertThat(stocks.replaceOne(cleared).modifiedCount()).isZero();
+  }
 }

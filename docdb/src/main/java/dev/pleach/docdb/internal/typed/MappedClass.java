@@ -149,6 +149,14 @@ public final class MappedClass {
     return classes.stream().anyMatch(one -> paths.fieldsOf(one).containsKey(name));
   }
 
+  /** Returns the stored names of the fields of the class to which an upcast gives a default. */
+  public List<String> defaultedFields() {
+    return format.defaulted.stream()
+        .map(this::storedName)
+        .filter(name -> !rootTypes(name).isEmpty())
+        .toList();
+  }
+
   /** Returns the name in the class of a stored field, or empty if a rename hides the field. */
   Optional<String> fieldName(String stored) {
     String name = stored;
