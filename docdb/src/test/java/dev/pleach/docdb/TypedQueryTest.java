@@ -17,6 +17,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -483,5 +484,24 @@ class TypedQueryTest {
     stocks.replaceOne(cleared);
     assertThat(stocks.findById("a")).hasValue(cleared);
     assertThat(stocks.replaceOne(cleared).modifiedCount()).isZero();
+  }
+
+  @Test
+  void set_isComparedInAnyOrder_andGetsNoDuplicate() {
+    record Tagged(String id, Set<String> labels, List<BigDecimal> fees) {}
+    TypedCollection<Tagged> all = stored.as(Mapping.of(Tagged.class));
+    insert(
+        "{'_id':'a','labels':['z','b'],'fees':[0.1]}",
+        "{'_id':'b','labels':['z','b','c']}",
+        "{'_id':'c','labels':['b']}");
+    all.createIndex(Index.ascending("labels"));
+    Set<String> labels = Set.of("b", "z");
+
+    all.updateOne(A, Update.combine(Update.push("labels", "z"), Update.pull("fees", 0.1)));
+
+    assertThat(all.find(Filter.and(Filter.eq("labels", labels), Filter.size("labels", 2))).toList())
+        .containsExactly(new Tagged("a", labels, List.of()));
+    assertThat(all.find(Filter.ne("labels", labels)).count()).isEqualTo(2);
+    assertThat(all.find(Filter.in("labels", labels, Set.of("b"))).count()).isEqualTo(2);
   }
 }

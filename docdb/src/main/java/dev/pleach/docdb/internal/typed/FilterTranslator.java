@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.typed;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
@@ -149,6 +150,16 @@ final class FilterTranslator {
       addClauses(path, operand, !selectsUnknown, negated);
       return entry("$nor", Value.of(List.of(allOf(negated))));
     }
+    if (check.isStrict() && mapped.isSet(path.types())) {
+      boolean isAny = operator.equals("$in") || operator.equals("$nin");
+      List<Value> operands = isAny ? FilterParser.list(operator, operand) : List.of(operand);
+      if ((isAny || EQUALITIES.contains(operator))
+          && operands.stream().anyMatch(FilterTranslator::hasSeveralElements)) {
+        return entry(
+            operator.startsWith("$n") ? "$nor" : "$or",
+            Value.of(operands.stream().map(one -> equalSet(path, one)).toList()));
+      }
+    }
     if (comparesInstants(path, operator, operand)) {
       return clause(instantOf(path), operator, toInstants(operand), selectsUnknown);
     }
@@ -166,6 +177,27 @@ final class FilterTranslator {
       condition = entry("$nin", Value.of(excluded));
     }
     return viewed(path.name(), condition, views);
+  }
+
+  private static boolean hasSeveralElements(Value operand) {
+    return operand instanceof Value.ListValue list && list.values().size() > 1;
+  }
+
+  /** A set equals a list if the set has all the elements and no other, in any stored order. */
+  private Value equalSet(Path path, Value operand) {
+    if (!hasSeveralElements(operand)) {
+      return clause(path, "$in", Value.of(List.of(operand)), false);
+    }
+    int dot = path.name().lastIndexOf('.');
+    if (dot > 0 && scope.apply(path.name().substring(0, dot)).isInList()) {
+      throw new InvalidQueryException(
+          "'"
+              + path.name()
+              + "' is a set inside a list; compare the set in elemMatch"
+              + OperandCheck.REMEDY);
+    }
+    Value other = entry("$elemMatch", entry("$nin", operand));
+    return allOf(List.of(clause(path, "$all", operand, false), clause(path, "$not", other, false)));
   }
 
   private boolean mayBeUnknown(Path path) {

@@ -258,6 +258,17 @@ public final class MappedClass {
         && paths.storedType(element).raw() == Document.class;
   }
 
+  /** Returns true if the types are one set, whose elements are not collections. */
+  boolean isSet(Set<JavaType> types) {
+    if (types.size() != 1) {
+      return false;
+    }
+    JavaType type = DeclaredPaths.withoutOptional(types.iterator().next());
+    return Set.class.isAssignableFrom(type.raw())
+        && paths.isList(type)
+        && !paths.isList(type.argument(0));
+  }
+
   /** Returns true for a day or a time of day that is stored as if its zone were UTC. */
   boolean isLocalTime(JavaType declared) {
     Class<?> stored = paths.storedType(paths.elementOf(declared)).raw();

@@ -64,6 +64,12 @@ final class UpdateTranslator {
 
   private UpdateStep translate(UpdateStep step) {
     Path path = check.resolve(step.path().toString());
+    if (step.operator().equals("$push")
+        && step.kind() == UpdateStep.Kind.ADDITION
+        && check.isStrict()
+        && mapped.isSet(path.types())) {
+      return translate(UpdateParser.toAddToSet(step));
+    }
     FieldPath stored = UpdateParser.parseUpdatablePath(path.name());
     changedFields.add(stored.first());
     Value operand = step.operand();
