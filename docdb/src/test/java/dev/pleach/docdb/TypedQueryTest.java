@@ -504,4 +504,15 @@ class TypedQueryTest {
     assertThat(all.find(Filter.ne("labels", labels)).count()).isEqualTo(2);
     assertThat(all.find(Filter.in("labels", labels, Set.of("b"))).count()).isEqualTo(2);
   }
+
+  @Test
+  void projection_acceptsTheNamesOfTheClass_andAddsTheSelectedDefaults() {
+    insert("{'_id':'a','name':'x','extra':1}");
+    Find all = items.documents().find();
+    assertThat(all.only("id", "title", "stock").toList())
+        .containsExactly(json("{'_id':'a','name':'x','stock':10}"));
+    assertThat(all.without("title").toList()).containsExactly(json("{'_id':'a','extra':1}"));
+    assertThat(all.projection(json("{'title':1,'_id':0}")).toList())
+        .containsExactly(json("{'name':'x'}"));
+  }
 }

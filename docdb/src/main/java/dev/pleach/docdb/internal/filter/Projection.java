@@ -55,6 +55,20 @@ public record Projection(List<Operand> selected, List<FieldPath> excluded, boole
     return new Projection(selected, extended, isStage);
   }
 
+  /** Returns a copy with other paths for the stored fields. A computed field keeps its name. */
+  public Projection withPaths(UnaryOperator<String> names) {
+    return new Projection(
+        selected.stream()
+            .map(
+                leaf ->
+                    isFlag(leaf) || isSlice(leaf) || isElemMatch(leaf)
+                        ? new Operand(names.apply(leaf.subject()), leaf.value())
+                        : leaf)
+            .toList(),
+        excluded.stream().map(path -> FieldPath.parse(names.apply(path.toString()))).toList(),
+        isStage);
+  }
+
   public static Projection parse(Document document) {
     return parse(FieldTree.flatten("", document.toValue()), false);
   }
