@@ -515,4 +515,21 @@ class TypedQueryTest {
     assertThat(all.projection(json("{'title':1,'_id':0}")).toList())
         .containsExactly(json("{'name':'x'}"));
   }
+
+  @Test
+  void aggregation_rangeOverAnUnknownConstant_failsAndNamesTheDocument() {
+    insert("{'_id':'a'}", "{'_id':'b','level':'TOP'}");
+    Stage count = Stage.groupAll(Accumulator.count("n"));
+    for (Filter filter :
+        List.of(Filter.gte("level", Level.MEDIUM), Filter.not(Filter.lt("level", Level.MEDIUM)))) {
+      Stage match = Stage.match(filter);
+      for (Stage first : List.of(Stage.limit(9), Stage.set("x", Expression.literal(1)))) {
+        assertThatThrownBy(() -> items.aggregate(first, match, count).toList())
+            .isInstanceOf(InvalidDocumentException.class)
+            .hasMessageContainingAll("document \"b\"", "TOP");
+      }
+      assertThat(items.aggregate(match, Stage.match(A)).toList()).hasSize(1);
+      assertThat(items.documents().aggregate(match).toList()).isNotEmpty();
+    }
+  }
 }

@@ -44,6 +44,8 @@ final class FilterTranslator {
   /** Receives each translated clause, as its key and its operand, with the views of the clause. */
   private final BiConsumer<Map.Entry<String, Value>, List<PathView>> onViews;
 
+  private final List<Path> undecidable = new ArrayList<>();
+
   private FilterTranslator(
       OperandCheck check,
       Function<String, Path> scope,
@@ -63,9 +65,23 @@ final class FilterTranslator {
    */
   static Filter translate(
       Filter filter, OperandCheck check, Function<String, Path> scope, boolean selectsUnknown) {
+    return translate(filter, check, scope, selectsUnknown, new ArrayList<>());
+  }
+
+  /** Translates a filter, and adds the paths at which a range may be undecidable to a list. */
+  static Filter translate(
+      Filter filter,
+      OperandCheck check,
+      Function<String, Path> scope,
+      boolean selectsUnknown,
+      List<Path> undecidable) {
     Map<Map.Entry<String, Value>, List<PathView>> views = new HashMap<>();
     Value source = ApiBridge.filterValue(filter);
-    Value stored = new FilterTranslator(check, scope, views::put).filter(source, selectsUnknown);
+    FilterTranslator translator = new FilterTranslator(check, scope, views::put);
+    Value stored = translator.filter(source, selectsUnknown);
+    if (selectsUnknown) {
+      undecidable.addAll(translator.undecidable);
+    }
     return views.isEmpty() && stored.equals(source)
         ? filter
         : ApiBridge.viewedFilter((Value.MapValue) stored, views);
@@ -167,10 +183,12 @@ final class FilterTranslator {
     List<PathView> views = new ArrayList<>();
     Value condition = operator(path, operator, isInstant ? toInstants(operand) : operand, views);
     Value selected = Fields.get(condition, "$in");
-    if (selectsUnknown
-        && RANGES.contains(operator)
-        && !Missing.is(selected)
-        && mayBeUnknown(path)) {
+    boolean isUndecidable =
+        RANGES.contains(operator) && !Missing.is(selected) && mayBeUnknown(path);
+    if (isUndecidable && !check.isConverted(path)) {
+      undecidable.add(path);
+    }
+    if (isUndecidable && selectsUnknown) {
       List<Value> excluded = new ArrayList<>(mapped.constantsOf(path.types()));
       excluded.removeAll(FilterParser.list(operator, selected));
       excluded.add(Value.NULL);

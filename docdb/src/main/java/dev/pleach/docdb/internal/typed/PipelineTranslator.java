@@ -6,15 +6,19 @@ import static dev.pleach.docdb.internal.typed.ExpressionTranslator.WHOLE_DOCUMEN
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -55,6 +59,9 @@ final class PipelineTranslator {
   private final boolean isUpdate;
 
   private final Set<PathView> inputs = new LinkedHashSet<>();
+
+  /** The paths at which the filters since the last range check also select unknown constants. */
+  private final List<Path> enumRanges = new ArrayList<>();
 
   /** The fields that stages had computed in the documents that are now values of a field. */
   private final Map<String, Set<JavaType>> computedInDocuments = new HashMap<>();
@@ -115,11 +122,54 @@ final class PipelineTranslator {
     while (!isUpdate && leading < stages.size() && SELECTING.contains(name(stages.get(leading)))) {
       result.add(translate(stages.get(leading++), check::resolve));
     }
-    stages.subList(leading, stages.size()).forEach(one -> result.add(translate(one, this::read)));
+    if (leading > 0) {
+      // The check follows all leading stages, so that these still run as one query.
+      result.set(leading - 1, withRangeCheck(result.get(leading - 1)));
+    }
+    stages.subList(leading, stages.size()).forEach(one -> result.add(translateLater(one)));
     if (!isUpdate && !inputs.isEmpty()) {
       result.set(leading, withDefaults(result.get(leading), inputs()));
     }
     return result;
+  }
+
+  private StageDefinition translateLater(StageDefinition stage) {
+    return withRangeCheck(translate(stage, this::read));
+  }
+
+  /** Makes a stage fail for a result whose unknown enum constant a range could not decide. */
+  private StageDefinition withRangeCheck(StageDefinition stage) {
+    List<Path> paths = List.copyOf(enumRanges);
+    enumRanges.clear();
+    UnaryOperator<Row> requireKnown =
+        row -> {
+          paths.forEach(path -> requireKnownConstant(path, row.value()));
+          return row;
+        };
+    return paths.isEmpty()
+        ? stage
+        : stage.withBinder(
+            (_, context) -> {
+              List<StageExecutor> executors = new ArrayList<>(stage.bind(context));
+              executors.add(new StageExecutor.Transform(requireKnown, false));
+              return executors;
+            });
+  }
+
+  private void requireKnownConstant(Path path, Value document) {
+    for (Value value : PathValues.of(FieldPath.parse(path.name()), document).elements()) {
+      if (!Missing.isNullOrMissing(value) && !mapped.constantsOf(path.types()).contains(value)) {
+        throw new InvalidDocumentException(
+            "document "
+                + JsonText.abbreviated(Fields.get(document, FieldPath.ID))
+                + " has the unknown constant "
+                + JsonText.abbreviated(value)
+                + " at '"
+                + path.name()
+                + "', so a range cannot be decided; add a @FallbackConstant"
+                + OperandCheck.REMEDY);
+      }
+    }
   }
 
   private static StageDefinition withDefaults(StageDefinition stage, List<PathView> views) {
@@ -218,7 +268,8 @@ final class PipelineTranslator {
     return switch (name) {
       case "$match" -> {
         Filter filter = ApiBridge.parseFilter((Value.MapValue) operand, QueryContext.UNBOUND);
-        yield StageDefinition.match(FilterTranslator.translate(filter, check, scope, false));
+        yield StageDefinition.match(
+            FilterTranslator.translate(filter, check, scope, check.isStrict(), enumRanges));
       }
       case "$sort" -> {
         SortOrder order = ((StageExecutor.Sorting) stage.bind(QueryContext.UNBOUND).get(0)).order();
@@ -259,7 +310,7 @@ final class PipelineTranslator {
     facets.forEach(
         (name, stages) -> {
           replaceFields(inputOthers, new HashMap<>(input));
-          translated.put(name, stages.stream().map(one -> translate(one, this::read)).toList());
+          translated.put(name, stages.stream().map(this::translateLater).toList());
           outputs.put(name, Set.of(new JavaType(List.class, List.copyOf(rootTypes()))));
         });
     replaceFields(OtherFields.NONE, outputs);
