@@ -532,4 +532,19 @@ class TypedQueryTest {
       assertThat(items.documents().aggregate(match).toList()).isNotEmpty();
     }
   }
+
+  @Test
+  void unknownSubtypeName_orUnknownFieldOfAnAssignedObject_isRefused() {
+    TypedCollection<Open> all = stored.as(Mapping.of(Open.class));
+    assertRefused("[Circle]", () -> all.deleteMany(Filter.ne("shape._subtype", "circle")));
+    assertThat(all.find(Filter.eq("shape._subtype", "Circle")).count()).isZero();
+    assertThat(all.find(Filter.eq("document._subtype", "any")).count()).isZero();
+
+    insert("{'_id':'a'}");
+    Document misspelt = json("{'nmae':'x'}");
+    assertRefused("nmae", () -> items.updateOne(A, Update.push("lines", misspelt)));
+    assertRefused("nmae", () -> items.updateOne(A, Update.set("lines", List.of(misspelt))));
+    items.updateOne(A, Update.push("lines", json("{'name':'x'}")));
+    assertThat(items.findById("a").orElseThrow().lines).hasSize(1);
+  }
 }

@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.mapping.KotlinType;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.Missing;
@@ -16,6 +17,7 @@ import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -100,6 +102,9 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
   }
 
   boolean accepts(MappedClass.Path path, Value operand, Use use) {
+    if (use == Use.EQUALITY && operand instanceof Value.Text name && refuses()) {
+      requireSubtypeName(path, name.value());
+    }
     for (JavaType type : path.types()) {
       if (accepts(type, operand, use)) {
         return true;
@@ -107,6 +112,29 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     }
     return path.types().isEmpty()
         || refuse(path, "the value " + JsonText.abbreviated(operand), operand);
+  }
+
+  /** Refuses a name that no subtype has, if the path is the {@code _subtype} of an object. */
+  private void requireSubtypeName(MappedClass.Path path, String name) {
+    if (!path.name().endsWith(FieldPath.SUBTYPE) || path.stored().isEmpty() || isConverted(path)) {
+      return;
+    }
+    List<String> parts = path.stored().get().parts();
+    int last = parts.size() - 1;
+    Set<JavaType> owners =
+        last == 0
+            ? Set.of(mapped.type())
+            : mapped.resolve(String.join(".", parts.subList(0, last))).types();
+    Set<String> names = new TreeSet<>();
+    for (JavaType owner : owners) {
+      for (JavaType one : mapped.paths().classesOf(mapped.paths().elementOf(owner))) {
+        mapped.subtypes().nameOfClass(one.raw()).ifPresent(names::add);
+      }
+    }
+    if (parts.get(last).equals(FieldPath.SUBTYPE) && !names.isEmpty() && !names.contains(name)) {
+      throw new InvalidQueryException(
+          "no subtype has the name '" + name + "'; use one of " + names + REMEDY);
+    }
   }
 
   boolean isList(MappedClass.Path path) {
@@ -188,6 +216,14 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
         && accepts(stored.argument(0), operand, use)) {
       return true;
     }
+    if (use == Use.ASSIGNMENT
+        && mapped.paths().isList(type)
+        && operand instanceof Value.ListValue list
+        && !list.values().stream()
+            .filter(PathValues::isObject)
+            .allMatch(item -> accepts(type.argument(0), item, use))) {
+      return false;
+    }
     Class<?> raw = ObjectReader.boxed(stored.raw());
     boolean isText = raw == String.class || raw == Character.class || raw == LocalTime.class;
     if (use == Use.TEXT) {
@@ -207,7 +243,10 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     boolean mustBeSame =
         use == Use.EQUALITY
             || type.raw().isEnum()
-            || (use == Use.ASSIGNMENT && KotlinType.hasFormerForm(raw));
+            || (use == Use.ASSIGNMENT
+                && (KotlinType.hasFormerForm(raw)
+                    || (PathValues.isObject(operand)
+                        && !mapped.paths().classesOf(type).isEmpty())));
     return !Missing.is(read) && (!mustBeSame || isSame(operand, read));
   }
 
@@ -219,6 +258,7 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
               .allMatch(
                   field ->
                       field.getValue().equals(Value.NULL)
+                          || field.getKey().equals(Document.ID) // The id of a tree node.
                           || !Missing.is(Fields.get(read, field.getKey())));
     }
     return operand instanceof Value.ListValue || DocumentOrder.equal(operand, read);
