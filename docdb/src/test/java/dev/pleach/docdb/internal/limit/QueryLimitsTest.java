@@ -55,7 +55,7 @@ class QueryLimitsTest {
   private final Database database = ApiBridge.createDatabase(pleach);
   private final Collection items = database.createCollection("c");
 
-  record Item(int id) {}
+  record Item(int id, int g) {}
 
   private long readClock() {
     if (Thread.currentThread().equals(caller)) {
