@@ -89,7 +89,7 @@ record CheckpointFile(
    * bytes, and a {@link NewerVersionException} for the file or the state of a later release.
    */
   static CheckpointFile decode(byte[] bytes) {
-    NewerVersionException.check("the checkpoint", versionOf(bytes), VERSION);
+    NewerVersionException.check("the saved checkpoint", versionOf(bytes), VERSION);
     int end = bytes.length - DIGEST_BYTES;
     if (end < FORMAT.length
         || !Arrays.equals(
@@ -99,7 +99,7 @@ record CheckpointFile(
     }
     Column in = new Column(bytes, FORMAT.length, end);
     long layout = in.number(Long.MAX_VALUE);
-    NewerVersionException.check("the state in the checkpoint", layout, Checkpoint.VERSION);
+    NewerVersionException.check("the saved state", layout, Checkpoint.VERSION);
     boolean hasUsableState = layout == Checkpoint.VERSION;
     DocumentName name =
         new DocumentName(
