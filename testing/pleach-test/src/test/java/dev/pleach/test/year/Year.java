@@ -124,7 +124,7 @@ abstract class Year<A extends App> implements Screens<A> {
     ledger.record(operation, device.copy, world.day());
     operation.state = Operation.State.UNCERTAIN;
     devices
-        .call(device, operation.description, () -> findsDocument(call))
+        .call(device, operation.description, () -> findsDocument(device, call))
         .ifPresentOrElse(
             hasMatched -> recordResult(device, operation, hasMatched),
             () -> interrupted.put(device, operation));
@@ -137,11 +137,14 @@ abstract class Year<A extends App> implements Screens<A> {
     return isDone;
   }
 
-  /** Returns false also if a subscriber refuses the write, because the document was evicted. */
-  private static boolean findsDocument(BooleanSupplier call) {
+  /** Returns false also if a subscriber without a peer refuses to write an evicted document. */
+  private boolean findsDocument(Device<A> device, BooleanSupplier call) {
     try {
       return call.getAsBoolean();
-    } catch (PeerTimeoutException _) {
+    } catch (PeerTimeoutException e) {
+      if (!isPartial(device) || device.isConnected) {
+        throw e;
+      }
       return false;
     }
   }
