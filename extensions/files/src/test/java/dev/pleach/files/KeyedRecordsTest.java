@@ -25,6 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the import of JSON records that are keyed by their ids. An apostrophe is a quote. */
 class KeyedRecordsTest {
+  /** The layouts of a file with one document, each with its value of {@code --array}. */
+  private static final Map<String, String> LAYOUTS =
+      Map.of("%s", "", "[%s]", "", "{'data': [%s]}", "data");
+
   private static ParsedFile read(String json, String path) {
     ImportOptions.Builder options = ImportOptions.builder();
     return ParsedFile.of(json.replace('\'', '"'), path.isEmpty() ? options : options.array(path));
@@ -114,9 +118,9 @@ class KeyedRecordsTest {
     Document expected = Document.of("_id", "a", "t", "Party \ufffd");
 
     assertThat(read("{'a': {'t': 'Party \\ud83c'}}", "*").documents()).containsExactly(expected);
-    for (String layout : List.of("%s", "[%s]")) {
-      String json = layout.formatted("{'_id': 'a', 't': 'Party \\ud83c'}");
-      assertThat(read(json, "").documents()).as(json).containsExactly(expected);
+    for (Map.Entry<String, String> layout : LAYOUTS.entrySet()) {
+      String json = layout.getKey().formatted("{'_id': 'a', 't': 'Party \\ud83c'}");
+      assertThat(read(json, layout.getValue()).documents()).as(json).containsExactly(expected);
     }
   }
 
@@ -124,9 +128,11 @@ class KeyedRecordsTest {
   void cutEmoji_inAKey_isStoredAsTheReplacementCharacter() {
     assertThat(read("{'a\\ud83c': {'n': 1}}", "*").documents())
         .containsExactly(Document.of("_id", "a\ufffd", "n", 1));
-    for (String layout : List.of("%s", "[%s]")) {
-      String json = layout.formatted("{'k\\uD83C': 1}");
-      assertThat(read(json, "").documents()).as(json).containsExactly(Document.of("k\ufffd", 1));
+    for (Map.Entry<String, String> layout : LAYOUTS.entrySet()) {
+      String json = layout.getKey().formatted("{'k\\uD83C': 1}");
+      assertThat(read(json, layout.getValue()).documents())
+          .as(json)
+          .containsExactly(Document.of("k\ufffd", 1));
     }
   }
 

@@ -139,6 +139,9 @@ class LosslessImportTest {
           red,,1/green,,2/blue,,1/,,4                               | 5
           a,,7/Total,,40/b,,20/c,,30/Total,,50                      | 3,6
           a,,1/b,,2/Total,,3/Source: survey,,                       | 4
+          a,,1/b,,2/Total,,3/Average,,1.5                           | 4
+          a,x,50/Total Station,,50/b,y,4/Grand total,,104           | 3,5
+          a,,7/Total,,40/b,,20/Total,,67                            | 3,5
           a,,10.25/b,,2.13/Subtotal,,12.38/Shipping,,4              | 4
           a,1.5,10/b,2.5,20/c,2,30/Total,2,60                       | 5
           a,x,10/b,y,20/c,z,30/Total expenses,,60                   | 5
