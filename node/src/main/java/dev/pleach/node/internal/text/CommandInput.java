@@ -51,13 +51,12 @@ public final class CommandInput {
    * @throws Failures.BadInputException if Java has replaced characters, or picocli would do so
    */
   public static void requireUndamaged(String[] arguments) {
-    String received = String.join(" ", arguments);
     // A child process inherits the variable but not the property, and has other arguments.
     Optional<String> typed =
         Optional.ofNullable(System.getenv("PLEACH_ARGUMENTS"))
             .filter(_ -> "cmd".equals(System.getProperty("pleach.launcher")));
-    if (Texts.hasReplacementCharacter(received)
-        || (IS_WINDOWS && isDamagedByCodePage(received, typed, LOCALE_CHARSET))) {
+    if (Texts.hasReplacementCharacter(String.join(" ", arguments))
+        || (IS_WINDOWS && isDamagedByCodePage(typed, LOCALE_CHARSET))) {
       throw new Failures.BadInputException(
           "an argument contains characters that Java cannot read as %s; put the text into a UTF-8 file and pass @FILE%s"
               .formatted(LOCALE_CHARSET, IS_WINDOWS ? "" : ", or " + LOCALE_REMEDY));
@@ -73,13 +72,11 @@ public final class CommandInput {
    * Returns true if {@code java.exe} has replaced a character that the ANSI code page lacks with a
    * question mark or a similar letter (JDK-8368853).
    *
-   * @param typed the arguments as {@code pleach.cmd} received them. Without them, only a pair of
-   *     question marks counts, because a single one is common in text, patterns and URLs.
+   * @param typed the arguments as {@code pleach.cmd} received them. Without them, a replacement
+   *     cannot be distinguished from a character that the user has typed.
    */
-  static boolean isDamagedByCodePage(String received, Optional<String> typed, Charset codePage) {
-    return typed
-        .map(line -> !codePage.newEncoder().canEncode(line))
-        .orElse(received.contains("??") && !codePage.equals(StandardCharsets.UTF_8));
+  static boolean isDamagedByCodePage(Optional<String> typed, Charset codePage) {
+    return typed.filter(line -> !codePage.newEncoder().canEncode(line)).isPresent();
   }
 
   /**

@@ -89,10 +89,9 @@ class CommandInputTest {
   @Test
   void isDamagedByCodePage_onlyForCharactersThatTheCodePageLacks() {
     Charset western = Charset.forName("windows-1252");
-    assertThat(CommandInput.isDamagedByCodePage("Lódz", Optional.of("Łódź"), western)).isTrue();
-    assertThat(CommandInput.isDamagedByCodePage("Zoë??", Optional.of("Zoë??"), western)).isFalse();
-    assertThat(CommandInput.isDamagedByCodePage("??", Optional.empty(), western)).isTrue();
-    assertThat(CommandInput.isDamagedByCodePage("why?", Optional.empty(), western)).isFalse();
-    assertThat(CommandInput.isDamagedByCodePage("??", Optional.empty(), UTF_8)).isFalse();
+    assertThat(CommandInput.isDamagedByCodePage(Optional.of("Łódź"), western)).isTrue();
+    assertThat(CommandInput.isDamagedByCodePage(Optional.of("Zoë??"), western)).isFalse();
+    assertThat(CommandInput.isDamagedByCodePage(Optional.empty(), western)).isFalse();
+    assertThat(CommandInput.isDamagedByCodePage(Optional.of("Łódź"), UTF_8)).isFalse();
   }
 }
