@@ -285,14 +285,32 @@ class CorruptViewRowsTest {
     assertThat(event.before()).contains(person(7));
   }
 
-  @Test
-  void watch_largeDocumentWithCorruptBlocksIsErased_reportsTheLostEvent() {
+  /** Returns a collection with one large document, which is not in memory. */
+  private Collection reopenWithLargeDocument() {
     // The text is compressed, so the blocks of the document fit into one row.
     Document large = Document.of("_id", "large", "kind", "long", "text", "x".repeat(100_000));
     pleach.privateDatabase("texts").createCollection("texts").insertOne(large);
     pleach.close();
     pleach = open();
-    Collection texts = pleach.privateDatabase("texts").collection("texts");
+    return pleach.privateDatabase("texts").collection("texts");
+  }
+
+  @Test
+  void liveQuery_largeDocumentWithCorruptBlocksIsErased_removesTheDocument() throws Exception {
+    Collection texts = reopenWithLargeDocument();
+    BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+    texts.find(Filter.eq("kind", "long")).watch((documents, _) -> sizes.add(documents.size()));
+    assertThat(sizes.take()).isOne();
+    store.corruptBody(texts.documentId("large"));
+
+    texts.eraseById("large");
+
+    await().until(() -> sizes.contains(0));
+  }
+
+  @Test
+  void watch_largeDocumentWithCorruptBlocksIsErased_reportsTheLostEvent() {
+    Collection texts = reopenWithLargeDocument();
     BlockingQueue<Problem.Kind> problems = new LinkedBlockingQueue<>();
     pleach.watchProblems(problem -> problems.add(problem.kind()));
     texts.watch(Filter.eq("kind", "long"), WatchStart.NOW, _ -> {});
