@@ -153,6 +153,13 @@ test('accepted values are read with the same contents', async () => {
   })
 })
 
+test('a date with an offset is read as its moment', async () => {
+  const dates = database.collection('offsets')
+  const texts = ['2026-05-01T17:00:00+09:00', '2026-05-01T08:19:32+00:19:32', '2026-05-01T07:15:30-00:44:30']
+  await dates.insertOne({ _id: 1, at: texts.map($date => ({ $date })) })
+  assert.deepEqual((await dates.findOne()).at, texts.map(() => new Date('2026-05-01T08:00:00Z')))
+})
+
 test('a mark that would be ignored or changed is refused', async () => {
   const text = database.collection('marks').text(1, 'text')
   await text.edit([{ insert: 'a', attributes: { link: 'old', bold: undefined } }])
@@ -323,5 +330,5 @@ test('undefined in a recorded call never widens a condition', async () => {
     }
   }
   assert.deepEqual(widened, [])
-  assert.ok(counts.refused > 2000 && counts.accepted > 0, write(counts))
+  assert.ok(counts.refused > 2000 && counts.accepted === 6, write(counts))
 })

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonForm {
   private static final String ID = "_id";
   private static final long DAY_MILLIS = 86_400_000;
+  private static final int OFFSET_SECONDS_MAX = 18 * 3600;
 
   /** The start of the year 1, in milliseconds since the epoch. */
   private static final long YEAR_1_MILLIS = -62_135_596_800_000L;
@@ -47,19 +48,15 @@ public final class JsonForm {
 
   /** Returns the JSON fields with which a map or a typed value is written. */
   public static Map<String, Value> fields(Value.MapValue value) {
-    // Extended JSON has no form for the offset of a date, so only the moment is written.
-    boolean hasOffset =
-        value.entries().size() == 2
-            && value.entries().containsKey("$date")
-            && value.entries().containsKey("$offset");
-    if (value.entries().size() != 1 && !hasOffset) {
+    int offset = offsetSeconds(value);
+    if (value.entries().size() != 1 && offset == 0) {
       return value.entries();
     }
     Map.Entry<String, Value> entry = value.entries().entrySet().iterator().next();
     String name = entry.getKey();
     Value content = entry.getValue();
     if (name.equals("$date") && content instanceof Value.Int millis && millis.isInt64()) {
-      return Map.of(name, date(millis.int64()));
+      return Map.of(name, date(millis.int64(), offset));
     }
     if (name.equals("$decimal") && DecimalCodec.isValid(content)) {
       return Map.of("$numberDecimal", Value.of(DecimalCodec.decode(content).toString()));
@@ -81,28 +78,55 @@ public final class JsonForm {
       return Optional.empty();
     }
     if (value.entries().get("$date") instanceof Value.Int date) {
-      return Optional.of(date.int64())
-          .filter(millis -> millis >= YEAR_1_MILLIS && millis < YEAR_10000_MILLIS)
-          .map(JsonForm::formatDate);
+      return formatDate(date.int64(), offsetSeconds(value));
     }
     return Optional.of(fields.values().iterator().next().toString());
   }
 
-  /** Returns the form of a date. Extended JSON allows a string only for the years 1970 to 9999. */
-  private static Value date(long millis) {
-    if (millis < 0 || millis >= YEAR_10000_MILLIS) {
-      return Value.of(Map.of("$numberLong", Value.of(Long.toString(millis))));
-    }
-    return Value.of(formatDate(millis));
+  /** Returns the offset of a date from UTC, or 0 for any other map. */
+  private static int offsetSeconds(Value.MapValue value) {
+    return value.entries().size() == 2
+            && value.entries().containsKey("$date")
+            && value.entries().get("$offset") instanceof Value.Int seconds
+            && seconds.isInt64()
+            && seconds.int64() >= -OFFSET_SECONDS_MAX
+            && seconds.int64() <= OFFSET_SECONDS_MAX
+        ? (int) seconds.int64()
+        : 0;
   }
 
-  private static String formatDate(long millis) {
+  /**
+   * Returns the form of a date. Extended JSON prefers a number before 1970, but only a string can
+   * have an offset.
+   */
+  private static Value date(long millis, int offsetSeconds) {
+    return formatDate(millis, offsetSeconds)
+        .filter(_ -> millis >= 0 || offsetSeconds != 0)
+        .<Value>map(Value::of)
+        .orElseGet(() -> Value.of(Map.of("$numberLong", Value.of(Long.toString(millis)))));
+  }
+
+  /** Formats a date of the years 1 to 9999 with its local time and its offset. */
+  private static Optional<String> formatDate(long utcMillis, int offsetSeconds) {
+    long millis = utcMillis + 1000L * offsetSeconds;
+    if (millis < YEAR_1_MILLIS || millis >= YEAR_10000_MILLIS) {
+      return Optional.empty();
+    }
     long millisOfDay = Math.floorMod(millis, DAY_MILLIS);
-    long seconds = millisOfDay / 1000;
-    String time =
-        pad(seconds / 3600, 2) + ":" + pad(seconds / 60 % 60, 2) + ":" + pad(seconds % 60, 2);
+    String time = formatTime(millisOfDay / 1000);
     String fraction = millisOfDay % 1000 == 0 ? "" : "." + pad(millisOfDay % 1000, 3);
-    return formatDay(Math.floorDiv(millis, DAY_MILLIS)) + "T" + time + fraction + "Z";
+    String day = formatDay(Math.floorDiv(millis, DAY_MILLIS));
+    return Optional.of(day + "T" + time + fraction + formatOffset(offsetSeconds));
+  }
+
+  /** Only historical offsets, such as +00:19:32, have seconds. */
+  private static String formatOffset(int seconds) {
+    String offset = (seconds < 0 ? "-" : "+") + formatTime(Math.abs(seconds));
+    return seconds == 0 ? "Z" : seconds % 60 == 0 ? offset.substring(0, "+00:00".length()) : offset;
+  }
+
+  private static String formatTime(long seconds) {
+    return pad(seconds / 3600, 2) + ":" + pad(seconds / 60 % 60, 2) + ":" + pad(seconds % 60, 2);
   }
 
   /** Formats a day since 1970 as ISO 8601. The core may not use java.time, which has clocks. */

@@ -1,7 +1,9 @@
 package dev.pleach.files;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +21,11 @@ class DateParserTest {
     assertThatThrownBy(() -> DateParser.read(cell, DateParser.formatter(pattern), "due"))
         .isInstanceOf(InvalidFileException.class)
         .hasMessageContainingAll(cell, "'due'", cause);
+  }
+
+  @Test
+  void read_cellWithAnOffset_keepsTheOffset() {
+    assertThat(DateParser.read("1.5.2026 17 +09", DateParser.formatter("d.M.yyyy HH X"), "due"))
+        .hasToString("2026-05-01T17:00:00+09:00");
   }
 }

@@ -13,6 +13,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,9 @@ class RoundTripTest {
             Arbitraries.longs().map(RoundTripTest::value),
             Arbitraries.doubles().map(RoundTripTest::value),
             Arbitraries.of(1.234, -12.345, 1e300, 0.001, 5.0, 1234.5678).map(RoundTripTest::value),
+            Arbitraries.of(
+                    "2026-05-01T08:00Z", "2026-05-01T17:00+09:00", "1960-05-01T08:00-00:44:30")
+                .map(time -> value(OffsetDateTime.parse(time))),
             Arbitraries.of(value(true), value(false), Value.NULL, value(new byte[] {1, -1})));
     Arbitrary<String> name =
         Arbitraries.of(

@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.value.TypedValue;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Locale;
@@ -100,9 +101,9 @@ public enum SchemaFormat {
     boolean isLeap = parts.group(2).equals("60"); // A leap second must end a UTC day.
     String seconds = isLeap ? "59" : parts.group(2);
     try {
-      Instant time =
-          DateTimeParser.instant("1970-01-02T" + parts.group(1) + ":" + seconds + parts.group(3));
-      return !isLeap || (time.getEpochSecond() + 1) % DAY_SECONDS == 0;
+      OffsetDateTime time =
+          DateTimeParser.dateTime("1970-01-02T" + parts.group(1) + ":" + seconds + parts.group(3));
+      return !isLeap || (time.toEpochSecond() + 1) % DAY_SECONDS == 0;
     } catch (DateTimeException _) {
       return false;
     }

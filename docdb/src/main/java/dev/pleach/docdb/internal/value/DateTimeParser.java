@@ -1,16 +1,16 @@
 package dev.pleach.docdb.internal.value;
 
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 
 /**
  * Parses RFC 3339 dates and times. The parser also accepts the extensions that {@code java.time}
- * accepts: years of more than four digits, and times without seconds. The formatters of {@code
- * java.time} are not used, because they are slow and would add all time zone data to the browser
- * bundle.
+ * accepts: years of more than four digits, times without seconds, and offsets with seconds. The
+ * formatters of {@code java.time} are not used, because they are slow and would add all time zone
+ * data to the browser bundle.
  */
 public final class DateTimeParser {
   private static final int YEAR_DIGITS_MIN = 4;
@@ -43,14 +43,14 @@ public final class DateTimeParser {
    *
    * @throws DateTimeException if the string is not a valid date and time
    */
-  public static Instant instant(String text) {
+  public static OffsetDateTime dateTime(String text) {
     DateTimeParser reader = new DateTimeParser(text);
     LocalDate date = reader.date();
     reader.require(reader.accept('T') || reader.accept('t'));
     LocalTime time = reader.time();
     ZoneOffset zone = reader.zone();
     reader.requireEnd();
-    return date.atTime(time).toInstant(zone);
+    return date.atTime(time).atOffset(zone);
   }
 
   private void require(boolean isValid) {
@@ -135,8 +135,9 @@ public final class DateTimeParser {
     int hours = twoDigits();
     accept(':');
     int minutes = twoDigits();
-    require(minutes < SIXTY);
-    int seconds = SIXTY * (SIXTY * hours + minutes);
-    return ZoneOffset.ofTotalSeconds(isNegative ? -seconds : seconds);
+    int seconds = accept(':') ? twoDigits() : 0;
+    require(minutes < SIXTY && seconds < SIXTY);
+    int total = SIXTY * (SIXTY * hours + minutes) + seconds;
+    return ZoneOffset.ofTotalSeconds(isNegative ? -total : total);
   }
 }

@@ -235,8 +235,8 @@ public final class ExtendedJson {
     try {
       return TypedValue.date(
           text.length() <= "2026-01-31".length()
-              ? DateTimeParser.date(text).atStartOfDay().toInstant(ZoneOffset.UTC)
-              : DateTimeParser.instant(text));
+              ? DateTimeParser.date(text).atStartOfDay().atOffset(ZoneOffset.UTC)
+              : DateTimeParser.dateTime(text));
     } catch (DateTimeException _) {
       throw invalidValue(TypedValue.DATE, expected, value);
     }

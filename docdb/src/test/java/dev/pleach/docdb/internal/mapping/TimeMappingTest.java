@@ -16,9 +16,15 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.Update;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,9 +40,21 @@ class TimeMappingTest {
   void offsetDateTime_isADateInJson_andADateWithoutAnOffsetIsReadInUtc() {
     Document stored = CALLS.toDocument(new Call(1, TOKYO, Duration.ofSeconds(2)));
     Document plain = json("{'_id':1,'start':{'$date':'2026-05-01T08:00:00Z'},'length':2000}");
-    assertThat(stored.toJson()).isEqualTo(plain.toJson());
+    assertThat(stored.toJson()).contains("{\"$date\":\"2026-05-01T17:00:00+09:00\"}");
     assertThat(CALLS.toObject(stored).start()).isEqualTo(TOKYO);
     assertThat(CALLS.toObject(plain).start()).hasToString("2026-05-01T08:00Z");
+  }
+
+  @Property(tries = 200)
+  void offsetDateTime_inJson_keepsItsOffset(
+      @ForAll @LongRange(min = -62_000_000_000_000L, max = 253_000_000_000_000L) long millis,
+      @ForAll @IntRange(min = -64_800, max = 64_800) int seconds,
+      @ForAll boolean hasWholeMinutes) {
+    ZoneOffset offset = ZoneOffset.ofTotalSeconds(hasWholeMinutes ? seconds / 60 * 60 : seconds);
+    Call call = new Call(1, Instant.ofEpochMilli(millis).atOffset(offset), Duration.ZERO);
+    Document stored = CALLS.toDocument(call);
+    assertThat(CALLS.toObject(Document.parse(stored.toJson()))).isEqualTo(call);
+    assertThat(CALLS.toObject(Document.fromMap(stored.toJsonMap()))).isEqualTo(call);
   }
 
   @ParameterizedTest

@@ -3,8 +3,8 @@ package dev.pleach.docdb.internal.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
@@ -28,7 +28,7 @@ class DateTimeParserTest {
           .parseCaseInsensitive()
           .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
           .optionalStart()
-          .appendOffset("+HH:MM", "Z")
+          .appendOffset("+HH:MM:ss", "Z")
           .optionalEnd()
           .optionalStart()
           .appendOffset("+HHMM", "Z")
@@ -64,8 +64,20 @@ class DateTimeParserTest {
             digits(61),
             Arbitraries.oneOf(Arbitraries.of("", ":", ".5"), seconds, seconds),
             Arbitraries.of(
-                "Z", "z", "", "+01:00", "-0130", "+18:00", "+18:01", "-00:00", "+1:00", "+01:60",
-                "+01", "+24:00"))
+                "Z",
+                "z",
+                "",
+                "+01:00",
+                "-0130",
+                "+18:00",
+                "+18:01",
+                "-00:00",
+                "+1:00",
+                "+01:60",
+                "+01",
+                "+24:00",
+                "-00:44:30",
+                "+00:19:60"))
         .as(
             (date, separator, hour, minute, rest, zone) ->
                 date + separator + hour + ":" + minute + rest + zone);
@@ -85,8 +97,8 @@ class DateTimeParserTest {
   }
 
   @Property(tries = 5_000)
-  void instant_anyString_matchesJavaTimeFormatter(@ForAll("times") String text) {
-    assertThat(read(DateTimeParser::instant, text))
-        .isEqualTo(read(input -> DATE_TIME.parse(input, Instant::from), text));
+  void dateTime_anyString_matchesJavaTimeFormatter(@ForAll("times") String text) {
+    assertThat(read(DateTimeParser::dateTime, text))
+        .isEqualTo(read(input -> DATE_TIME.parse(input, OffsetDateTime::from), text));
   }
 }
