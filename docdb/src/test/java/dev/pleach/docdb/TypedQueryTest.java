@@ -468,22 +468,39 @@ class TypedQueryTest {
   }
 
   @Test
-  void save_ofNull_clearsAFieldWithADefault() {
+  void write_ofNull_clearsAFieldWithADefault() {
     TypedCollection<Stock> stocks =
         stored.as(Mapping.of(Stock.class).withDefault("name", "none").withRenamed("name", "title"));
     Stock cleared = new Stock("a", null, 1, null);
     Stock named = new Stock("a", "x", 1, null);
     stocks.insertOne(cleared);
-    Stock inserted = stocks.findById("a").orElseThrow();
-    assertThat(inserted.title()).isEqualTo("none");
+    assertThat(stocks.findById("a")).hasValue(cleared);
 
-    stocks.updateOne(inserted, cleared);
+    stored.updateOne(Filter.all(), Update.unset("name"));
+    Stock defaulted = stocks.findById("a").orElseThrow();
+    assertThat(defaulted.title()).isEqualTo("none");
+    stocks.updateOne(defaulted, cleared);
     assertThat(stocks.find(Filter.eq("title", Value.NULL)).toList()).containsExactly(cleared);
     stocks.updateOne(cleared, named);
     assertThat(stocks.findById("a")).hasValue(named);
     stocks.replaceOne(cleared);
     assertThat(stocks.findById("a")).hasValue(cleared);
     assertThat(stocks.replaceOne(cleared).modifiedCount()).isZero();
+  }
+
+  @Test
+  void insert_ofNullThatALiftWouldFill_isStoredOrRefused() {
+    Stock cleared = new Stock("a", null, 1, null);
+    Mapping<Stock> always = Mapping.of(Stock.class).withLift(d -> d.with("title", "x"), d -> d);
+    assertThatThrownBy(() -> stored.as(always).insertOne(cleared))
+        .hasMessageContaining("at 'title': null would be read as");
+
+    TypedCollection<Stock> stocks =
+        stored.as(
+            Mapping.of(Stock.class)
+                .withLift(d -> d.fields().containsKey("title") ? d : d.with("title", "x"), d -> d));
+    stocks.insertOne(cleared);
+    assertThat(stocks.findById("a")).hasValue(cleared);
   }
 
   @Test

@@ -28,6 +28,11 @@ public final class Fallbacks {
     return constants.computeIfAbsent(type, Fallbacks::findConstant);
   }
 
+  /** Returns true if the mapping has read an enum with a fallback constant. */
+  public boolean hasConstants() {
+    return constants.values().stream().anyMatch(Optional::isPresent);
+  }
+
   private static Optional<Enum<?>> findConstant(Class<?> type) {
     List<String> names =
         Arrays.stream(type.getDeclaredFields())

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,8 @@ public final class ObjectReader {
   private final Class<?> root;
   private final Map<Class<?>, String> subtypeNames;
   private final InitializerCheck initializers;
-  private final Fallbacks fallbacks = new Fallbacks();
+  private final Fallbacks fallbacks;
+  private final Consumer<String> onStoredFallback;
   private volatile @Nullable Subtypes subtypes;
 
   /** Creates a reader for a mapped class that uses the first matching converter for each type. */
@@ -112,6 +114,23 @@ public final class ObjectReader {
     this.converters = converters;
     this.subtypeNames = subtypeNames;
     this.initializers = new InitializerCheck(converters);
+    this.fallbacks = new Fallbacks();
+    this.onStoredFallback = _ -> {};
+  }
+
+  private ObjectReader(ObjectReader original, Consumer<String> onStoredFallback) {
+    this.root = original.root;
+    this.converters = original.converters;
+    this.subtypeNames = original.subtypeNames;
+    this.initializers = original.initializers;
+    this.fallbacks = original.fallbacks;
+    this.subtypes = original.subtypes();
+    this.onStoredFallback = onStoredFallback;
+  }
+
+  /** Returns a copy that reports each path at which a fallback constant's own name is stored. */
+  public ObjectReader reportingFallbacks(Consumer<String> onPath) {
+    return new ObjectReader(this, onPath);
   }
 
   public Fallbacks fallbacks() {
@@ -380,7 +399,11 @@ public final class ObjectReader {
     Class<?> type = declared.raw();
     if (type.isEnum()) {
       Optional<Enum<?>> fallback = fallbacks.constantOf(type);
-      return Fallbacks.named(type, value)
+      Optional<Enum<?>> named = Fallbacks.named(type, value);
+      if (named.isPresent() && named.equals(fallback)) {
+        onStoredFallback.accept(path);
+      }
+      return named
           .or(() -> fallback.filter(_ -> value instanceof Value.Text))
           .orElseThrow(() -> typeMismatch(type, value, path));
     }

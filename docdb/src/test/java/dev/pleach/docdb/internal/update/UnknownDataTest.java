@@ -16,6 +16,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +58,7 @@ class UnknownDataTest {
   }
 
   @Test
-  void save_fallbackConstant_isWrittenOnlyIfTheProgramSetsIt() {
+  void save_fallbackConstant_keepsTheStoredName() {
     TypedCollection<Bill> bills = with(Bill.class, "'cents':1,'status':'OVERDUE'");
     assertThat(read(bills)).isEqualTo(new Bill("a", 1, Status.UNKNOWN));
     bills.updateOne(read(bills), new Bill("a", 2, Status.UNKNOWN));
@@ -66,8 +67,45 @@ class UnknownDataTest {
     assertStored("'cents':3,'status':'OVERDUE'");
     bills.replaceOne(new Bill("a", 3, Status.PAID));
     assertStored("'cents':3,'status':'PAID'");
-    bills.updateOne(read(bills), new Bill("a", 3, Status.UNKNOWN));
-    assertStored("'cents':3,'status':'UNKNOWN'");
+  }
+
+  private static void assertFallbackRefused(String path, ThrowingCallable write) {
+    assertThatThrownBy(write)
+        .isInstanceOf(InvalidDocumentException.class)
+        .hasMessageContaining("at '" + path + "': a @FallbackConstant");
+  }
+
+  @Test
+  void write_thatWouldStoreTheFallbackConstant_isRefused() {
+    TypedCollection<Bill> bills = with(Bill.class, "'cents':1,'status':'OVERDUE'");
+    Status unknown = read(bills).status();
+    assertFallbackRefused("status", () -> bills.insertOne(new Bill("copy", 1, unknown)));
+
+    bills.replaceOne(new Bill("a", 1, Status.PAID));
+    Bill copy = new Bill("a", 2, unknown);
+    assertFallbackRefused("status", () -> bills.replaceOne(copy));
+    assertFallbackRefused("status", () -> bills.updateOne(read(bills), copy));
+    assertStored("'cents':1,'status':'PAID'");
+    assertThat(documents.findById("copy")).isEmpty();
+  }
+
+  @Test
+  void save_copyOfAnElementWithAFallback_isRefused() {
+    String lines = "'lines':[{'name':'x','count':1,'status':'LATE'}]";
+    TypedCollection<Order> orders = with(Order.class, lines);
+    Line x = read(orders).lines().get(0);
+    Order changed = new Order("a", List.of(x, new Line("y", 1, x.status())));
+    assertFallbackRefused("lines.status", () -> orders.updateOne(read(orders), changed));
+    assertStored(lines);
+  }
+
+  @Test
+  void save_nameOfTheFallbackIsAlreadyStoredOrIsAString_isAccepted() {
+    String line = "{'name':'x','count':1,'status':'UNKNOWN'}";
+    TypedCollection<Order> orders = with(Order.class, "'lines':[" + line + "]");
+    Line first = new Line("UNKNOWN", 1, Status.OPEN);
+    orders.replaceOne(new Order("a", List.of(first, read(orders).lines().get(0))));
+    assertStored("'lines':[{'name':'UNKNOWN','count':1,'status':'OPEN'}," + line + "]");
   }
 
   @Test
