@@ -8,6 +8,8 @@ import dev.pleach.docdb.Document
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.FilterLike
 import dev.pleach.docdb.Find
+import dev.pleach.docdb.InvalidDocumentException
+import dev.pleach.docdb.InvalidQueryException
 import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.ResultChange
 import dev.pleach.docdb.ResultListener
@@ -22,6 +24,7 @@ import dev.pleach.docdb.internal.PullListener
 import dev.pleach.replica.Problem
 import dev.pleach.replica.ReplicaClosedException
 import dev.pleach.replica.ReplicaStatus
+import dev.pleach.replica.internal.ApplicationWarnings
 import java.util.Optional
 import java.util.function.Supplier
 import kotlin.time.Duration
@@ -48,27 +51,53 @@ private const val PREFETCHED_EVENTS_MAX = 16
 
 /**
  * Emits the result of a query, and then each changed result. A slow collector gets only the latest
- * result. The flow fails if the query fails or its collection is removed. All flows complete when
- * [Pleach] is closed.
+ * result. All flows complete when [Pleach] is closed.
+ *
+ * If the query [fails for one document][ResultListener.failed], the flow calls [onDocumentFailure]
+ * in the collector's context, and emits again after the repair of the document. The default handler
+ * logs the failure. Any other failure, such as the removal of the collection, ends the flow.
  */
-public fun Find.asFlow(): Flow<List<Document>> =
-    watchFlow(Channel.CONFLATED) { out ->
+public fun Find.asFlow(
+    onDocumentFailure: suspend (RuntimeException) -> Unit = { logFailure(it) }
+): Flow<List<Document>> =
+    resultFlow(onDocumentFailure) { onResult, onFailure ->
       watch(
           object : ResultListener {
-            override fun changed(documents: List<Document>, changes: List<ResultChange>) {
-              out.trySend(documents)
-            }
+            override fun changed(documents: List<Document>, changes: List<ResultChange>) =
+                onResult(documents)
 
-            override fun failed(failure: RuntimeException) {
-              out.closeWith(failure)
-            }
+            override fun failed(failure: RuntimeException) = onFailure(failure)
           }
       )
     }
 
 /** Emits the objects of a query, like the flow of a [Find]. */
-public fun <T : Any> TypedFind<T>.asFlow(): Flow<List<T>> =
-    watchFlow(Channel.CONFLATED) { out -> watch({ out.trySend(it) }, { out.closeWith(it) }) }
+public fun <T : Any> TypedFind<T>.asFlow(
+    onDocumentFailure: suspend (RuntimeException) -> Unit = { logFailure(it) }
+): Flow<List<T>> =
+    resultFlow(onDocumentFailure) { onResult, onFailure -> watch(onResult, onFailure) }
+
+private fun logFailure(failure: RuntimeException) =
+    ApplicationWarnings.of(ResultListener::class.java).error("a live query has failed", failure)
+
+private fun <T : Any> resultFlow(
+    onDocumentFailure: suspend (RuntimeException) -> Unit,
+    open: (onResult: (T) -> Unit, onFailure: (RuntimeException) -> Unit) -> Watch,
+): Flow<T> {
+  val results =
+      watchFlow<Result<T>>(Channel.CONFLATED) { out ->
+        open({ out.trySend(Result.success(it)) }) { failure ->
+          if (failure is InvalidDocumentException || failure is InvalidQueryException) {
+            out.trySend(Result.failure(failure))
+          } else {
+            out.closeWith(failure)
+          }
+        }
+      }
+  return results.mapNotNull { result ->
+    result.onFailure { onDocumentFailure(it as RuntimeException) }.getOrNull()
+  }
+}
 
 /**
  * Emits the events of [Collection.watch] until the collection is removed. The events wait in memory

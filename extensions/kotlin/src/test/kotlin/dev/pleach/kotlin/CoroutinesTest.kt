@@ -5,6 +5,7 @@ import dev.pleach.adapter.inmem.InMemStore
 import dev.pleach.docdb.Document
 import dev.pleach.docdb.DuplicateIdException
 import dev.pleach.docdb.Filter
+import dev.pleach.docdb.InvalidDocumentException
 import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.PleachOptions
 import dev.pleach.docdb.QueryMemoryException
@@ -67,6 +68,34 @@ class CoroutinesTest {
     assertThat(todos.awaitFindById("other")).isNull()
     assertThrows<DuplicateIdException> { todos.awaitInsertOne(hedge) }
     results.cancel()
+  }
+
+  @Test
+  fun typedQuery_unreadableDocument_reportsAndResumesAfterTheRepair(): Unit = runBlocking {
+    val todos = database.createCollection("todos").typed<Todo>()
+    val query = todos.find(Filter.ne("done", true))
+    val failures = Channel<RuntimeException>(Channel.UNLIMITED)
+    val flows = listOf(query.asFlow { failures.send(it) }, query.asFlow())
+    val running = flows.map { it.produceIn(this) }.onEach { assertThat(it.receive()).isEmpty() }
+
+    todos.documents().awaitInsertOne(Document.of("_id", "hedge", "title", "", "done", "soon"))
+    assertThat(failures.receive()).hasMessageContaining("hedge")
+    assertThrows<InvalidDocumentException> { query.asFlow { throw it }.first() }
+
+    val repaired = Todo("hedge", "", done = false)
+    pleachCall { todos.replaceOne(repaired) }
+    running.forEach { assertThat(it.consumeAsFlow().first()).containsExactly(repaired) }
+  }
+
+  @Test
+  fun query_expressionFails_reportsAndResumesAfterTheRepair(): Unit = runBlocking {
+    val shares = database.createCollection("shares")
+    shares.awaitInsertOne(Document.of("_id", "a", "n", 0))
+    val filter = Document.parse($$"""{"$expr": {"$divide": [1, "$n"]}}""")
+    val query = shares.find(Filter.parse(filter))
+    val repaired = Document.of("_id", "a", "n", 1)
+    val results = query.asFlow { pleachCall { shares.replaceOne(Filter.all(), repaired) } }
+    assertThat(results.first()).containsExactly(repaired)
   }
 
   @Test
