@@ -78,8 +78,9 @@ class TypedMergeTest {
     Mapping<Note> mapping = Mapping.of(Note.class).withDefault("part", initial);
     int typedId = nextId++;
     int twinId = nextId++;
+    // Without the default, a null field is omitted, as in a document of an earlier version.
     notes(team.ann)
-        .as(mapping)
+        .as(Mapping.of(Note.class))
         .insertMany(
             List.of(
                 new Note(typedId, random.nextBoolean() ? initial : null, List.of(initial)),
