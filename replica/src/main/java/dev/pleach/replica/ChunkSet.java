@@ -10,10 +10,11 @@ import java.util.Optional;
  *
  * @param id the id, which is the same in every reference to the set and does not allow reading the
  *     set
- * @param length a lower bound on the total size of the chunks, in bytes
+ * @param length the size of the content, in bytes, which is at most {@code storedLength}
+ * @param storedLength the total size of the chunks, in bytes
  * @param top the root of the tree; a writer or a download stores the root after all other chunks
  */
-public record ChunkSet(Digest id, long length, Part top) {
+public record ChunkSet(Digest id, long length, long storedLength, Part top) {
   /** One chunk in the tree of a chunk set. */
   public interface Part {
     /** Returns the SHA-256 hash of the chunk. */

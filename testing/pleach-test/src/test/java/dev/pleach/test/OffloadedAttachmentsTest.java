@@ -79,15 +79,10 @@ class OffloadedAttachmentsTest extends HostFixture {
     assertThat(hasPhoto(owner)).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void revert_byAnotherDevice_returnsThePhotoToEachDeviceThatHadIt(boolean keepsAttachments)
-      throws IOException {
+  @Test
+  void revert_byAnotherDevice_returnsThePhotoToEachDeviceThatHadIt() throws IOException {
     hostAt(database(owner), host);
-    TestDevice bob =
-        join(
-            network.device("bob", options -> options.keepsAttachments(keepsAttachments)),
-            invite("bob", Role.WRITE));
+    TestDevice bob = add("bob", Role.WRITE);
     assertReads(bob, photo);
     DeleteResult delete = deleteAndEvict();
     evict(bob);
@@ -131,6 +126,22 @@ class OffloadedAttachmentsTest extends HostFixture {
     TestDevice next = network.device("next");
     next.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
     assertThat(hasPhoto(next)).isTrue();
+  }
+
+  @Test
+  void backup_offlineDeviceThatKeepsAttachments_containsThePhoto() throws IOException {
+    hostAt(database(owner), host);
+    TestDevice node =
+        join(
+            network.device("node", options -> options.keepsAttachments(true)),
+            invite("node", Role.WRITE));
+    deleteAndEvict();
+    network.pass(Duration.ofHours(1));
+    node.pleach().compact();
+    network.disconnectAll();
+
+    assertThat(database(node).backup(new ByteArrayOutputStream()).warnings()).isEmpty();
+    assertThat(hasPhoto(node)).isTrue();
   }
 
   @Test

@@ -41,6 +41,13 @@ public final class AttachmentLayout {
     return levels;
   }
 
+  /** Returns the total size of the chunks of all levels. */
+  static long storedLength(long length) {
+    long pieces = Math.max(1, (length + PIECE_BYTES - 1) / PIECE_BYTES);
+    long level = length + pieces * SealingKey.TAG_BYTES;
+    return pieces == 1 ? level : level + storedLength(pieces * HASH_BYTES);
+  }
+
   /**
    * Encrypts a piece.
    *

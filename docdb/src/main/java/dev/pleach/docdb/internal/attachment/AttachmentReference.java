@@ -38,7 +38,10 @@ public record AttachmentReference(Digest chunk, byte[] key, long length) {
   /** Returns the chunk set of the attachment. */
   public ChunkSet chunkSet() {
     return new ChunkSet(
-        id(key), length, new Part(this, chunk, AttachmentLayout.rootLevel(length), 0));
+        id(key),
+        length,
+        AttachmentLayout.storedLength(length),
+        new Part(this, chunk, AttachmentLayout.rootLevel(length), 0));
   }
 
   private record Part(AttachmentReference reference, Digest name, int level, long number)

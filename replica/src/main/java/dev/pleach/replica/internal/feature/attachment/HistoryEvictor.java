@@ -19,7 +19,8 @@ import java.util.function.Function;
 /**
  * Evicts the attachments that only the histories of documents reference, with a receipt of a host
  * or a remote storage. Databases have different hosts, so an attachment needs a receipt for each
- * scope that references it. Must be used only on the engine thread.
+ * scope that references it. A device that downloads all attachments, such as a node, evicts none,
+ * so that its backups need no connection. Must be used only on the engine thread.
  */
 final class HistoryEvictor {
   /** The uptime for which an undo needs no download. */
@@ -30,6 +31,7 @@ final class HistoryEvictor {
   private final AttachmentInventory inventory;
   private final StoredCopies copies;
   private final OffloadedAttachments offloaded;
+  private final ChunkReferrers referrers;
   private final Function<BackgroundJob, CompletableFuture<Void>> jobs;
   private final ReceiptRequests receipts;
 
@@ -45,14 +47,15 @@ final class HistoryEvictor {
       AttachmentSweeper sweeper,
       AttachmentInventory inventory,
       StoredCopies copies,
-      OffloadedAttachments offloaded,
+      ChunkReferrers referrers,
       Function<BackgroundJob, CompletableFuture<Void>> jobs,
       ReceiptRequests receipts) {
     this.refCounts = refCounts;
     this.sweeper = sweeper;
     this.inventory = inventory;
     this.copies = copies;
-    this.offloaded = offloaded;
+    this.offloaded = inventory.offloaded();
+    this.referrers = referrers;
     this.jobs = jobs;
     this.receipts = receipts;
   }
@@ -69,7 +72,7 @@ final class HistoryEvictor {
           last.exceptionally(_ -> false)
               .thenCompose(
                   _ ->
-                      refCounts.historyBytes() == 0
+                      referrers.reportsMissing() || refCounts.historyBytes() == 0
                           ? CompletableFuture.completedFuture(false)
                           : new Eviction(isExplicit).run());
     }

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.feature.attachment;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.support.internal.Stages;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Reference;
 import dev.pleach.replica.internal.kernel.event.AttachmentListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
@@ -19,7 +20,8 @@ import java.util.function.Predicate;
  * Tracks the <i>offloaded</i> attachments, which the {@link HistoryEvictor} has deleted because a
  * host or a remote storage keeps them. This device stays responsible for such an attachment: if a
  * host or a storage lacks it, the attachment is unsent until this device has downloaded and
- * delivered it again. Must be used only on the engine thread.
+ * delivered it again. A move to another storage or host also {@linkplain #recallAbsent adds} the
+ * attachments that this device has never stored. Must be used only on the engine thread.
  */
 public final class OffloadedAttachments {
   private final ChunkRefCounts refCounts;
@@ -72,6 +74,38 @@ public final class OffloadedAttachments {
                 visitor.accept(one);
               }
             });
+  }
+
+  /** Returns a job that visits the references to attachments that are not stored or offloaded. */
+  public BackgroundJob visitAbsentJob(Predicate<ScopeId> scopes, Consumer<Reference> visitor) {
+    inventory.requireAllReferences();
+    return inventory.visitJob(
+        one -> {
+          if (scopes.test(one.scope()) && isAbsent(one.id()) && !inventory.canUpload(one)) {
+            visitor.accept(one);
+          }
+        });
+  }
+
+  private boolean isAbsent(Digest id) {
+    return refCounts
+        .find(id)
+        .filter(set -> set.isReferenced() && !set.isOffloaded())
+        .filter(set -> !set.hasAnyFlag(ChunkSetRow.ERASED))
+        .isPresent();
+  }
+
+  /** Makes attachments unsent that this device has not stored, and that a new holder lacks. */
+  public void recallAbsent(List<ChunkSet> sets) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    for (ChunkSet set : sets) {
+      if (isAbsent(set.id()) && inventory.storedBytes(set.id()) < set.storedLength()) {
+        edit.rowFor(set.id()).offloadedBytes = set.storedLength();
+        version++;
+      }
+    }
+    edit.write();
+    markMissing(sets.stream().map(ChunkSet::id).toList());
   }
 
   /** Prevents evictions until some work has ended. */

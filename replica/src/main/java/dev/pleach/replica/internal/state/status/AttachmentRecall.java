@@ -6,6 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.support.internal.Stages;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.AttachmentGc;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Reference;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
@@ -155,6 +156,20 @@ public final class AttachmentRecall
     return !hasAny()
         ? done()
         : find(one -> scopes.test(one.scope())).thenCompose(all -> download(all, true));
+  }
+
+  /** Makes the attachments of some scopes unsent that only a remote storage may have. */
+  public CompletableFuture<Void> recallFromStorages(Set<ScopeId> scopes) {
+    if (collector.get().filter(gc -> gc.inventory().hasUsedStorage()).isEmpty()) {
+      return done();
+    }
+    List<ChunkSet> sets = new ArrayList<>();
+    return jobs.run(
+            JobRunner.Policy.CONTINUOUS,
+            gc().offloaded()
+                .visitAbsentJob(
+                    scopes::contains, one -> gc().inventory().setOf(one).ifPresent(sets::add)))
+        .thenRun(() -> gc().offloaded().recallAbsent(sets));
   }
 
   private CompletableFuture<Void> enqueuePass() {
