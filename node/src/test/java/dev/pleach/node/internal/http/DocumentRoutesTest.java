@@ -73,6 +73,14 @@ class DocumentRoutesTest {
   }
 
   @Test
+  void insert_dateWithAnOffset_isReturnedWithTheOffset() throws Exception {
+    String call = "{'_id':3,'at':{'$date':'2026-05-01T17:00:00+09:00'}}";
+    post(200, "doc/insert", "'document':[" + call + "]");
+
+    assertDocuments("[{'_id':1,'a':[1,9]},{'_id':2}," + call + "]");
+  }
+
+  @Test
   void findOneAndUpdate_returnsTheRequestedState() throws Exception {
     String update = "'filter':{},'sort':{'_id':-1},'update':{'$inc':{'n':1}}";
 
