@@ -17,6 +17,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -199,6 +200,162 @@ class TypedQueryTest {
     assertThat(people.find(Filter.eq("name", "ann")).count()).isOne();
     assertThatThrownBy(() -> people.updateOne(A, Update.set("shout", "al!")))
         .hasMessageContaining("a lift computes 'shout'");
+  }
+
+  @Test
+  void lift_conversionThatOnlyTheUpcastMakes_isSeenOrRefused() {
+    record Bill(String id, long cents, int visits) {}
+    TypedCollection<Bill> bills =
+        stored.as(
+            Mapping.of(Bill.class)
+                .withLift(
+                    one ->
+                        one.int64("version").isPresent()
+                            ? one
+                            : one.with("cents", one.int64("cents").orElse(0) * 100),
+                    one -> one.with("version", 2)));
+    insert("{'_id':'a','cents':5}", "{'_id':'b','cents':7,'version':2}");
+    bills.createIndex(Index.ascending("cents"));
+
+    assertThat(bills.find(Filter.gt("cents", 100)).toList()).containsExactly(new Bill("a", 500, 0));
+    assertThat(bills.find().sort(Sort.ascending("cents")).first().map(Bill::id)).hasValue("b");
+    assertThat(bills.find(Filter.exists("version", false)).count()).isOne();
+    assertRefused("document \"a\"", () -> bills.aggregate(Stage.group("cents")).toList());
+    assertRefused("document \"a\"", () -> bills.updateMany(Filter.all(), Update.inc("cents", 1)));
+    assertThatThrownBy(() -> bills.updateOne(A, Update.set("cents", 9)))
+        .hasMessageContaining("a lift computes 'cents'");
+    assertRefused("'cnets'", () -> bills.deleteMany(Filter.exists("cnets", false)));
+
+    bills.updateMany(Filter.all(), Update.inc("visits", 1));
+    bills.updateOne(Filter.eq("id", "b"), Update.inc("cents", 1));
+    assertThat(bills.find().toList()).containsExactly(new Bill("a", 500, 1), new Bill("b", 8, 1));
+  }
+
+  @Test
+  void computedDefault_isSeenThroughAnIndex_andAnUpdateDoesNotChangeIt() {
+    record Order(String id, String country, String currency, String note) {
+      Order {
+        currency = currency != null ? currency : "CH".equals(country) ? "CHF" : "EUR";
+      }
+    }
+    TypedCollection<Order> orders = stored.as(Mapping.of(Order.class));
+    insert("{'_id':'a','country':'CH'}", "{'_id':'b','country':'DE'}", "{'_id':'c','note':'x'}");
+    Stream.of("currency", "note").map(Index::ascending).forEach(orders::createIndex);
+
+    assertThat(orders.find(Filter.eq("currency", "CHF")).stream().map(Order::id))
+        .containsExactly("a");
+    assertThat(orders.documents().find(Filter.eq("note", "x")).explain().documentsExamined())
+        .isOne();
+    assertThatThrownBy(() -> orders.updateOne(A, Update.set("country", "DE")))
+        .hasMessageContaining("the constructor computes 'currency'");
+    orders.updateOne(Filter.eq("id", "b"), Update.set("country", "FR"));
+    assertThat(orders.findById("b")).hasValue(new Order("b", "FR", "EUR", null));
+  }
+
+  @Test
+  void index_ofDaysOrDoubles_stillGivesTheOrderOfTheNextField() {
+    record Visit(String id, LocalDate day, double fee, int rank) {}
+    TypedCollection<Visit> visits = stored.as(Mapping.of(Visit.class));
+    LocalDate day = LocalDate.of(2026, 5, 1);
+    visits.insertMany(
+        IntStream.range(0, 60).mapToObj(i -> new Visit("v" + i, day, 0.1, i)).toList());
+    stored.insertOne(
+        Document.of("_id", "a", "day", day.atTime(9, 0), "fee", new BigDecimal("0.1"), "rank", -1));
+    for (Map.Entry<String, Object> field :
+        Map.<String, Object>of("day", day, "fee", 0.1).entrySet()) {
+      visits.createIndex(Index.of(List.of(field.getKey(), "rank")));
+      Find first =
+          visits
+              .documents()
+              .find(Filter.eq(field.getKey(), field.getValue()))
+              .sort(Sort.ascending("rank"))
+              .limit(2);
+      assertThat(first.stream().map(one -> one.text("_id").orElseThrow()))
+          .containsExactly("a", "v0");
+      assertThat(first.explain().documentsExamined()).isLessThan(10);
+    }
+  }
+
+  @Test
+  void arrayFilter_comparesTheElementsAsTheObjectShowsThem() {
+    record Fee(BigDecimal amount) {}
+    record Bill(String id, List<BigDecimal> prices, List<Fee> fees) {}
+    TypedCollection<Bill> bills = stored.as(Mapping.of(Bill.class));
+    insert("{'_id':'a','prices':[19.99,1],'fees':[{'amount':19.99}]}");
+    BigDecimal price = new BigDecimal("19.99");
+
+    bills
+        .documents()
+        .updateOne(
+            A,
+            Update.combine(
+                Update.set("prices.$[p]", 5),
+                Update.inc("fees.$[f].amount", new BigDecimal("0.01"))),
+            UpdateOptions.defaults()
+                .withArrayFilters(Filter.eq("p", price), Filter.gte("f.amount", price)));
+
+    Bill bill = bills.findById("a").orElseThrow();
+    assertThat(bill.prices()).containsExactly(new BigDecimal(5), BigDecimal.ONE);
+    assertThat(bill.fees().get(0).amount()).isEqualByComparingTo("20");
+  }
+
+  @Test
+  void set_withStoredDuplicates_hasEachElementOnceInStages() {
+    record Tagged(String id, Set<String> labels, int count) {}
+    TypedCollection<Tagged> all = stored.as(Mapping.of(Tagged.class));
+    insert("{'_id':'a','labels':['x','y','x']}");
+    Document count = json("{'$set':{'count':{'$size':'$labels'}}}");
+
+    assertThat(all.aggregate(Stage.unwind("labels")).toList()).hasSize(2);
+    assertThat(all.aggregate(count).toList().get(0).int64("count")).hasValue(2);
+    assertRefused("duplicates", () -> all.updateOne(A, Update.pipeline(count)));
+  }
+
+  @Test
+  void aggregation_afterAMergeOrAUnion_keepsDefaultsAndTheEnumOrder_andRefusesARenamedField() {
+    insert("{'_id':'a','name':'x'}", "{'_id':'b','stock':1,'level':'HIGH'}");
+    Document merge = json("{'$replaceWith':{'$mergeObjects':['$$ROOT',{'extra':1}]}}");
+    Document union = json("{'$unionWith':{'coll':'c','pipeline':[{'$match':{'_id':'none'}}]}}");
+    Stage byTitle = Stage.match(Filter.eq("title", "x"));
+    for (Document stage : List.of(merge, union)) {
+      assertThat(items.aggregate(stage, Stage.match(Filter.eq("stock", 10))).toList()).hasSize(1);
+      assertThat(items.aggregate(stage, Stage.match(Filter.eq("name", "x"))).toList()).hasSize(1);
+      assertThat(items.aggregate(stage, Stage.sort(Sort.ascending("level"))).as(ITEMS).toList())
+          .extracting(item -> item.id)
+          .containsExactly("a", "b");
+      assertRefused("stored as 'name'", () -> items.aggregate(stage, byTitle).toList());
+      assertRefused("documents()", () -> items.aggregate(stage).as(Stock.class).toList());
+    }
+    Document nested = json("{'$set':{'m':{'$mergeObjects':['$$ROOT',{'extra':1}]}}}");
+    assertRefused(
+        "stored as 'name'", () -> items.aggregate(nested, Stage.group("m.title")).toList());
+  }
+
+  @Test
+  void projection_expressionHasTheNamesAndDefaultsOfTheClass() {
+    insert("{'_id':'a','name':'x'}");
+    Document computed = json("{'label':{'$toUpper':'$title'},'more':{'$add':['$stock',1]}}");
+    assertThat(items.documents().find().projection(computed).toList())
+        .containsExactly(json("{'_id':'a','label':'X','more':11}"));
+  }
+
+  @Test
+  void emptyOptional_inTheDocumentOfAFilter_isRefused() {
+    insert("{'_id':'a'}");
+    Optional<String> none = Optional.empty();
+    for (Document filter :
+        List.of(
+            Document.of("title", none),
+            Document.of("stock", 10, "title", Document.of("$ne", none)),
+            Document.of("title", Map.of("$in", List.of("x", none))),
+            Document.of("$or", List.of(Document.of(Map.of("title", none)))))) {
+      assertRefused("'title' is an empty Optional", () -> stored.deleteMany(filter));
+      assertRefused("empty Optional", () -> items.find(Filter.parse(filter)).toList());
+      assertRefused(
+          "empty Optional", () -> items.aggregate(Document.of("$match", filter)).toList());
+    }
+    stored.insertOne(Document.of("_id", "b", "title", none));
+    assertThat(stored.countDocuments(stored.findById("b").orElseThrow())).isOne();
   }
 
   @Test

@@ -1,333 +1,480 @@
 package dev.pleach.docdb;
 
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pleach.dag.Value;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.math.BigDecimal;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZonedDateTime;
+import java.time.LocalDateTime;
+import java.time.Year;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
+import java.util.function.UnaryOperator;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The classes and the objects of {@link TypedQueryProperties}. A first version stores any subset of
- * the fields, and calls the title {@code name}. Each second version has all fields, with its own
- * defaults. The expected objects come from these defaults, and not from Pleach's reader.
+ * Draws and compiles the classes of {@link TypedQueryProperties}. The first version of a class has
+ * former names and types, and may lack any value. The expected objects come from the drawn
+ * declarations, and not from Pleach's reader.
  */
-final class TypedVersions {
+final class TypedVersions implements AutoCloseable {
   static final List<String> IDS = List.of("a", "b", "c", "dd", "ee", "f", "gg", "h");
 
-  private static final ZonedDateTime NOON = ZonedDateTime.parse("2026-05-01T12:00+02:00");
-  private static final LocalDate DAY = LocalDate.of(2026, 5, 1);
-
-  private TypedVersions() {}
-
-  /** The declared order differs from the alphabetical order. */
-  enum Level {
-    LOW,
-    MEDIUM,
-    HIGH
-  }
-
-  record Money(long cents) implements Comparable<Money> {
-    @Override
-    public int compareTo(Money other) {
-      return Long.compare(cents, other.cents);
-    }
-  }
-
-  record Size(int width, int height) {}
-
-  record OldSize(int width) {}
-
-  /** The first version of a line has no quantity. */
-  static final class Line {
-    String name = "";
-    int quantity = 1;
-
-    Line plus(int more) {
-      Line line = new Line();
-      line.name = name;
-      line.quantity = quantity + more;
-      return line;
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Line line && name.equals(line.name) && quantity == line.quantity;
-    }
-
-    @Override
-    public int hashCode() {
-      return quantity;
-    }
-
-    @Override
-    public String toString() {
-      return "Line " + quantity;
-    }
-  }
-
-  record OldLine(String name) {}
-
-  /** Has the defaults of Java. */
-  record Plain(
-      String id,
-      String title,
-      int stock,
-      boolean keep,
-      Level level,
-      Money price,
-      LocalDate due,
-      ZonedDateTime start,
-      Size size,
-      List<String> tags,
-      List<Line> lines) {}
-
-  static final class Initialized {
-    String id;
-    String title = "b";
-    int stock = 10;
-    boolean keep = true;
-    Level level = Level.MEDIUM;
-    Money price = new Money(5);
-    LocalDate due;
-    ZonedDateTime start;
-    Size size = new Size(2, 3);
-    List<String> tags = new ArrayList<>(List.of("new"));
-    List<Line> lines;
-  }
-
-  /** Computes a default from another field, and rejects an empty document. */
-  record Computed(
-      String id,
-      String title,
-      int stock,
-      boolean keep,
-      Level level,
-      Money price,
-      LocalDate due,
-      ZonedDateTime start,
-      Size size,
-      List<String> tags,
-      List<Line> lines) {
-    Computed {
-      Objects.requireNonNull(id);
-      level = level != null ? level : levelOf(id);
-    }
-  }
-
-  private static Level levelOf(String id) {
-    return id.length() > 1 ? Level.HIGH : Level.LOW;
-  }
-
-  /** The paths, each with its valid names, some values, and plausible operands of a wrong type. */
+  /** The type of a field. The class reads each former value as the value at the same position. */
   @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
-  enum Field {
-    ID(List.of("id", "_id"), List.of("a", "c", "dd"), List.of()),
-    TITLE(List.of("title", "name"), List.of("a", "b", "c"), List.of(5, true, DAY)),
-    STOCK(List.of("stock"), List.of(-1, 0, 3, 10), List.of("3", 2.5, 1L << 40, Duration.ZERO)),
-    KEEP(List.of("keep"), List.of(false, true), List.of("true", 1, Value.NULL)),
-    LEVEL(
-        List.of("level"), List.of((Object[]) Level.values()), List.of("low", 7, DayOfWeek.MONDAY)),
-    PRICE(List.of("price"), List.of(new Money(1), new Money(5)), List.of("5", 0.5)),
-    DUE(
-        List.of("due"),
-        List.of(DAY, DAY.plusDays(1)),
-        List.of("2026-05-01", Instant.EPOCH, DAY.atStartOfDay(), 20_000)),
-    START(
-        List.of("start"),
-        List.of(NOON, ZonedDateTime.parse("2026-05-01T10:00Z"), NOON.plusHours(1)),
-        List.of(NOON.toString(), NOON.toLocalDateTime(), DAY)),
-    SIZE(List.of("size"), List.of(new Size(2, 0), new Size(2, 3)), List.of(2, "2x3")),
-    HEIGHT(List.of("size.height"), List.of(0, 3), List.of("3")),
-    TAG(List.of("tags"), List.of("new", "x"), List.of(1, true)),
-    QUANTITY(List.of("lines.quantity"), List.of(0, 1, 4), List.of("1"));
+  enum Kind {
+    TEXT("String", "'a'; 'b'; 'c'", 5, true, LocalDate.EPOCH),
+    INT("int", "-1; 0; 3; 10", "Long", "-1L; 0L; 3L; 10L", "3", 2.5, 1L << 40, Duration.ZERO),
+    BOXED("Integer", "-1; 0; 3", "Double", "-1.0; 0.0; 3.0", "3", 2.5),
+    FLAG("boolean", "false; true", "true", 1, Value.NULL),
+    ENUM("Level", "Level.LOW; Level.MEDIUM; Level.HIGH", "low", 7, DayOfWeek.MONDAY),
+    DOUBLE(
+        "double",
+        "0.1; 0.3; 3.0; -19.99",
+        "BigDecimal",
+        "dec('0.1'); dec('0.3'); dec('2.99999999999999999999'); dec('-19.99')",
+        "0.1"),
+    FLOAT("Float", "0.1f; 19.99f", "Double", "0.1; 19.99", "0.1"),
+    DECIMAL("BigDecimal", "dec('0.1'); dec('19.99'); dec('3')", "Double", "0.1; 19.99; 3.0", "3"),
+    DAY(
+        "LocalDate",
+        "day(-1); day(1); day(1); day(2)",
+        "LocalDateTime",
+        "day(-1).atTime(8, 0); day(1).atTime(23, 59); day(1).atTime(0, 1); day(2).atTime(0, 0)",
+        "2026-05-01",
+        Instant.EPOCH,
+        LocalDateTime.of(2026, 5, 1, 0, 0)),
+    TIME("LocalTime", "LocalTime.of(8, 30); LocalTime.NOON", "String", "'08:30'; '12:00:00'", 8),
+    ZONED(
+        "ZonedDateTime",
+        "zoned('12:00+02:00'); zoned('10:00Z'); zoned('13:00+02:00')",
+        "2026-05-01T10:00Z",
+        LocalDate.EPOCH),
+    CONVERTED("Year", "Year.of(999); Year.of(2020)", "2020", 0.5),
+    SIZE(
+        "Size",
+        "new Size(2, 0); new Size(2, 3)",
+        "Object",
+        "new OldSize(2); new Size(2, 3)",
+        2,
+        "2x3"),
+    LIST("List<String>", "List.of(); List.of('x'); List.of('x', 'y', 'x')", 1, true),
+    SET(
+        "Set<String>",
+        "Set.of(); Set.of('x'); Set.of('x', 'y')",
+        "List<String>",
+        "List.of(); List.of('x', 'x'); List.of('y', 'x', 'y')",
+        1),
+    LINES(
+        "List<Line>",
+        "List.of(); List.of(line(1)); List.of(line(1), line(4))",
+        "List<Object>",
+        "List.of(); List.of(new OldLine('')); List.of(new OldLine(''), line(4))",
+        "1");
 
-    final List<String> names;
-    final List<Object> values;
+    final String type;
+    final List<String> values;
+    final String formerType;
+    final List<String> formerValues;
     final List<Object> wrongOperands;
 
-    Field(List<String> names, List<Object> values, List<Object> wrongOperands) {
-      this.names = names;
-      this.values = values;
-      this.wrongOperands = wrongOperands;
+    /** The first two of the other arguments may be a former type and the former values. */
+    Kind(String type, String values, Object... more) {
+      boolean hasFormer = more.length > 2 && more[1] instanceof String text && text.contains(";");
+      this.type = type;
+      this.values = List.of(values.replace('\'', '"').split("; ", -1));
+      this.formerType = hasFormer ? (String) more[0] : type.replace("boolean", "Boolean");
+      this.formerValues =
+          hasFormer ? List.of(((String) more[1]).replace('\'', '"').split("; ", -1)) : this.values;
+      this.wrongOperands = List.of(more).subList(hasFormer ? 2 : 0, more.length);
     }
 
-    String path() {
-      return names.get(0);
+    boolean isCollection() {
+      return this == LIST || this == SET || this == LINES;
     }
 
-    boolean isOrdered() {
-      return this != SIZE;
+    boolean isPrimitive() {
+      return Character.isLowerCase(type.charAt(0));
+    }
+  }
+
+  enum Default {
+    NONE,
+    OF_MAPPING,
+    OF_CLASS,
+    /** The constructor gives the default only to the object with the id {@code dd}. */
+    COMPUTED
+  }
+
+  /** Tells how the upcast converts an {@code int} of the first version. */
+  enum Upcast {
+    NONE,
+    FROM_TEXT,
+    /** Negates the value of a document without a version marker. */
+    BY_MARKER
+  }
+
+  record Column(
+      String name, String stored, Kind kind, Default mode, int defaultIndex, Upcast upcast) {}
+
+  /** The second version of a class, with the compiled values of its columns. */
+  record Version(
+      String source, List<Column> columns, Class<?> type, Class<?> former, boolean storesCodes) {
+    List<?> values(Column column) {
+      return constant(type, column.name);
     }
 
-    boolean isList() {
-      return this == TAG || this == QUANTITY;
+    boolean hasLift() {
+      return columns.stream().anyMatch(column -> column.upcast != Upcast.NONE);
     }
 
-    /** Returns the values that an object has at this path. */
-    List<?> valuesIn(Row row) {
-      Object value = row.fields.get(this == HEIGHT ? "size" : path());
-      return switch (this) {
-        case TAG -> row.tags();
-        case QUANTITY -> row.lines().stream().map(line -> line.quantity).toList();
-        case HEIGHT -> value == null ? List.of() : List.of(((Size) value).height);
-        default -> value == null ? List.of() : List.of(value);
+    Mapping<?> mapping() {
+      Mapping<?> mapping = withConverters(Mapping.of(type));
+      for (Column column : columns) {
+        if (!column.stored.equals(column.name)) {
+          mapping = mapping.withRenamed(column.stored, column.name);
+        }
+        if (column.upcast != Upcast.NONE) {
+          mapping = mapping.withLift(upcast(column), downcast(column));
+        }
+        if (column.mode == Default.OF_MAPPING) {
+          mapping = mapping.withDefault(column.name, values(column).get(column.defaultIndex));
+        }
+      }
+      return mapping;
+    }
+
+    private static UnaryOperator<Document> upcast(Column column) {
+      String name = column.name;
+      if (column.upcast == Upcast.FROM_TEXT) {
+        return one ->
+            one.fields().get(name) instanceof Value.Text text
+                ? one.with(name, Integer.parseInt(text.value()))
+                : one;
+      }
+      return one ->
+          one.fields().get(name) instanceof Value.Int number
+                  && !one.fields().containsKey(name + "Version")
+              ? one.with(name, -number.int64())
+              : one;
+    }
+
+    private static UnaryOperator<Document> downcast(Column column) {
+      return one -> column.upcast == Upcast.BY_MARKER ? one.with(column.name + "Version", 2) : one;
+    }
+
+    @SuppressWarnings("unchecked") // The converter only needs an enum.
+    private Mapping<?> withConverters(Mapping<?> mapping) {
+      List<?> levels = constant(type, "levels");
+      Class<Object> level = (Class<Object>) levels.get(0).getClass();
+      Mapping<?> years =
+          mapping.withConverter(
+              Year.class, Long.class, year -> year.getValue() * 12L, n -> Year.of((int) (n / 12)));
+      return storesCodes
+          ? years.withConverter(level, Integer.class, levels::indexOf, i -> levels.get(i))
+          : years;
+    }
+
+    /**
+     * Draws an object of either version, and returns its document.
+     *
+     * @param expected receives the fields that the second version must show
+     */
+    Document draw(Random random, String id, Map<String, Object> expected) {
+      boolean isFormer = random.nextInt(3) > 0;
+      List<@Nullable Object> arguments = new ArrayList<>(List.of(id));
+      expected.put("id", id);
+      for (Column column : columns) {
+        List<?> values = values(column);
+        int index = random.nextInt(values.size());
+        boolean isAbsent = isFormer && random.nextInt(3) == 0;
+        arguments.add(
+            isAbsent ? null : (isFormer ? constant(former, column.stored) : values).get(index));
+        Object value = isAbsent ? defaultOf(column, id) : values.get(index);
+        if (value != null) {
+          expected.put(column.name, plain(value));
+        }
+      }
+      Mapping<?> writer = isFormer ? withConverters(Mapping.of(former)) : mapping();
+      return toDocument(writer, create(isFormer ? former : type, arguments));
+    }
+
+    private @Nullable Object defaultOf(Column column, String id) {
+      if (column.mode != Default.NONE && (column.mode != Default.COMPUTED || id.equals("dd"))) {
+        return values(column).get(column.defaultIndex);
+      }
+      return switch (column.kind) {
+        case INT -> 0;
+        case DOUBLE -> 0.0;
+        case FLAG -> false;
+        case LIST, LINES -> List.of();
+        case SET -> Set.of();
+        default -> null;
       };
     }
 
-    @SuppressWarnings("unchecked") // Both values belong to one field.
-    static int compare(Object left, Object right) {
-      return left instanceof ZonedDateTime time
-          ? time.toInstant().compareTo(((ZonedDateTime) right).toInstant())
-          : ((Comparable<Object>) left).compareTo(right);
-    }
-  }
-
-  /** The fields of an object that are not null. */
-  @SuppressWarnings("unchecked") // Each field has one type in all classes.
-  record Row(Map<String, Object> fields) {
-    static Row of(Object object) {
-      Map<String, Object> fields = new TreeMap<>();
-      try {
-        for (java.lang.reflect.Field field : object.getClass().getDeclaredFields()) {
-          field.setAccessible(true);
-          fields.put(field.getName(), field.get(object));
-        }
-      } catch (IllegalAccessException e) {
-        throw new LinkageError("the field was made accessible", e);
-      }
-      fields.values().removeIf(Objects::isNull);
-      return new Row(fields);
-    }
-
-    Row withId(String id) {
-      Row copy = new Row(new TreeMap<>(fields));
-      copy.put("id", id);
-      return copy;
-    }
-
-    void put(String name, Object value) {
-      fields.put(name, value);
-    }
-
-    String id() {
-      return (String) Objects.requireNonNull(fields.get("id"));
-    }
-
-    int stock() {
-      return (Integer) Objects.requireNonNull(fields.get("stock"));
-    }
-
-    List<String> tags() {
-      return (List<String>) Objects.requireNonNull(fields.get("tags"));
-    }
-
-    List<Line> lines() {
-      return (List<Line>) Objects.requireNonNull(fields.get("lines"));
-    }
-  }
-
-  /**
-   * A second version.
-   *
-   * @param defaults returns the defaults that differ from those of Java, for an id
-   */
-  record Version<T>(
-      Class<T> type, boolean storesCodes, Function<String, Map<String, Object>> defaults) {
-    Mapping<T> mapping() {
-      Mapping<T> mapping =
-          Mapping.of(type)
-              .withRenamed("name", "title")
-              .withConverter(Money.class, Long.class, Money::cents, Money::new);
-      return storesCodes
-          ? mapping.withConverter(
-              Level.class, Integer.class, one -> 2 - one.ordinal(), i -> Level.values()[2 - i])
-          : mapping;
-    }
-
-    /** Returns the document that a first version with the fields of the row stores. */
-    Document toDocument(Row row) {
-      Mapping<T> mapping = mapping();
-      Map<String, String> names = Map.of("id", "_id", "title", "name");
-      Map<String, Value> stored = new HashMap<>();
-      row.fields.forEach(
-          (name, x) -> stored.put(names.getOrDefault(name, name), mapping.toValue(x)));
-      return Document.of(stored);
-    }
-
-    /** Returns the object that this version must show. */
-    Row expected(Row stored) {
-      Row row = new Row(new TreeMap<>(Map.of("stock", 0, "keep", false, "tags", List.of())));
-      row.put("lines", List.of());
-      row.fields.putAll(defaults.apply(stored.id()));
-      stored.fields.forEach(
-          (name, value) -> {
-            if (!Value.NULL.equals(value)) {
-              row.put(name, value instanceof OldSize old ? new Size(old.width, 0) : value);
-            }
-          });
-      List<Line> lines = new ArrayList<>();
-      for (Object line : (List<?>) Objects.requireNonNull(row.fields.get("lines"))) {
-        lines.add(line instanceof Line current ? current : new Line());
-      }
-      row.put("lines", lines);
-      row.put("tags", new ArrayList<>(row.tags()));
-      return row;
-    }
-
     @Override
     public String toString() {
-      return type.getSimpleName() + (storesCodes ? " with codes" : "");
+      return source + columns + (storesCodes ? " with codes" : "");
     }
   }
 
-  static Arbitrary<Version<?>> versions() {
-    Map<String, Object> initial = Row.of(new Initialized()).fields;
-    return Arbitraries.of(true, false)
-        .flatMap(
-            codes ->
-                Arbitraries.<Version<?>>of(
-                    new Version<>(Plain.class, codes, _ -> Map.of()),
-                    new Version<>(Initialized.class, codes, _ -> initial),
-                    new Version<>(Computed.class, codes, id -> Map.of("level", levelOf(id)))));
+  private static final String SHARED =
+      """
+      import java.math.*;
+      import java.time.*;
+      import java.util.*;
+
+      public class Versions {
+        record Size(int width, int height) {}
+        record OldSize(int width) {}
+        record OldLine(String name) {}
+        static class Line { String name = ""; int quantity = 1; }
+        static Line line(int quantity) { Line one = new Line(); one.quantity = quantity; return one; }
+        static BigDecimal dec(String text) { return new BigDecimal(text); }
+        static LocalDate day(int number) { return LocalDate.ofEpochDay(number); }
+        static ZonedDateTime zoned(String time) { return ZonedDateTime.parse("2020-05-01T" + time); }
+      """;
+
+  final List<Version> versions = new ArrayList<>();
+  private final Path directory = Files.createTempDirectory("versions");
+  private final URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()});
+
+  TypedVersions(Random random, int count) throws IOException, ClassNotFoundException {
+    List<List<Column>> classes = Stream.generate(() -> drawColumns(random)).limit(count).toList();
+    List<String> sources = new ArrayList<>();
+    classes.forEach(columns -> sources.add(source(random, sources.size(), columns)));
+    Path file = directory.resolve("Versions.java");
+    Files.writeString(file, SHARED + String.join("", sources) + "}");
+    ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+    assertThat(
+            javac.run(
+                System.out,
+                System.err,
+                "-proc:none",
+                "-Xlint:none",
+                "-nowarn",
+                "-cp",
+                "",
+                file.toString()))
+        .isZero();
+    for (int i = 0; i < count; i++) {
+      Class<?> type = loader.loadClass("Versions$V" + i + "$Item");
+      Class<?> former = loader.loadClass("Versions$V" + i + "$Former");
+      versions.add(new Version(sources.get(i), classes.get(i), type, former, random.nextBoolean()));
+    }
   }
 
-  /** Draws the fields that some version has stored. A nullable number may be stored as null. */
-  static Arbitrary<Row> rows() {
-    Map<String, List<Object>> choices = new TreeMap<>();
-    for (Field field : Set.of(Field.TITLE, Field.KEEP, Field.LEVEL, Field.PRICE, Field.DUE)) {
-      choices.put(field.path(), field.values);
+  private static List<Column> drawColumns(Random random) {
+    List<Column> columns = new ArrayList<>();
+    boolean hasLift = random.nextInt(4) == 0;
+    for (int i = 0; i < 5; i++) {
+      Kind kind = hasLift && i == 0 ? Kind.INT : pick(random, List.of(Kind.values()));
+      Default mode = pick(random, List.of(Default.values()));
+      // A constructor cannot tell whether a primitive or a collection was missing.
+      if (mode == Default.COMPUTED && (kind.isPrimitive() || kind.isCollection())) {
+        mode = Default.NONE;
+      }
+      Upcast upcast = Upcast.values()[hasLift && i == 0 ? 1 + random.nextInt(2) : 0];
+      String stored = (random.nextInt(3) == 0 ? "old" : "f") + i;
+      columns.add(
+          new Column("f" + i, stored, kind, mode, random.nextInt(kind.values.size()), upcast));
     }
-    choices.put("start", Field.START.values);
-    choices.put("stock", List.of(-1, 0, 3, 10, Value.NULL));
-    choices.put("size", List.of(new Size(2, 3), new Size(2, 0), new OldSize(2)));
-    choices.put("tags", List.of(List.of(), List.of("x"), List.of("x", "new")));
-    Line four = new Line().plus(3);
-    OldLine old = new OldLine("");
-    choices.put("lines", List.of(List.of(old), List.of(four), List.of(old, four), List.of()));
-    List<Arbitrary<Map<String, Object>>> fields = new ArrayList<>();
-    choices.forEach(
-        (name, values) ->
-            fields.add(
-                Arbitraries.oneOf(
-                    Arbitraries.just(Map.of()), Arbitraries.of(values).map(x -> Map.of(name, x)))));
-    return Combinators.combine(fields)
-        .as(
-            all -> {
-              Row row = new Row(new TreeMap<>());
-              all.forEach(row.fields::putAll);
-              return row;
-            });
+    boolean isRecord = random.nextInt(3) > 0;
+    columns.replaceAll(
+        one ->
+            (isRecord
+                    ? one.mode == Default.OF_CLASS
+                        && (one.kind.isPrimitive() || one.kind.isCollection())
+                    : one.mode == Default.COMPUTED)
+                ? new Column(one.name, one.stored, one.kind, Default.NONE, 0, one.upcast)
+                : one);
+    return columns;
+  }
+
+  private static String source(Random random, int number, List<Column> columns) {
+    List<String> levels = new ArrayList<>(List.of("LOW", "MEDIUM", "HIGH"));
+    Collections.shuffle(levels, random);
+    boolean needsInitializer =
+        columns.stream()
+            .anyMatch(
+                one ->
+                    one.mode == Default.OF_CLASS
+                        && (one.kind.isPrimitive() || one.kind.isCollection()));
+    boolean isComputed = columns.stream().anyMatch(one -> one.mode == Default.COMPUTED);
+    String values =
+        join(columns, one -> list(one.name, one.kind.values))
+            + list("levels", List.of("Level.MEDIUM", "Level.HIGH", "Level.LOW"));
+    String item;
+    if (needsInitializer || (!isComputed && random.nextInt(4) == 0)) {
+      item =
+          "static class Item { String id;%s%s}"
+              .formatted(
+                  join(
+                      columns,
+                      one ->
+                          " %s %s%s;"
+                              .formatted(
+                                  one.kind.type,
+                                  one.name,
+                                  one.mode == Default.OF_CLASS ? " = " + defaultSource(one) : "")),
+                  values);
+    } else {
+      String body = join(columns, TypedVersions::defaultStatement);
+      item =
+          "record Item(String id%s) { %s%s}"
+              .formatted(
+                  join(columns, one -> ", " + one.kind.type + " " + one.name),
+                  body.isEmpty() ? "" : "Item { Objects.requireNonNull(id);" + body + " }",
+                  values);
+    }
+    return "static class V%d {\nenum Level {%s}\n%s\nrecord Former(String id%s) {%s}}\n"
+        .formatted(
+            number,
+            String.join(", ", levels),
+            item,
+            join(
+                columns,
+                one ->
+                    ", "
+                        + (one.upcast == Upcast.FROM_TEXT ? "String" : one.kind.formerType)
+                        + " "
+                        + one.stored),
+            join(columns, one -> list(one.stored, formerValues(one))));
+  }
+
+  private static List<String> formerValues(Column column) {
+    return switch (column.upcast) {
+      case NONE -> column.kind.formerValues;
+      case FROM_TEXT -> column.kind.values.stream().map(one -> '"' + one + '"').toList();
+      case BY_MARKER -> column.kind.formerValues.stream().map(one -> "-(" + one + ")").toList();
+    };
+  }
+
+  private static String defaultSource(Column column) {
+    return "(" + column.kind.type + ") " + column.name + "Values.get(" + column.defaultIndex + ")";
+  }
+
+  private static String defaultStatement(Column column) {
+    String test = column.mode == Default.COMPUTED ? " && id.equals(\"dd\")" : "";
+    return column.mode == Default.COMPUTED || column.mode == Default.OF_CLASS
+        ? " if (%s == null%s) %s = %s;"
+            .formatted(column.name, test, column.name, defaultSource(column))
+        : "";
+  }
+
+  private static String list(String name, List<String> values) {
+    return "\n  static final List<?> %sValues = Arrays.<Object>asList(%s);"
+        .formatted(name, String.join(", ", values));
+  }
+
+  private static String join(List<Column> columns, Function<Column, String> text) {
+    return columns.stream().map(text).collect(joining());
+  }
+
+  static <T> T pick(Random random, List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Returns a mutable copy with maps for the generated objects. Null fields are left out. */
+  static Object plain(Object object) {
+    return switch (object) {
+      case BigDecimal number -> number.stripTrailingZeros();
+      case Double number -> number + 0.0; // Documents have no negative zero.
+      case Set<?> set -> new HashSet<>(set);
+      case List<?> list -> new ArrayList<>(list.stream().map(TypedVersions::plain).toList());
+      case Enum<?> _ -> object;
+      default -> {
+        if (object.getClass().getClassLoader() == null) {
+          yield object;
+        }
+        Map<String, Object> fields = new TreeMap<>();
+        for (Field field : instanceFields(object.getClass())) {
+          Object value = get(field, object);
+          if (value != null) {
+            fields.put(field.getName(), plain(value));
+          }
+        }
+        yield fields;
+      }
+    };
+  }
+
+  private static List<Field> instanceFields(Class<?> type) {
+    return Stream.of(type.getDeclaredFields())
+        .filter(one -> !one.getName().endsWith("Values"))
+        .toList();
+  }
+
+  private static List<?> constant(Class<?> type, String name) {
+    Field field =
+        Stream.of(type.getDeclaredFields())
+            .filter(one -> one.getName().equals(name + "Values"))
+            .findAny()
+            .orElseThrow();
+    return (List<?>) Objects.requireNonNull(get(field, type));
+  }
+
+  private static @Nullable Object get(Field field, Object object) {
+    try {
+      field.setAccessible(true);
+      return field.get(object);
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("the field was made accessible", e);
+    }
+  }
+
+  private static Object create(Class<?> type, List<@Nullable Object> arguments) {
+    try {
+      var constructor = type.getDeclaredConstructors()[0];
+      constructor.setAccessible(true);
+      if (type.isRecord()) {
+        return constructor.newInstance(arguments.toArray());
+      }
+      Object object = constructor.newInstance();
+      List<Field> fields = instanceFields(type);
+      for (int i = 0; i < fields.size(); i++) {
+        fields.get(i).setAccessible(true);
+        fields.get(i).set(object, arguments.get(i));
+      }
+      return object;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("the generated class cannot be created", e);
+    }
+  }
+
+  private static <T> Document toDocument(Mapping<T> mapping, Object object) {
+    return mapping.toDocument(mapping.type().cast(object));
+  }
+
+  @Override
+  public void close() throws IOException {
+    loader.close();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        Files.delete(file);
+      }
+    }
+    Files.delete(directory);
   }
 }

@@ -228,11 +228,16 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
     return new BufferedRow(found, row);
   }
 
+  /** Returns true if two documents have equal values for all keys. */
+  public boolean isTie(Value left, Value right) {
+    return keys.stream()
+        .allMatch(key -> values.compare(sortValue(key, left), sortValue(key, right)) == 0);
+  }
+
   private Value sortValue(Key key, Value document) {
     Optional<PathView> view = key.view();
     PathValues found =
-        PathValues.of(
-            key.path(), view.isPresent() ? view.get().reader().apply(document) : document);
+        PathValues.of(key.path(), view.isPresent() ? view.get().read(document) : document);
     List<Value> candidates = new ArrayList<>();
     for (Value value : found.values()) {
       if (value instanceof Value.ListValue list) {

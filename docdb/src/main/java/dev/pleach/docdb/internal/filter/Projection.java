@@ -55,15 +55,15 @@ public record Projection(List<Operand> selected, List<FieldPath> excluded, boole
     return new Projection(selected, extended, isStage);
   }
 
-  /** Returns a copy with other paths for the stored fields. A computed field keeps its name. */
-  public Projection withPaths(UnaryOperator<String> names) {
+  /** Returns a copy with other paths and expressions. A computed field keeps its name. */
+  public Projection withPaths(UnaryOperator<String> names, UnaryOperator<Value> expressions) {
     return new Projection(
         selected.stream()
             .map(
                 leaf ->
                     isFlag(leaf) || isSlice(leaf) || isElemMatch(leaf)
                         ? new Operand(names.apply(leaf.subject()), leaf.value())
-                        : leaf)
+                        : new Operand(leaf.subject(), expressions.apply(leaf.value())))
             .toList(),
         excluded.stream().map(path -> FieldPath.parse(names.apply(path.toString()))).toList(),
         isStage);

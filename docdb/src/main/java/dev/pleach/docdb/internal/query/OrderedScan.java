@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.query;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.KeyRanges;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathKeys;
@@ -19,8 +20,18 @@ import java.util.Optional;
  *     the same in all keys
  * @param isComplete whether these parts determine the whole order; otherwise the documents that are
  *     equal in these parts must be sorted
+ * @param roundedOrder the leading keys of the sort, if a mapped class may read neighboring values
+ *     of the last of these keys as equal. Documents that are equal in this order must be sorted
  */
-record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete) {
+record OrderedScan(
+    IndexScan scan,
+    List<Integer> directions,
+    boolean isComplete,
+    Optional<SortOrder> roundedOrder) {
+  private OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete) {
+    this(scan, directions, isComplete, Optional.empty());
+  }
+
   /** Returns a scan for a query that accepts any order. */
   static OrderedScan unordered(IndexScan scan) {
     return new OrderedScan(scan, List.of(), true);
@@ -33,7 +44,7 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
   static List<OrderedScan> of(IndexScan scan, SortOrder sort, int scansMax) {
     OrderedScan whole = match(scan, sort);
     int next = whole.directions.size();
-    if (whole.isComplete || next == scan.bounds().size()) {
+    if (whole.isComplete || whole.roundedOrder.isPresent() || next == scan.bounds().size()) {
       return List.of(whole);
     }
     List<IndexScan> byConstant = whole.hasOrder() ? List.of() : splitByConstant(scan, next, sort);
@@ -43,12 +54,14 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
           .toList();
     }
     KeyRanges values = scan.bounds().get(next);
-    if (values.ranges().size() > scansMax || !values.hasOnlyPoints()) {
+    // A value may have a range of other stored forms on each side, which is usually empty.
+    long points = values.ranges().stream().filter(KeyRange::isPoint).count();
+    if (values.ranges().size() > Math.min(scansMax, 3 * points)) {
       return List.of(whole);
     }
     List<OrderedScan> split = new ArrayList<>();
     scan.split(next).forEach(one -> split.addAll(of(one, sort, scansMax / values.ranges().size())));
-    return split.get(0).isComplete || (split.get(0).hasOrder() && !whole.hasOrder())
+    return split.stream().anyMatch(one -> one.isComplete || (one.hasOrder() && !whole.hasOrder()))
         ? split
         : List.of(whole);
   }
@@ -86,6 +99,17 @@ record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete)
     for (SortOrder.Key key : sort.keys()) {
       if (!matchKey(scan, key, sort.values(), directions)) {
         return new OrderedScan(scan, directions, false);
+      }
+      int part = scan.segment().paths().indexOf(key.path());
+      if (key.view().filter(view -> view.replaced() == PathView.Replaced.ROUNDED).isPresent()
+          && scan.segment().shapes().get(part) == PathKeys.Shape.SINGLE
+          && !scan.bounds().get(part).isPoint()) {
+        List<SortOrder.Key> keys = sort.keys().subList(0, sort.keys().indexOf(key) + 1);
+        return new OrderedScan(
+            scan,
+            directions,
+            false,
+            Optional.of(new SortOrder(keys, sort.values(), sort.metadata())));
       }
       if (key.path().equals(IndexSegment.ID) && sort.values().strings().isEmpty()) {
         return new OrderedScan(scan, directions, true);

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.query;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.replica.ViewRow;
 import java.util.ArrayList;
@@ -104,7 +105,9 @@ final class PlanExecutor {
     List<KeyCursor> unordered = new ArrayList<>();
     for (KeyCursor cursor : cursors) {
       if (cursor.order().hasOrder()) {
-        sources.add(Source.concat(() -> nextTies(cursor)));
+        Source<Document> byKey = Source.concat(() -> nextTies(cursor));
+        sources.add(
+            cursor.order().roundedOrder().map(order -> sortTies(byKey, order)).orElse(byKey));
       } else {
         unordered.add(cursor);
       }
@@ -183,6 +186,27 @@ final class PlanExecutor {
     }
     cursor.poll();
     return single(new FoundRow(cursor.order().scan().segment(), first));
+  }
+
+  /** Sorts each run of documents that are equal at the paths of an order. */
+  private Source<Document> sortTies(Source<Document> documents, SortOrder order) {
+    List<Document> pending = new ArrayList<>();
+    return Source.concat(
+        () -> {
+          List<Document> ties = new ArrayList<>(pending);
+          pending.clear();
+          for (Document next = documents.poll(); next != null; next = documents.poll()) {
+            if (!ties.isEmpty() && !order.isTie(ties.get(0).toValue(), next.toValue())) {
+              pending.add(next);
+              break;
+            }
+            ties.add(next);
+          }
+          if (ties.size() < 2) {
+            return ties.isEmpty() ? null : Source.of(ties);
+          }
+          return SortedMerge.sort(Source.of(ties), query.sort(), limit);
+        });
   }
 
   private Source<Document> single(FoundRow row) {

@@ -34,6 +34,9 @@ final class ExpressionTranslator {
   /** Stands for the type of a whole document of the collection, which has the stored names. */
   static final JavaType WHOLE_DOCUMENT = new JavaType(Value.class, List.of(DeclaredPaths.UNKNOWN));
 
+  /** Stands for the type of an object with the stored fields of a document, and other fields. */
+  static final JavaType MERGED_DOCUMENT = new JavaType(Value.class, List.of(WHOLE_DOCUMENT));
+
   private static final String SORT_REMEDY = "sort by the field in a stage, and use $first or $last";
   private static final Set<String> ORDERS = Set.of("$gt", "$gte", "$lt", "$lte", "$cmp");
   private static final Set<String> EXTREMES = Set.of("$min", "$max", "$minN", "$maxN");
@@ -68,10 +71,9 @@ final class ExpressionTranslator {
 
   /** Returns the translation of a path whose values are read. */
   String read(String name) {
-    Path path = check.requireUnconverted(scope.apply(name));
+    Path path = scope.apply(name);
     if (check.isKnown(path)) {
-      mapped.views().of(path, ObjectViews.Depth.COMPLETE).ifPresent(views::add);
-      mapped.views().of(path, ObjectViews.Depth.NORMALIZED).ifPresent(views::add);
+      check.view(path, ObjectViews.Depth.SHOWN).ifPresent(views::add);
     }
     return path.name();
   }
@@ -81,8 +83,9 @@ final class ExpressionTranslator {
     for (JavaType type : mapped.classes()) {
       for (String field : mapped.paths().fieldsOf(type).keySet()) {
         String name = mapped.storedName(field);
-        if (!check.isConverted(mapped.resolve(name))) {
-          mapped.views().of(scope.apply(name), ObjectViews.Depth.COMPLETE).ifPresent(views::add);
+        // A whole document keeps its stored values, to which Aggregation.as applies the lifts.
+        if (!check.isLifted(mapped.resolve(name))) {
+          mapped.views().of(scope.apply(name), ObjectViews.Depth.SHOWN).ifPresent(views::add);
         }
       }
     }
@@ -124,6 +127,17 @@ final class ExpressionTranslator {
     }
     if (EXTREMES.contains(operator) || operator.equals("$sortArray")) {
       check.requireNoEnum(typeOf(firstArgument(argument)), operator, SORT_REMEDY);
+    }
+    if (operator.equals("$mergeObjects")
+        && argument instanceof Value.ListValue parts
+        && typeOf(Fields.of(operator, argument)).contains(MERGED_DOCUMENT)) {
+      for (Value part : parts.values()) {
+        if (part instanceof Value.MapValue fields) {
+          fields.entries().keySet().stream()
+              .filter(name -> !name.equals("id"))
+              .forEach(check::requireStoredName);
+        }
+      }
     }
     if (SORTED_GROUPS.contains(operator)) {
       return translateWithSort(operator, argument);
@@ -170,7 +184,7 @@ final class ExpressionTranslator {
       Value literal = literalOf(pair.get(1 - i));
       if (!path.isEmpty() && !Missing.is(literal) && !literal.equals(Value.NULL)) {
         Path field = scope.apply(path);
-        Value normalized = mapped.normalize(field.types(), literal);
+        Value normalized = mapped.normalizeOperand(field.types(), literal);
         if (!normalized.equals(literal)) {
           pair.set(1 - i, Fields.of("$literal", normalized));
         }
@@ -239,6 +253,13 @@ final class ExpressionTranslator {
     if (!path.isEmpty()) {
       Set<JavaType> types = scope.apply(path).types();
       return types.isEmpty() ? ANY_TYPE : types;
+    }
+    Value merged = Fields.get(expression, "$mergeObjects");
+    for (Value part : merged instanceof Value.ListValue all ? all.values() : List.of(merged)) {
+      Set<JavaType> types = Missing.is(part) ? ANY_TYPE : typeOf(part);
+      if (types.contains(WHOLE_DOCUMENT) || types.contains(MERGED_DOCUMENT)) {
+        return Set.of(MERGED_DOCUMENT);
+      }
     }
     for (String operator : KEEPING_TYPE) {
       Value argument = Fields.get(expression, operator);

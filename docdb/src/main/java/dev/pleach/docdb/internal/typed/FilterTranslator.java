@@ -41,6 +41,9 @@ final class FilterTranslator {
   private final OperandCheck check;
   private final Function<String, Path> scope;
 
+  /** An update changes the lists that its views have read, so they must keep their elements. */
+  private final boolean isUpdate;
+
   /** Receives each translated clause, as its key and its operand, with the views of the clause. */
   private final BiConsumer<Map.Entry<String, Value>, List<PathView>> onViews;
 
@@ -49,10 +52,12 @@ final class FilterTranslator {
   private FilterTranslator(
       OperandCheck check,
       Function<String, Path> scope,
+      boolean isUpdate,
       BiConsumer<Map.Entry<String, Value>, List<PathView>> onViews) {
     this.mapped = check.mapped();
     this.check = check;
     this.scope = scope;
+    this.isUpdate = isUpdate;
     this.onViews = onViews;
   }
 
@@ -77,7 +82,7 @@ final class FilterTranslator {
       List<Path> undecidable) {
     Map<Map.Entry<String, Value>, List<PathView>> views = new HashMap<>();
     Value source = ApiBridge.filterValue(filter);
-    FilterTranslator translator = new FilterTranslator(check, scope, views::put);
+    FilterTranslator translator = new FilterTranslator(check, scope, false, views::put);
     Value stored = translator.filter(source, selectsUnknown);
     if (selectsUnknown) {
       undecidable.addAll(translator.undecidable);
@@ -90,7 +95,7 @@ final class FilterTranslator {
   /** Translates a condition on the elements of a list, such as the operand of {@code $pull}. */
   static Value translateElement(
       Value condition, Path list, OperandCheck check, List<PathView> views) {
-    return new FilterTranslator(check, check::resolve, (_, _) -> {})
+    return new FilterTranslator(check, check::resolve, true, (_, _) -> {})
         .element(list, condition, views);
   }
 
@@ -170,7 +175,7 @@ final class FilterTranslator {
       boolean isAny = operator.equals("$in") || operator.equals("$nin");
       List<Value> operands = isAny ? FilterParser.list(operator, operand) : List.of(operand);
       if ((isAny || EQUALITIES.contains(operator))
-          && operands.stream().anyMatch(FilterTranslator::hasSeveralElements)) {
+          && operands.stream().anyMatch(FilterTranslator::hasElements)) {
         return entry(
             operator.startsWith("$n") ? "$nor" : "$or",
             Value.of(operands.stream().map(one -> equalSet(path, one)).toList()));
@@ -185,7 +190,7 @@ final class FilterTranslator {
     Value selected = Fields.get(condition, "$in");
     boolean isUndecidable =
         RANGES.contains(operator) && !Missing.is(selected) && mayBeUnknown(path);
-    if (isUndecidable && !check.isConverted(path)) {
+    if (isUndecidable) {
       undecidable.add(path);
     }
     if (isUndecidable && selectsUnknown) {
@@ -197,13 +202,13 @@ final class FilterTranslator {
     return viewed(path.name(), condition, views);
   }
 
-  private static boolean hasSeveralElements(Value operand) {
-    return operand instanceof Value.ListValue list && list.values().size() > 1;
+  private static boolean hasElements(Value operand) {
+    return operand instanceof Value.ListValue list && !list.values().isEmpty();
   }
 
   /** A set equals a list if the set has all the elements and no other, in any stored order. */
   private Value equalSet(Path path, Value operand) {
-    if (!hasSeveralElements(operand)) {
+    if (!hasElements(operand)) {
       return clause(path, "$in", Value.of(List.of(operand)), false);
     }
     int dot = path.name().lastIndexOf('.');
@@ -227,12 +232,15 @@ final class FilterTranslator {
   private Value operator(Path path, String operator, Value given, List<PathView> views) {
     boolean isComparison =
         RANGES.contains(operator) || EQUALITIES.contains(operator) || LISTS.contains(operator);
-    Value operand = isComparison ? mapped.normalize(path.types(), given) : given;
+    Value operand = isComparison ? mapped.normalizeOperand(path.types(), given) : given;
     if (OF_STORED_FORM.contains(operator) || !isPossible(path, operator, operand)) {
+      if (path.types().isEmpty() && !mapped.classes().isEmpty() && check.isLifted(path)) {
+        views.addAll(viewOf(path, false));
+      }
       return entry(operator, operand);
     }
     if (operator.equals("$elemMatch")) {
-      mapped.views().of(path, Depth.SHALLOW).ifPresent(views::add);
+      views.addAll(viewOf(path, false));
       return entry(operator, element(path, operand, views));
     }
     if (operator.equals("$all") && isElementMatches(operand)) {
@@ -243,8 +251,12 @@ final class FilterTranslator {
       return entry(operator, Value.of(all));
     }
     boolean hasObject = OperandCheck.hasObject(operand);
-    views.addAll(viewOf(path, hasObject));
-    if (isComparison && !check.isConverted(path)) {
+    if (operator.equals("$size") && check.isStrict() && !isUpdate) {
+      check.view(path, Depth.SHOWN).ifPresent(views::add);
+    } else {
+      views.addAll(viewOf(path, hasObject));
+    }
+    if (isComparison && !check.isLifted(path)) {
       List<Value> operands =
           LISTS.contains(operator) ? FilterParser.list(operator, operand) : List.of(operand);
       mapped.views().near(path, operands).ifPresent(views::add);
@@ -293,9 +305,7 @@ final class FilterTranslator {
     Map<String, Value> operators = ((Value.MapValue) condition).entries();
     if (operators.keySet().stream().noneMatch(FilterTranslator::isFieldOperator)) {
       return new FilterTranslator(
-              check,
-              name -> check.requireUnconverted(child(list, name)),
-              (_, more) -> views.addAll(more))
+              check, name -> child(list, name), isUpdate, (_, more) -> views.addAll(more))
           .filter(condition, false);
     }
     Map<String, Value> translated = new HashMap<>();
@@ -377,16 +387,13 @@ final class FilterTranslator {
 
   private List<PathView> viewOf(Path path, boolean isExact) {
     Depth depth = isExact ? Depth.EXACT : Depth.SHALLOW;
-    return mapped
-        .views()
-        .of(path, check.isConverted(path) ? Depth.LIFTED : depth)
+    return (isUpdate ? check.inputView(path, depth) : check.view(path, depth))
         .map(List::of)
         .orElse(List.of());
   }
 
   private Value viewed(String key, Value operand, List<PathView> views) {
     if (!views.isEmpty()) {
-      // A lift must not be applied to its own result.
       onViews.accept(Map.entry(key, operand), views.stream().distinct().toList());
     }
     return entry(key, operand);

@@ -1,14 +1,17 @@
 package dev.pleach.docdb.internal.typed;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.Subtypes;
+import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Missing;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -22,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** Relates the paths of a query to the stored fields and the types of a mapping. Thread-safe. */
 public final class MappedClass {
@@ -34,7 +36,13 @@ public final class MappedClass {
 
   private static final String ID = "id";
   private static final Set<Class<?>> NORMALIZED =
-      Set.of(BigDecimal.class, Float.class, LocalTime.class);
+      Set.of(
+          BigDecimal.class,
+          Float.class,
+          Double.class,
+          Duration.class,
+          LocalDate.class,
+          LocalTime.class);
 
   /**
    * The parts of a mapping that concern whole documents.
@@ -84,7 +92,6 @@ public final class MappedClass {
   private final ObjectViews views;
   private final Map<String, Path> resolved = new ConcurrentHashMap<>();
   private final Map<Class<?>, List<Value>> constants = new ConcurrentHashMap<>();
-  private volatile @Nullable LiftSamples lifts;
 
   public MappedClass(
       Class<?> type, Format format, ObjectReader reader, Function<Object, Value> toValue) {
@@ -116,14 +123,25 @@ public final class MappedClass {
     return views;
   }
 
-  /** The lifts are inspected on first use, because the inspection needs this object. */
-  LiftSamples lifts() {
-    LiftSamples known = lifts;
-    if (known == null) {
-      known = new LiftSamples(this);
-      lifts = known;
+  /** Returns the fields of the object of a stored document, or missing if it is unreadable. */
+  Value toFields(Value stored) {
+    return apply(format.toFields, stored);
+  }
+
+  /** Returns a stored document after the upcasts, or missing if an upcast rejects it. */
+  Value upcast(Value stored) {
+    return apply(format.upcast, stored);
+  }
+
+  /** Applies a function of the mapping to a document, and returns missing if the function fails. */
+  static Value apply(UnaryOperator<Document> function, Value document) {
+    try {
+      return document instanceof Value.MapValue fields
+          ? function.apply(ApiBridge.mergedDocument(fields)).toValue()
+          : Missing.VALUE;
+    } catch (InvalidDocumentException _) {
+      return Missing.VALUE;
     }
-    return known;
   }
 
   Subtypes subtypes() {
@@ -301,6 +319,23 @@ public final class MappedClass {
     boolean isExact = element == BigDecimal.class && !(value instanceof Value.Float64);
     Value read = isExact ? value : readBack(JavaType.of(element), value);
     return Missing.is(read) ? value : read;
+  }
+
+  /** Normalizes an operand. An instant is not rounded to a day, so that it can be refused. */
+  Value normalizeOperand(Set<JavaType> types, Value operand) {
+    return normalizedType(types) == LocalDate.class ? operand : normalize(types, operand);
+  }
+
+  /** Returns true if the class reads two values of a stored top-level field as the same object. */
+  boolean readsAlike(String field, Value left, Value right) {
+    return DocumentOrder.equal(left, right)
+        || rootTypes(field).stream()
+            .anyMatch(
+                one -> {
+                  Value read = readBack(one, Missing.toNull(left));
+                  return !Missing.is(read)
+                      && DocumentOrder.equal(read, readBack(one, Missing.toNull(right)));
+                });
   }
 
   /** Returns the stored constants in declaration order if the types are one enum, or else none. */

@@ -12,9 +12,13 @@ import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,21 +32,21 @@ import java.util.concurrent.ConcurrentHashMap;
  * another field is unreadable. Thread-safe.
  */
 final class ObjectViews {
+  private static final long MILLIS_PER_DAY = 86_400_000;
+
   /** No enum constant has this name or this ordinal. */
   private static final List<Value> UNKNOWN_CONSTANTS = List.of(Value.of("?"), Value.of(-1));
 
   /** Tells what a view does to the objects at the end of its path. */
   enum Depth {
-    /** Leaves the objects unchanged. */
+    /** Leaves the objects and their values unchanged. */
     SHALLOW,
-    /** Adds all defaults to the objects. */
+    /** Adds all defaults, and gives each value the form in which the class would store it. */
     COMPLETE,
-    /** Also removes the fields that the class ignores, so that equal objects are equal values. */
-    EXACT,
-    /** Gives a decimal, a float and a time of day the form in which the class would store them. */
-    NORMALIZED,
-    /** Replaces the whole top-level field with the value that the lifts give the object. */
-    LIFTED
+    /** Also removes the duplicates of sets. An update cannot, because it needs the positions. */
+    SHOWN,
+    /** Is complete, and removes the fields that the class ignores, so that objects can be equal. */
+    EXACT
   }
 
   private record Key(FieldPath path, Depth depth) {}
@@ -58,17 +62,13 @@ final class ObjectViews {
 
   /** Returns the view of a path, or empty if the class reads exactly the stored values. */
   Optional<PathView> of(MappedClass.Path path, Depth depth) {
-    if (path.stored().isEmpty()
-        || (depth == Depth.NORMALIZED && mapped.normalizedType(path.types()) == Object.class)) {
+    if (path.stored().isEmpty()) {
       return Optional.empty();
     }
     Key key = new Key(path.stored().get(), depth);
     Optional<PathView> view = cache.get(key);
     if (view == null) {
-      view =
-          depth == Depth.LIFTED
-              ? lifted(key.path, path.types())
-              : create(key.path, path.types(), depth);
+      view = create(key.path, path.types(), depth);
       if (cache.size() < MappedClass.CACHED_PATHS_MAX) {
         cache.put(key, view);
       }
@@ -77,15 +77,14 @@ final class ObjectViews {
   }
 
   /** Returns the view by which a sort compares the values at a path. */
-  Optional<PathView> forSort(MappedClass.Path path, boolean isConverted) {
+  Optional<PathView> forSort(MappedClass.Path path, Optional<PathView> view) {
     List<Value> constants = mapped.constantsOf(path.types());
-    Optional<PathView> view = of(path, isConverted ? Depth.LIFTED : Depth.COMPLETE);
     return view.isPresent() || constants.isEmpty()
         ? view
         : Optional.of(
             new PathView(
                 FieldPath.parse(path.name()),
-                document -> document,
+                (_, document) -> document,
                 PathView.Defaults.UNIFORM,
                 PathView.Replaced.NOTHING_ELSE,
                 List.of(),
@@ -101,53 +100,51 @@ final class ObjectViews {
     List<Value> bounds = new ArrayList<>();
     for (Value one : type == Object.class ? List.<Value>of() : operands) {
       if (one instanceof Value.ListValue) {
-        return of(path, Depth.NORMALIZED);
+        return of(path, Depth.COMPLETE);
       }
       bounds.addAll(rangeAround(type, one));
     }
     return bounds.isEmpty()
         ? Optional.empty()
-        : of(path, Depth.NORMALIZED)
+        : of(path, Depth.COMPLETE)
             .map(
                 view ->
                     new PathView(
                         view.path(),
                         view.reader(),
                         PathView.Defaults.COMPUTED,
-                        PathView.Replaced.IN_RANGES,
+                        type == LocalDate.class
+                            ? PathView.Replaced.IN_DAYS
+                            : PathView.Replaced.IN_RANGES,
                         bounds,
                         List.of()));
   }
 
-  /** Returns the bounds of the stored values that a type may read on another side of an operand. */
+  /** Returns an operand between the bounds of the stored values that a type may read as it. */
   private static List<Value> rangeAround(Class<?> type, Value operand) {
     if (type == LocalTime.class && operand instanceof Value.Text time) {
       String minute = time.value().substring(0, Math.min(5, time.value().length()));
-      return List.of(Value.of(minute), Value.of(minute + ":99"));
+      return List.of(Value.of(minute), operand, Value.of(minute + ":99"));
+    }
+    if (type == LocalDate.class) {
+      return TypedValue.instant(operand)
+          .map(Instant::toEpochMilli)
+          .filter(millis -> millis % MILLIS_PER_DAY == 0)
+          .map(millis -> List.of(operand, operand, TypedValue.date(millis + MILLIS_PER_DAY - 1)))
+          .orElse(List.of());
     }
     double number = TypedValue.number(operand).map(BigDecimal::doubleValue).orElse(Double.NaN);
-    // A float has 24 significant bits. A decimal is confused only with the nearest double.
-    double margin = type == Float.class ? Math.abs(number) / (1 << 22) + Float.MIN_VALUE : 0;
-    return Double.isFinite(Math.abs(number) + margin) && (margin > 0 || number != (int) number)
-        ? List.of(TypedValue.ofDouble(number - margin), TypedValue.ofDouble(number + margin))
+    // A float has 24 significant bits, and a duration is a number of milliseconds with six
+    // decimals.
+    double margin =
+        type == Float.class
+            ? Math.abs(number) / (1 << 22) + Float.MIN_VALUE
+            : Math.ulp(number) + (type == Duration.class ? 1e-6 : 0);
+    boolean isExact = type == BigDecimal.class && number == (int) number;
+    return Double.isFinite(Math.abs(number) + margin) && !isExact
+        ? List.of(
+            TypedValue.ofDouble(number - margin), operand, TypedValue.ofDouble(number + margin))
         : List.of();
-  }
-
-  private Optional<PathView> lifted(FieldPath path, Set<JavaType> types) {
-    String field = mapped.fieldName(path.first()).orElse(path.first());
-    return Optional.of(
-        new PathView(
-            path,
-            document -> {
-              Value fields = LiftSamples.apply(mapped.format().toFields(), document);
-              return Missing.is(fields)
-                  ? document
-                  : Fields.with(document, List.of(path.first()), Fields.get(fields, field));
-            },
-            PathView.Defaults.COMPUTED,
-            PathView.Replaced.OBJECTS,
-            List.of(),
-            mapped.constantsOf(types)));
   }
 
   private Optional<PathView> create(FieldPath path, Set<JavaType> types, Depth depth) {
@@ -170,8 +167,10 @@ final class ObjectViews {
     for (JavaType type : types) {
       JavaType element = mapped.paths().elementOf(type);
       Value fallback = fallbackOf(element);
-      if (depth == Depth.NORMALIZED || (depth != Depth.SHALLOW && isComposite(element, depth))) {
+      if (depth != Depth.SHALLOW && isComposite(element, depth)) {
         replaced = PathView.Replaced.OBJECTS;
+      } else if (depth != Depth.SHALLOW && isRounded(element)) {
+        replaced = types.size() == 1 ? PathView.Replaced.ROUNDED : PathView.Replaced.OBJECTS;
       } else if (KotlinType.hasFormerForm(element.raw())) {
         replaced = types.size() == 1 ? PathView.Replaced.FORMER_FORMS : PathView.Replaced.OBJECTS;
       } else if (!Missing.is(fallback) && replaced != PathView.Replaced.OBJECTS) {
@@ -179,17 +178,24 @@ final class ObjectViews {
         substitutes.add(Fields.with(Missing.VALUE, parts, fallback));
       }
     }
-    if (substitutes.isEmpty() && !isComputed && replaced == PathView.Replaced.NOTHING_ELSE) {
+    boolean isInSet = false;
+    for (int i = 1; i <= parts.size() && depth == Depth.SHOWN; i++) {
+      isInSet |= mapped.isSet(mapped.resolve(String.join(".", parts.subList(0, i))).types());
+    }
+    if (substitutes.isEmpty()
+        && !isComputed
+        && !isInSet
+        && replaced == PathView.Replaced.NOTHING_ELSE) {
       return Optional.empty();
     }
-    boolean isFlat = parts.size() == 1 && replaced == PathView.Replaced.NOTHING_ELSE;
+    boolean isFlat = parts.size() == 1 && !isInSet && replaced == PathView.Replaced.NOTHING_ELSE;
     return Optional.of(
         new PathView(
             path,
-            document ->
+            (stored, document) ->
                 isFlat && !isAbsent(Fields.get(document, path.first()))
                     ? document
-                    : readObject(mapped.type(), true, document, parts, depth),
+                    : read(stored, document, parts, depth),
             isComputed
                 ? PathView.Defaults.COMPUTED
                 : isUniform ? PathView.Defaults.UNIFORM : PathView.Defaults.LISTED,
@@ -236,11 +242,17 @@ final class ObjectViews {
     if (paths.isMap(element)) {
       JavaType item = paths.elementOf(element.argument(1));
       return isComposite(item, depth)
+          || isRounded(item)
+          || mapped.isSet(Set.of(element.argument(1)))
           || KotlinType.hasFormerForm(item.raw())
           || !Missing.is(fallbackOf(item));
     }
     return !paths.classesOf(element).isEmpty()
         || (depth == Depth.EXACT && mapped.isZonedTime(element));
+  }
+
+  private boolean isRounded(JavaType element) {
+    return mapped.normalizedType(Set.of(element)) != Object.class;
   }
 
   /** Returns the constant that an enum reads for an unknown value, or missing if there is none. */
@@ -257,6 +269,11 @@ final class ObjectViews {
     return Missing.is(value) || value.equals(Value.NULL);
   }
 
+  /** Reads a path of a document that has come from a stored document, which gives the defaults. */
+  Value read(Value stored, Value document, List<String> path, Depth depth) {
+    return readObject(mapped.type(), true, stored, document, path, depth);
+  }
+
   /** Returns a value as its type reads the value along a path. An unreadable value stays. */
   private Value read(JavaType declared, Value value, List<String> path, Depth depth) {
     JavaType type = DeclaredPaths.withoutOptional(declared);
@@ -264,10 +281,17 @@ final class ObjectViews {
     if (value instanceof Value.ListValue list && paths.isList(type)) {
       boolean isPosition = !path.isEmpty() && DeclaredPaths.isPosition(path.get(0));
       List<String> inner = isPosition ? rest(path) : path;
-      return Value.of(
-          list.values().stream().map(item -> read(type.argument(0), item, inner, depth)).toList());
+      List<Value> items = new ArrayList<>();
+      Set<Value> seen = new HashSet<>();
+      boolean isDistinct = depth == Depth.SHOWN && mapped.isSet(Set.of(type));
+      for (Value item : list.values()) {
+        if (!isDistinct || seen.add(readBack(type.argument(0), item))) {
+          items.add(read(type.argument(0), item, inner, depth));
+        }
+      }
+      return Value.of(items);
     }
-    if (depth == Depth.NORMALIZED && path.isEmpty()) {
+    if (depth != Depth.SHALLOW && path.isEmpty() && isRounded(type)) {
       return mapped.normalize(Set.of(type), value);
     }
     if (KotlinType.hasFormerForm(type.raw()) && !isAbsent(value)) {
@@ -292,7 +316,7 @@ final class ObjectViews {
                   : item);
       return withEntries(value, entries);
     }
-    return readObject(type, false, value, path, depth);
+    return readObject(type, false, value, value, path, depth);
   }
 
   private Value readBack(JavaType type, Value value) {
@@ -302,7 +326,7 @@ final class ObjectViews {
 
   @SuppressWarnings("ReferenceEquality") // An unchanged field needs no copy of its object.
   private Value readObject(
-      JavaType type, boolean isRoot, Value object, List<String> path, Depth depth) {
+      JavaType type, boolean isRoot, Value source, Value object, List<String> path, Depth depth) {
     JavaType owner;
     try {
       owner = type.narrowTo(mapped.subtypes().resolve(type.raw(), object, ""));
@@ -320,7 +344,7 @@ final class ObjectViews {
         Value stored = Fields.get(object, name);
         Value read =
             isAbsent(stored)
-                ? defaults.valueIn(field, object)
+                ? defaults.valueIn(field, source)
                 : read(declared.get(), stored, rest(path), depth);
         if (read != stored && !Missing.is(read)) {
           Map<String, Value> entries = Fields.copy((Value.MapValue) result);

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.mapping.KotlinType;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.Subtypes;
+import dev.pleach.docdb.internal.typed.ObjectViews.Depth;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
@@ -14,10 +15,12 @@ import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.NonFiniteOrder;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -57,48 +60,63 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     return mapped.resolve(path);
   }
 
+  /** With a lift, the view of an undeclared path checks the path in each document. */
   boolean isKnown(MappedClass.Path path) {
-    if (path.types().isEmpty() && refuses() && !mayBeOfLift(path)) {
-      Set<String> fields = new TreeSet<>();
-      mapped.classes().forEach(one -> fields.addAll(mapped.paths().fieldsOf(one).keySet()));
-      throw new InvalidQueryException(
-          path.stored().isPresent()
-              ? className()
-                  + " has no field '"
-                  + path.stored().get()
-                  + "'; use a path in one of "
-                  + fields
-                  + REMEDY
-              : "the input has no field '" + path.name() + "'; correct the path" + REMEDY);
+    if (path.types().isEmpty() && refuses() && !isLifted(path)) {
+      throw unknown(path);
     }
     return !path.types().isEmpty() || !mapped.knowsStoredFields();
   }
 
-  private boolean mayBeOfLift(MappedClass.Path path) {
-    return mapped.format().hasLift()
-        && (path.stored().isEmpty() || mapped.lifts().mayHavePath(path.fullName()));
+  InvalidQueryException unknown(MappedClass.Path path) {
+    Set<String> fields = new TreeSet<>();
+    mapped.classes().forEach(one -> fields.addAll(mapped.paths().fieldsOf(one).keySet()));
+    return new InvalidQueryException(
+        path.stored().isPresent()
+            ? className()
+                + " has no field '"
+                + path.stored().get()
+                + "'; use a path in one of "
+                + fields
+                + REMEDY
+            : "the input has no field '" + path.name() + "'; correct the path" + REMEDY);
   }
 
-  /** Returns true if a lift converts the stored values of a path, and the query is on objects. */
-  boolean isConverted(MappedClass.Path path) {
-    return mapped.format().hasLift()
-        && refuses()
-        && path.stored().isPresent()
-        && !path.types().isEmpty()
-        && mapped.lifts().converts(path.fullName());
+  /** Returns true if a lift may convert the values of a path, and the query is on objects. */
+  boolean isLifted(MappedClass.Path path) {
+    return isStrict
+        && mapped.format().hasLift()
+        && path.stored().filter(stored -> !stored.first().equals(Document.ID)).isPresent();
   }
 
-  /** Refuses a path for an operation that can read only the stored values. */
-  MappedClass.Path requireUnconverted(MappedClass.Path path) {
-    if (isConverted(path)) {
+  /** Returns the view through which a filter or a sort reads a path. */
+  Optional<PathView> view(MappedClass.Path path, Depth depth) {
+    if (!isLifted(path)) {
+      return mapped.views().of(path, depth);
+    }
+    Lifts lifts = new Lifts(this);
+    return Optional.of(
+        path.types().isEmpty() && refuses() ? lifts.storedOnly(path) : lifts.shown(path, depth));
+  }
+
+  /** Returns the view through which an update or a stage reads a path. */
+  Optional<PathView> inputView(MappedClass.Path path, Depth depth) {
+    return isLifted(path) && !(path.types().isEmpty() && refuses())
+        ? Optional.of(new Lifts(this).unconverted(path, depth))
+        : view(path, depth);
+  }
+
+  /** Refuses a renamed field where documents of the collection are mixed with other fields. */
+  void requireStoredName(String field) {
+    if (refuses() && !mapped.storedName(field).equals(field)) {
       throw new InvalidQueryException(
-          "a lift converts '"
-              + path.fullName()
-              + "', so this call would use other values than the objects have; read or save the"
-              + " objects"
+          "'"
+              + field
+              + "' is stored as '"
+              + mapped.storedName(field)
+              + "', and $mergeObjects and $unionWith keep the stored names; use the stored name"
               + REMEDY);
     }
-    return path;
   }
 
   boolean accepts(MappedClass.Path path, Value operand, Use use) {
@@ -110,13 +128,12 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
         return true;
       }
     }
-    return path.types().isEmpty()
-        || refuse(path, "the value " + JsonText.abbreviated(operand), operand);
+    return path.types().isEmpty() || refuse(path, "the value " + JsonText.abbreviated(operand));
   }
 
   /** Refuses a name that no subtype has, if the path is the {@code _subtype} of an object. */
   private void requireSubtypeName(MappedClass.Path path, String name) {
-    if (!path.name().endsWith(FieldPath.SUBTYPE) || path.stored().isEmpty() || isConverted(path)) {
+    if (!path.name().endsWith(FieldPath.SUBTYPE) || path.stored().isEmpty()) {
       return;
     }
     List<String> parts = path.stored().get().parts();
@@ -151,12 +168,7 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
 
   /** Throws in a strict check, and returns false otherwise. */
   boolean refuse(MappedClass.Path path, String impossible) {
-    return refuse(path, impossible, Missing.VALUE);
-  }
-
-  private boolean refuse(MappedClass.Path path, String impossible, Value operand) {
-    if (refuses()
-        && !(mapped.format().hasLift() && mapped.lifts().mayHaveValue(path.fullName(), operand))) {
+    if (refuses()) {
       throw new InvalidQueryException(
           "'"
               + path.name()

@@ -1,12 +1,14 @@
 package dev.pleach.docdb.internal.typed;
 
 import static dev.pleach.docdb.internal.typed.ExpressionTranslator.ANY_TYPE;
+import static dev.pleach.docdb.internal.typed.ExpressionTranslator.MERGED_DOCUMENT;
 import static dev.pleach.docdb.internal.typed.ExpressionTranslator.WHOLE_DOCUMENT;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
@@ -15,6 +17,7 @@ import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
+import dev.pleach.docdb.internal.typed.ObjectViews.Depth;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -47,6 +50,8 @@ final class PipelineTranslator {
   /** Tells which fields the documents have in addition to the fields that stages have computed. */
   private enum OtherFields {
     OF_CLASS,
+    /** The stored fields of the class, and unknown fields. */
+    MERGED,
     NONE,
     UNKNOWN
   }
@@ -66,6 +71,7 @@ final class PipelineTranslator {
   /** The fields that stages had computed in the documents that are now values of a field. */
   private final Map<String, Set<JavaType>> computedInDocuments = new HashMap<>();
 
+  private final Set<String> changed = new LinkedHashSet<>();
   private Map<String, Set<JavaType>> computed = new HashMap<>();
   private OtherFields others = OtherFields.OF_CLASS;
 
@@ -79,7 +85,7 @@ final class PipelineTranslator {
   /** Returns the type of the current documents, for a stage that puts them into a field. */
   private Set<JavaType> rootTypes() {
     if (others != OtherFields.OF_CLASS || isUpdate) {
-      return ANY_TYPE;
+      return others == OtherFields.MERGED ? Set.of(MERGED_DOCUMENT) : ANY_TYPE;
     }
     computedInDocuments.putAll(computed);
     return Set.of(WHOLE_DOCUMENT);
@@ -87,8 +93,16 @@ final class PipelineTranslator {
 
   /** Returns true for the type of a whole document, or of a list of whole documents. */
   boolean isWholeDocument(Set<JavaType> types) {
-    return types.size() == 1
-        && mapped.paths().elementOf(types.iterator().next()).equals(WHOLE_DOCUMENT);
+    return hasElements(types, WHOLE_DOCUMENT);
+  }
+
+  private boolean hasElements(Set<JavaType> types, JavaType element) {
+    return types.size() == 1 && mapped.paths().elementOf(types.iterator().next()).equals(element);
+  }
+
+  /** Returns true if a result has the stored fields of the class, and unknown fields. */
+  boolean hasMergedFields() {
+    return others == OtherFields.MERGED;
   }
 
   /** Returns true if a result is a document of the collection, possibly with computed fields. */
@@ -104,6 +118,11 @@ final class PipelineTranslator {
   /** Returns the top-level fields that the stages compute. */
   List<String> assignedFields() {
     return computed.keySet().stream().map(path -> MappedClass.split(path).get(0)).toList();
+  }
+
+  /** Returns the paths that the stages of an update assign or remove. */
+  Set<String> changedPaths() {
+    return changed;
   }
 
   /** Returns true if a result has no other fields than the {@link #assignedFields}. */
@@ -190,14 +209,52 @@ final class PipelineTranslator {
 
   /** Resolves a path of the current documents, whose values a stage reads. */
   private Path read(String name) {
-    Path path = check.requireUnconverted(resolve(name));
-    if (!path.types().isEmpty() || (!mapped.knowsStoredFields() && check.isKnown(path))) {
-      mapped.views().of(path, ObjectViews.Depth.COMPLETE).ifPresent(inputs::add);
+    Path path = resolve(name);
+    addInput(path);
+    boolean isOfLift = path.types().isEmpty() && check.isLifted(path);
+    return new Path(
+        path.name(), isOfLift ? ANY_TYPE : path.types(), Optional.empty(), path.isInList());
+  }
+
+  private void addInput(Path path) {
+    if (!path.types().isEmpty() || !mapped.knowsStoredFields()) {
+      check.inputView(path, isUpdate ? Depth.COMPLETE : Depth.SHOWN).ifPresent(inputs::add);
     }
-    if (!isUpdate) {
-      mapped.views().of(path, ObjectViews.Depth.NORMALIZED).ifPresent(inputs::add);
+    if (isUpdate && check.isStrict() && mapped.isSet(path.types())) {
+      mapped.views().of(path, Depth.SHOWN).map(this::refusingDuplicates).ifPresent(inputs::add);
     }
-    return new Path(path.name(), path.types(), Optional.empty(), path.isInList());
+  }
+
+  /** An update cannot hide the duplicates of a set, because it writes elements by position. */
+  private PathView refusingDuplicates(PathView set) {
+    return PathView.checking(
+        set.path(),
+        stored -> {
+          if (PathValues.of(set.path(), set.read(stored)).elements().size()
+              < PathValues.of(set.path(), stored).elements().size()) {
+            throw new InvalidQueryException(
+                "the set '"
+                    + set.path()
+                    + "' is stored with duplicates; use update operators"
+                    + OperandCheck.REMEDY);
+          }
+        });
+  }
+
+  /**
+   * Resolves a path of objects that have the stored fields of the class among other fields. Only
+   * the types that have their own order are kept, because another collection may have any type.
+   */
+  private Path inMerged(String prefix, String name) {
+    check.requireStoredName(MappedClass.split(name).get(0));
+    Path path = mapped.resolve(name);
+    if (!path.types().isEmpty()) {
+      addInput(path);
+    }
+    boolean hasOrder =
+        mapped.isZonedTime(path.types()) || !mapped.constantsOf(path.types()).isEmpty();
+    return new Path(
+        prefix + name, hasOrder ? path.types() : ANY_TYPE, Optional.empty(), path.isInList());
   }
 
   private Path resolve(String given) {
@@ -211,6 +268,9 @@ final class PipelineTranslator {
       if (types != null && length < parts.size() && isWholeDocument(types)) {
         return inWholeDocument(prefix, parts.subList(length, parts.size()));
       }
+      if (types != null && length < parts.size() && hasElements(types, MERGED_DOCUMENT)) {
+        return inMerged(prefix + ".", name.substring(prefix.length() + 1));
+      }
       if (types != null) {
         return mapped.below(prefix, types, parts.subList(length, parts.size()));
       }
@@ -220,6 +280,9 @@ final class PipelineTranslator {
     if (others == OtherFields.OF_CLASS
         && !(isAboveComputed && mapped.resolve(name).types().isEmpty())) {
       return mapped.resolve(name);
+    }
+    if (others == OtherFields.MERGED && !isAboveComputed) {
+      return inMerged("", name);
     }
     boolean isKnown = isAboveComputed || others == OtherFields.UNKNOWN;
     return new Path(name, isKnown ? ANY_TYPE : Set.of(), Optional.empty(), false);
@@ -234,8 +297,8 @@ final class PipelineTranslator {
         computedInDocuments.containsKey(rest.get(0))
             ? mapped.below(
                 rest.get(0), computedInDocuments.get(rest.get(0)), rest.subList(1, rest.size()))
-            : check.requireUnconverted(check.resolve(given));
-    mapped.views().of(inner, ObjectViews.Depth.COMPLETE).ifPresent(inputs::add);
+            : check.resolve(given);
+    addInput(inner);
     Set<JavaType> types = inner.types().isEmpty() ? ANY_TYPE : inner.types();
     return new Path(field + "." + inner.name(), types, Optional.empty(), true);
   }
@@ -247,7 +310,10 @@ final class PipelineTranslator {
     }
     Path path = check.resolve(name);
     if (isUpdate) {
-      check.isKnown(check.requireUnconverted(path));
+      check.isKnown(path);
+      if (path.types().isEmpty()) {
+        addInput(path);
+      }
     }
     return path.name();
   }
@@ -255,10 +321,21 @@ final class PipelineTranslator {
   private void assign(String path, Set<JavaType> types) {
     computed.keySet().removeIf(other -> other.startsWith(path + "."));
     computed.put(path, types);
+    changed.add(path);
   }
 
   private void replaceFields(OtherFields remaining, Map<String, Set<JavaType>> fields) {
     computed = fields;
+    if (isUpdate) {
+      for (JavaType type : mapped.classes()) {
+        mapped
+            .paths()
+            .fieldsOf(type)
+            .keySet()
+            .forEach(name -> changed.add(mapped.storedName(name)));
+      }
+      changed.remove(FieldPath.ID);
+    }
     others = isUpdate ? OtherFields.OF_CLASS : remaining;
   }
 
@@ -296,7 +373,7 @@ final class PipelineTranslator {
               path.stored().orElseGet(() -> FieldPath.parse(path.name())),
               key.isAscending(),
               check.isKnown(path)
-                  ? check.mapped().views().forSort(path, check.isConverted(path))
+                  ? check.mapped().views().forSort(path, check.view(path, Depth.COMPLETE))
                   : Optional.empty()));
     }
     return new SortOrder(keys, order.values(), order.metadata());
@@ -326,7 +403,9 @@ final class PipelineTranslator {
       case "$replaceWith" -> replaceRoot(operand);
       case "$replaceRoot" -> Fields.of("newRoot", replaceRoot(Fields.get(operand, "newRoot")));
       case "$unionWith" -> {
-        replaceFields(OtherFields.UNKNOWN, new HashMap<>());
+        boolean hasStored = others == OtherFields.OF_CLASS || others == OtherFields.MERGED;
+        computed.replaceAll((_, _) -> ANY_TYPE);
+        replaceFields(hasStored ? OtherFields.MERGED : OtherFields.UNKNOWN, computed);
         yield operand;
       }
       default ->
@@ -340,6 +419,7 @@ final class PipelineTranslator {
     if (!isId(name)) {
       check.isKnown(path); // A projection often excludes an id that its input does not have.
     }
+    changed.add(path.name());
     if (others == OtherFields.NONE) {
       computed.keySet().removeIf(other -> (other + ".").startsWith(name + "."));
     }
@@ -487,15 +567,17 @@ final class PipelineTranslator {
   private Value replaceRoot(Value root) {
     if (!isNested(root)) {
       Value translated = expressions.translate(root);
+      Set<JavaType> types = expressions.typeOf(root);
+      boolean isMerged = isWholeDocument(types) || hasElements(types, MERGED_DOCUMENT);
       boolean isOfClass =
-          isWholeDocument(expressions.typeOf(root))
+          isWholeDocument(types)
               && computed.keySet().stream()
                   .noneMatch(
                       path ->
                           root.equals(Value.of("$" + MappedClass.split(path).get(0)))
                               && path.contains("."));
       replaceFields(
-          isOfClass ? OtherFields.OF_CLASS : OtherFields.UNKNOWN,
+          isOfClass ? OtherFields.OF_CLASS : isMerged ? OtherFields.MERGED : OtherFields.UNKNOWN,
           new HashMap<>(isOfClass ? computedInDocuments : Map.of()));
       return translated;
     }

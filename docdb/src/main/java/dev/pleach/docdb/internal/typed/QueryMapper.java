@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.typed;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
@@ -51,6 +52,11 @@ public interface QueryMapper {
 
   default FieldPath toStoredPath(String path) {
     return FieldPath.parse(path);
+  }
+
+  /** Translates an expression of a projection, and adds the views that the expression needs. */
+  default Value toStoredExpression(Value expression, List<PathView> views) {
+    return expression;
   }
 
   /** Returns the view of a stored path, or empty if the class reads exactly the stored values. */

@@ -129,7 +129,15 @@ public final class TypedQueryMapper implements QueryMapper {
 
   @Override
   public Optional<PathView> viewOf(FieldPath stored) {
-    return mapped.views().of(mapped.resolve(stored.toString()), ObjectViews.Depth.COMPLETE);
+    return mapped.views().of(mapped.resolve(stored.toString()), Depth.SHOWN);
+  }
+
+  @Override
+  public Value toStoredExpression(Value expression, List<PathView> views) {
+    ExpressionTranslator translator = new ExpressionTranslator(check, check::resolve, Set::of);
+    Value stored = translator.translate(expression);
+    views.addAll(translator.views());
+    return stored;
   }
 
   /**
@@ -182,6 +190,9 @@ public final class TypedQueryMapper implements QueryMapper {
                   + outputs
                   + ", so use one of these names, or remove the field from the class");
         }
+      }
+      if (pipeline.hasMergedFields() && stored.equals(name) && !outputs.contains(name)) {
+        check.requireStoredName(name);
       }
       Set<JavaType> types = pipeline.computedTypes(moved.containsKey(name) ? name : stored);
       if (pipeline.isWholeDocument(types)) {
@@ -240,15 +251,15 @@ public final class TypedQueryMapper implements QueryMapper {
         continue; // A stage has added the field.
       }
       Path source = mapped.resolve(name.equals("id") ? Document.ID : mapped.storedName(name));
-      boolean isConverted = check.isConverted(source) && source.types().contains(field.getValue());
+      boolean isConverted = check.isLifted(source) && source.types().contains(field.getValue());
       Value read = document;
       if (!computed.contains(source.name())
           && (isConverted || Missing.is(Fields.get(document, source.name())))) {
         read =
-            mapped
-                .views()
-                .of(source, isConverted ? Depth.LIFTED : Depth.SHALLOW)
-                .map(view -> view.reader().apply(document))
+            (isConverted
+                    ? check.view(source, Depth.SHOWN)
+                    : mapped.views().of(source, Depth.SHALLOW))
+                .map(view -> view.read(document))
                 .orElse(document);
       }
       if (!read.equals(document) || !source.name().equals(name)) {

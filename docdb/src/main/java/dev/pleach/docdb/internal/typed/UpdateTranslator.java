@@ -2,8 +2,6 @@ package dev.pleach.docdb.internal.typed;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.Document;
-import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.filter.FilterParser;
@@ -13,7 +11,6 @@ import dev.pleach.docdb.internal.typed.OperandCheck.Use;
 import dev.pleach.docdb.internal.update.MappedUpdate;
 import dev.pleach.docdb.internal.update.UpdateParser;
 import dev.pleach.docdb.internal.update.UpdateStep;
-import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -23,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Translates one update of the objects of a class to an update of the stored documents. With a
@@ -36,10 +32,7 @@ final class UpdateTranslator {
   private final MappedClass mapped;
   private final OperandCheck check;
   private final List<PathView> views = new ArrayList<>();
-  private final Set<String> changedFields = new HashSet<>();
-
-  /** The paths that a lift converts, and to which the update assigns a value of the class. */
-  private final List<String> convertedPaths = new ArrayList<>();
+  private final Set<String> changed = new HashSet<>();
 
   UpdateTranslator(OperandCheck check) {
     this.mapped = check.mapped();
@@ -52,14 +45,16 @@ final class UpdateTranslator {
     PipelineTranslator pipeline = new PipelineTranslator(check, true);
     List<StageDefinition> stages = pipeline.translate(ApiBridge.stages(update));
     views.addAll(pipeline.inputs());
-    changedFields.addAll(pipeline.assignedFields());
+    changed.addAll(pipeline.changedPaths());
     return ApiBridge.mappedUpdate(
         steps,
         stages,
         new MappedUpdate(
             List.copyOf(views),
             pipeline.inputs().stream().map(PathView::path).toList(),
-            check.isStrict() ? Optional.of(this::requireShown) : Optional.empty()));
+            check.isStrict()
+                ? Optional.of(new ResultCheck(mapped, Set.copyOf(changed)))
+                : Optional.empty()));
   }
 
   private UpdateStep translate(UpdateStep step) {
@@ -71,17 +66,17 @@ final class UpdateTranslator {
       return translate(UpdateParser.toAddToSet(step));
     }
     FieldPath stored = UpdateParser.parseUpdatablePath(path.name());
-    changedFields.add(stored.first());
     Value operand = step.operand();
-    if (step.operator().equals("$rename")) {
-      operand = Value.of(check.resolve(((Value.Text) operand).value()).name());
+    if (!step.isForInsertOnly()) {
+      changed.add(path.name());
     }
-    if (step.readsItsValue() && !step.operator().equals("$pop")) {
-      check.requireUnconverted(path);
-    } else if (step.operator().equals("$set")
-        && check.isConverted(path)
-        && check.accepts(path, operand, Use.ASSIGNMENT)) {
-      convertedPaths.add(path.name());
+    if (step.operator().equals("$rename")) {
+      String target = check.resolve(((Value.Text) operand).value()).name();
+      changed.add(target);
+      operand = Value.of(target);
+    }
+    if (check.isLifted(path) && path.types().isEmpty() && !mapped.classes().isEmpty()) {
+      addView(path, Depth.SHALLOW);
     }
     if (check.isKnown(path)) {
       operand = translateOperand(step.operator(), path, operand);
@@ -96,21 +91,22 @@ final class UpdateTranslator {
     while (length < parts.size() && !FieldPath.isPosition(parts.get(length))) {
       length++;
     }
-    Depth depth = length < parts.size() ? Depth.COMPLETE : Depth.SHALLOW;
-    length -= depth == Depth.SHALLOW && !readsValue ? 1 : 0;
-    if (length > 0) {
-      addView(mapped.resolve(String.join(".", parts.subList(0, length))), depth);
+    if (readsValue || length < parts.size()) {
+      addView(mapped.resolve(String.join(".", parts.subList(0, length))), Depth.COMPLETE);
+    } else if (length > 1) {
+      Path parent = mapped.resolve(String.join(".", parts.subList(0, length - 1)));
+      mapped.views().of(parent, Depth.SHALLOW).ifPresent(views::add);
     }
   }
 
   private void addView(Path path, Depth depth) {
-    mapped.views().of(path, depth).ifPresent(views::add);
+    check.inputView(path, depth).ifPresent(views::add);
   }
 
   private Value translateOperand(String operator, Path path, Value given) {
     Value operand =
         check.isStrict() && STORING.contains(operator)
-            ? mapped.normalize(path.types(), given)
+            ? mapped.normalizeOperand(path.types(), given)
             : given;
     switch (operator) {
       case "$set", "$setOnInsert" -> check.accepts(path, operand, Use.ASSIGNMENT);
@@ -159,57 +155,6 @@ final class UpdateTranslator {
         check.isKnown(sorted);
         check.requireNoEnum(sorted.types(), "$push", "sort the list of the object instead");
       }
-    }
-  }
-
-  /** An update may change a document that was already unreadable, because it may be a repair. */
-  private void requireShown(Supplier<Document> before, Document after) {
-    Document fields;
-    try {
-      fields = mapped.format().toFields().apply(after);
-    } catch (InvalidDocumentException e) {
-      if (isReadable(before.get())) {
-        throw new InvalidDocumentException(
-            "after the update, " + e.getMessage() + "; change the update" + OperandCheck.REMEDY);
-      }
-      return;
-    }
-    if (mapped.format().hasLift()) {
-      Document written = mapped.format().toStored().apply(fields);
-      for (String name : changedFields) {
-        if (!mapped.rootTypes(name).isEmpty()
-            && !Missing.isNullOrMissing(Fields.get(after.toValue(), name))
-            && !written.fields().containsKey(name)) {
-          throw computedByLift(name);
-        }
-      }
-      for (String path : convertedPaths) {
-        String name = MappedClass.split(path).get(0);
-        Value shown =
-            Fields.of(name, Fields.get(fields.toValue(), mapped.fieldName(name).orElse(name)));
-        Value assigned = LiftSamples.valuesAt(path, after.toValue());
-        if (!DocumentOrder.equal(assigned, LiftSamples.valuesAt(path, shown))
-            || !DocumentOrder.equal(assigned, LiftSamples.valuesAt(path, written.toValue()))) {
-          throw computedByLift(path);
-        }
-      }
-    }
-  }
-
-  private static InvalidDocumentException computedByLift(String path) {
-    return new InvalidDocumentException(
-        "a lift computes '"
-            + path
-            + "', so the update cannot assign this value; pass the changed object to updateOne"
-            + OperandCheck.REMEDY);
-  }
-
-  private boolean isReadable(Document document) {
-    try {
-      Document _ = mapped.format().toFields().apply(document);
-      return true;
-    } catch (InvalidDocumentException _) {
-      return false;
     }
   }
 }

@@ -83,9 +83,13 @@ public record MappedUpdate(
   }
 
   /**
-   * Recognizes the forms in which earlier releases stored Kotlin's instants and unsigned numbers.
+   * Recognizes a decimal in place of a float or the reverse, and the forms in which earlier
+   * releases stored Kotlin's instants and unsigned numbers.
    */
   private static boolean isFormerForm(Value stored, Value shown) {
+    if (TypedValue.type(stored) == TypedValue.Type.DECIMAL || stored instanceof Value.Float64) {
+      return TypedValue.isTyped(stored) != TypedValue.isTyped(shown);
+    }
     return PathValues.isObject(stored)
         ? TypedValue.isTyped(shown)
         : stored instanceof Value.Int bits

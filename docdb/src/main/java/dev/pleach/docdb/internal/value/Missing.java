@@ -10,6 +10,9 @@ import dev.pleach.dag.Value;
 public final class Missing {
   public static final Value VALUE = new Value.Null();
 
+  /** The null of a document that was given as an empty {@code Optional}. A filter refuses it. */
+  public static final Value EMPTY_OPTIONAL = new Value.Null();
+
   private Missing() {}
 
   @SuppressWarnings("ReferenceEquality")

@@ -2,23 +2,26 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 
 /**
  * Describes how the values that a mapped class reads at a path differ from the stored values. A
  * query evaluates the values of the class, whereas an index contains the stored values. Immutable
  * and thread-safe.
  *
- * @param reader returns a stored document with the values of the class at the path
+ * @param reader receives a stored document and the result of earlier views, and returns that result
+ *     with the values of the class at the path
  * @param substitutes documents that together have each value which the reader can substitute; for
- *     {@link Replaced#IN_RANGES}, the first and the last value of each range
+ *     {@link Replaced#IN_RANGES}, the first value, the operand and the last value of each range
  * @param constants the stored values of an enum in declaration order; empty for another type
  */
 public record PathView(
     FieldPath path,
-    UnaryOperator<Value> reader,
+    BinaryOperator<Value> reader,
     Defaults defaults,
     Replaced replaced,
     List<Value> substitutes,
@@ -44,7 +47,22 @@ public record PathView(
     FORMER_FORMS,
     /** Values in some ranges. The other replacements do not affect the condition. */
     IN_RANGES,
+    /** Like {@link #IN_RANGES}, but each value of a range is read as the operand. */
+    IN_DAYS,
+    /** Any value, but the reader may only make neighboring values equal. */
+    ROUNDED,
     OBJECTS
+  }
+
+  /** Returns a view that changes nothing, but whose check may throw for a stored document. */
+  public static PathView checking(FieldPath path, Consumer<Value> check) {
+    BinaryOperator<Value> reader =
+        (stored, current) -> {
+          check.accept(stored);
+          return current;
+        };
+    return new PathView(
+        path, reader, Defaults.COMPUTED, Replaced.NOTHING_ELSE, List.of(), List.of());
   }
 
   /** Returns the index keys of the stored values that the reader may replace. */
@@ -57,16 +75,8 @@ public record PathView(
               .union(
                   KeyRanges.of(
                       new KeyRange(OrderedKey.bracketOf(Value.of(0)), OrderedKey.of(Value.of(0)))));
-      case OBJECTS -> KeyRanges.ALL;
-      case IN_RANGES -> {
-        List<KeyRange> ranges = new ArrayList<>();
-        for (int i = 0; i < substitutes.size(); i += 2) {
-          byte[] last = OrderedKey.of(substitutes.get(i + 1), order);
-          ranges.add(
-              new KeyRange(OrderedKey.of(substitutes.get(i), order), OrderedKey.afterPrefix(last)));
-        }
-        yield KeyRanges.of(ranges);
-      }
+      case OBJECTS, ROUNDED -> KeyRanges.ALL;
+      case IN_RANGES, IN_DAYS -> keysAround(KeyRanges.ALL, order);
       case UNKNOWN_CONSTANTS -> {
         List<KeyRange> known = new ArrayList<>();
         if (order.strings().isEmpty()) {
@@ -77,10 +87,30 @@ public record PathView(
     };
   }
 
+  /**
+   * Returns the keys in the ranges around the operands that have one of the given keys. The key of
+   * an operand is left out and does not touch its ranges, so that it stays a point of a scan.
+   */
+  public KeyRanges keysAround(KeyRanges operands, QueryOrder order) {
+    List<KeyRange> ranges = new ArrayList<>();
+    for (int i = 0; i < substitutes.size(); i += 3) {
+      byte[] first = OrderedKey.of(substitutes.get(i), order);
+      byte[] operand = OrderedKey.of(substitutes.get(i + 1), order);
+      byte[] last = OrderedKey.of(substitutes.get(i + 2), order);
+      if (operands.contains(operand)) {
+        ranges.add(new KeyRange(first, Arrays.copyOf(operand, operand.length - 1)));
+        byte[] after = OrderedKey.next(OrderedKey.afterPrefix(operand));
+        ranges.add(new KeyRange(after, OrderedKey.afterPrefix(last)));
+      }
+    }
+    return KeyRanges.of(ranges);
+  }
+
   /** Returns false if no substituted value would have one of the given index keys. */
   public boolean maySubstitute(KeyRanges keys, QueryOrder order) {
     if (defaults == Defaults.COMPUTED
         || replaced == Replaced.OBJECTS
+        || replaced == Replaced.ROUNDED
         || replaced == Replaced.FORMER_FORMS) {
       return true;
     }
@@ -107,11 +137,16 @@ public record PathView(
     return rank < 0 ? value : Value.of(rank);
   }
 
+  /** Returns a stored document with the values of the class at the path. */
+  public Value read(Value document) {
+    return reader.apply(document, document);
+  }
+
   /** Returns a document with the values of the class at the paths of all views. */
   public static Value readAll(List<PathView> views, Value document) {
     Value result = document;
     for (PathView view : views) {
-      result = view.reader.apply(result);
+      result = view.reader.apply(document, result);
     }
     return result;
   }
