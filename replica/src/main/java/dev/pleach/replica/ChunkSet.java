@@ -23,8 +23,8 @@ public record ChunkSet(Digest id, long length, long storedLength, Part top) {
     /** Returns true if the chunk has no children. */
     boolean isLeaf();
 
-    /** Returns the length of the chunk in bytes. Must be called only for a leaf. */
-    int leafBytes();
+    /** Returns the length of the chunk in bytes. */
+    int chunkBytes();
 
     /**
      * Returns the children that the chunk's bytes refer to, or empty if the bytes are not a chunk

@@ -430,14 +430,6 @@ public final class SyncStates {
     return executor.composeWait(() -> syncState.recall().recallForBackup(scopes, backup));
   }
 
-  /**
-   * Prepares some scopes for a new host. If this device has used a remote storage, the attachments
-   * that this device has not stored become unsent, because only the storage may have them.
-   */
-  public CompletionStage<Void> recallFromStorages(Set<ScopeId> scopes) {
-    return executor.composeWait(() -> syncState.recall().recallFromStorages(scopes));
-  }
-
   /** Completes with true if a peer has every attachment of a database that this node stores. */
   public CompletionStage<Boolean> hasAllAttachments(
       PeerId peer, ScopeId commonScope, Set<ScopeId> scopes) {

@@ -6,6 +6,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.SyncReason;
 import java.io.ByteArrayInputStream;
@@ -112,7 +113,7 @@ class StorageMoveTest extends HostFixture {
     phone.pleach().syncThrough(NEXT);
     phone.pleach().syncThrough(FORMER);
 
-    recover(phone);
+    phone.pleach().join(created.recoveryInvite(), "phone").setName("db");
 
     assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
     assertNextBucketHasAll(phone);
@@ -145,6 +146,82 @@ class StorageMoveTest extends HostFixture {
 
     assertThat(database(phone).syncState().isSaved()).isTrue();
     assertThat(sizes.keySet()).noneMatch(phone.pleach().attachments()::isLocal);
+  }
+
+  @Test
+  void syncThrough_phoneWithALimit_movesAllPhotosAndKeepsNone() throws IOException {
+    for (int i = 0; i < 5; i++) {
+      addPhoto(owner, "large" + i, 3 * PHOTO_BYTES);
+    }
+    network.pass(TIMEOUT);
+    owner.stop();
+    TestDevice phone = network.device("phone", options -> options.roomBytesMax(4 * PHOTO_BYTES));
+    network.disconnectAll();
+    phone.pleach().syncThrough(FORMER);
+    recover(phone);
+
+    phone.pleach().syncThrough(NEXT);
+    network.pass(Duration.ofHours(1));
+
+    assertThat(sizes.keySet()).noneMatch(phone.pleach().attachments()::isLocal);
+    assertNextBucketHasAll(phone);
+  }
+
+  @Test
+  void open_photoThatTheBucketKeeps_staysOnThePhone() throws IOException {
+    TestDevice phone = replacement();
+    phone.pleach().syncThrough(FORMER);
+    Attachment photo = notes(phone).findById("current").orElseThrow().attachment("photo").get();
+
+    assertReads(phone, photo);
+    network.pass(Duration.ofHours(1));
+    phone.pleach().compact();
+
+    assertThat(sizes.keySet().stream().filter(phone.pleach().attachments()::isLocal))
+        .containsExactly(photo);
+  }
+
+  @Test
+  void evictCollection_formerBucketIsClosed_waitsForThePhotos() {
+    TestDevice phone = replacement();
+    phone.pleach().syncThrough(NEXT);
+
+    database(phone).evictCollection("notes", UnsentChanges.KEEP);
+    network.pass(POLLS);
+
+    assertThat(phone.pleach().pendingRemovals()).hasSize(1);
+  }
+
+  @Test
+  void sync_hostAtRightAfterTheRecovery_movesThePhotos() throws IOException {
+    owner.stop();
+    TestDevice phone = network.device("phone");
+    network.heal();
+    phone.pleach().syncThrough(FORMER);
+    phone.pleach().join(created.recoveryInvite(), "phone").setName("db");
+    hostAt(database(phone), host);
+
+    assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
+
+    phone.stop();
+    TestDevice last = network.device("last");
+    recover(last);
+    assertReadsAll(last);
+  }
+
+  @Test
+  void stopHostingAt_phoneHasABucket_movesThePhotosOfTheHost() throws IOException {
+    network.heal();
+    hostAt(database(owner), host);
+    owner.stop();
+    TestDevice phone = network.device("phone");
+    recover(phone);
+    phone.pleach().syncThrough(NEXT);
+
+    database(phone).stopHostingAt(host.address().text(), "user", UnsentChanges.KEEP);
+
+    assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    assertNextBucketHasAll(phone);
   }
 
   @Test

@@ -41,9 +41,18 @@ public final class AttachmentLayout {
     return levels;
   }
 
+  private static long pieceCount(long length) {
+    return Math.max(1, (length + PIECE_BYTES - 1) / PIECE_BYTES);
+  }
+
+  /** Returns the total size of the pieces of one level. */
+  static long levelBytes(long length, int level) {
+    return level == 0 ? length : levelBytes(pieceCount(length) * HASH_BYTES, level - 1);
+  }
+
   /** Returns the total size of the chunks of all levels. */
   static long storedLength(long length) {
-    long pieces = Math.max(1, (length + PIECE_BYTES - 1) / PIECE_BYTES);
+    long pieces = pieceCount(length);
     long level = length + pieces * SealingKey.TAG_BYTES;
     return pieces == 1 ? level : level + storedLength(pieces * HASH_BYTES);
   }

@@ -52,8 +52,10 @@ public record AttachmentReference(Digest chunk, byte[] key, long length) {
     }
 
     @Override
-    public int leafBytes() {
-      long rest = reference.length() - number * AttachmentLayout.PIECE_BYTES;
+    public int chunkBytes() {
+      long rest =
+          AttachmentLayout.levelBytes(reference.length(), level)
+              - number * AttachmentLayout.PIECE_BYTES;
       return (int) Math.min(AttachmentLayout.PIECE_BYTES, rest) + SealingKey.TAG_BYTES;
     }
 

@@ -88,18 +88,11 @@ public final class DatabaseHosts {
             });
   }
 
-  private CompletionStage<List<PeerAddress>> list() {
-    return replica.status().thenCompose(status -> list(List.of(), status.replicators()));
-  }
-
-  CompletionStage<Boolean> contains(PeerId peer) {
-    return list()
-        .thenApply(all -> all.stream().anyMatch(one -> one.text().endsWith(PEER_ID + peer)));
-  }
-
   /** Returns the addresses of the hosts except one. */
   CompletionStage<List<PeerAddress>> listWithout(PeerId peer) {
-    return list()
+    return replica
+        .status()
+        .thenCompose(status -> list(List.of(), status.replicators()))
         .thenApply(
             all -> all.stream().filter(one -> !one.text().endsWith(PEER_ID + peer)).toList());
   }

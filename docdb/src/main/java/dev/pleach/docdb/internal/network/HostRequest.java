@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -73,11 +72,6 @@ public record HostRequest(String token, Invite invite) {
               return ask.get()
                   .thenCompose(
                       accepted -> {
-                        if (!executor.await(() -> hosts.contains(peer))) {
-                          Set<ScopeId> scopes = database.scopes();
-                          executor.await(
-                              () -> replica.internal().syncStates().recallFromStorages(scopes));
-                        }
                         executor.await(
                             () ->
                                 replica.internal().syncStates().addReplicator(node, common, false));

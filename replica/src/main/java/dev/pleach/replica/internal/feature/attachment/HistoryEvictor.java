@@ -31,7 +31,6 @@ final class HistoryEvictor {
   private final AttachmentInventory inventory;
   private final StoredCopies copies;
   private final OffloadedAttachments offloaded;
-  private final ChunkReferrers referrers;
   private final Function<BackgroundJob, CompletableFuture<Void>> jobs;
   private final ReceiptRequests receipts;
 
@@ -47,7 +46,6 @@ final class HistoryEvictor {
       AttachmentSweeper sweeper,
       AttachmentInventory inventory,
       StoredCopies copies,
-      ChunkReferrers referrers,
       Function<BackgroundJob, CompletableFuture<Void>> jobs,
       ReceiptRequests receipts) {
     this.refCounts = refCounts;
@@ -55,7 +53,6 @@ final class HistoryEvictor {
     this.inventory = inventory;
     this.copies = copies;
     this.offloaded = inventory.offloaded();
-    this.referrers = referrers;
     this.jobs = jobs;
     this.receipts = receipts;
   }
@@ -72,7 +69,7 @@ final class HistoryEvictor {
           last.exceptionally(_ -> false)
               .thenCompose(
                   _ ->
-                      referrers.reportsMissing() || refCounts.historyBytes() == 0
+                      inventory.prefetches() || refCounts.historyBytes() == 0
                           ? CompletableFuture.completedFuture(false)
                           : new Eviction(isExplicit).run());
     }
@@ -107,7 +104,7 @@ final class HistoryEvictor {
 
     private void add(AttachmentInventory.Reference reference) {
       Digest id = reference.id();
-      if (!reference.isCurrent() && findEvictable(id).isPresent()) {
+      if (findEvictable(id).isPresent()) {
         copies
             .copyOf(id, reference.scope(), reference.document(), false)
             .ifPresent(

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.feature.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Reference;
@@ -17,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Tracks the <i>offloaded</i> attachments, which the {@link HistoryEvictor} has deleted because a
- * host or a remote storage keeps them. This device stays responsible for such an attachment: if a
- * host or a storage lacks it, the attachment is unsent until this device has downloaded and
- * delivered it again. A move to another storage or host also {@linkplain #recallAbsent adds} the
- * attachments that this device has never stored. Must be used only on the engine thread.
+ * Tracks the <i>offloaded</i> attachments, which this device lacks because a host or a remote
+ * storage keeps them. Either the {@link HistoryEvictor} has deleted such an attachment, or this
+ * device has found the attachment in a storage without reading the attachment. This device stays
+ * responsible for such an attachment: if a host or a storage lacks it, the attachment is unsent
+ * until this device has downloaded and delivered it again. Must be used only on the engine thread.
  */
 public final class OffloadedAttachments {
   private final ChunkRefCounts refCounts;
@@ -59,7 +60,7 @@ public final class OffloadedAttachments {
     return refCounts.find(id).map(set -> set.offloadedBytes).orElse(0L);
   }
 
-  /** Returns a number that grows whenever {@link #visitJob} may find further attachments. */
+  /** Returns a number that grows whenever a visit may find further attachments. */
   public long version() {
     return version;
   }
@@ -77,35 +78,42 @@ public final class OffloadedAttachments {
   }
 
   /** Returns a job that visits the references to attachments that are not stored or offloaded. */
-  public BackgroundJob visitAbsentJob(Predicate<ScopeId> scopes, Consumer<Reference> visitor) {
-    inventory.requireAllReferences();
-    return inventory.visitJob(
+  public BackgroundJob visitAbsentJob(Consumer<Reference> visitor) {
+    return inventory.visitAbsentJob(
         one -> {
-          if (scopes.test(one.scope()) && isAbsent(one.id()) && !inventory.canUpload(one)) {
+          if (mayAdd(one.id()) && isJoined.test(one.scope())) {
             visitor.accept(one);
           }
         });
   }
 
-  private boolean isAbsent(Digest id) {
+  private boolean mayAdd(Digest id) {
     return refCounts
         .find(id)
-        .filter(set -> set.isReferenced() && !set.isOffloaded())
-        .filter(set -> !set.hasAnyFlag(ChunkSetRow.ERASED))
+        .filter(set -> set.everReferencing > 0 && !set.isOffloaded())
+        .filter(set -> !set.hasAnyFlag(ChunkSetRow.ERASED | ChunkSetRow.DELETING))
         .isPresent();
   }
 
-  /** Makes attachments unsent that this device has not stored, and that a new holder lacks. */
-  public void recallAbsent(List<ChunkSet> sets) {
+  /**
+   * Marks the attachments that a storage has as offloaded, and stores records in the same batch.
+   */
+  public void addFound(List<ChunkSet> sets, List<StateRecord> records) {
     ChunkRefCounts.Edit edit = refCounts.edit();
+    records.forEach(edit::add);
     for (ChunkSet set : sets) {
-      if (isAbsent(set.id()) && inventory.storedBytes(set.id()) < set.storedLength()) {
+      if (mayAdd(set.id()) && inventory.storedBytes(set.id()) < set.storedLength()) {
         edit.rowFor(set.id()).offloadedBytes = set.storedLength();
-        version++;
+        edit.rowFor(set.id()).setFlags(inventory.prefetches() ? 0 : ChunkSetRow.UNREAD);
       }
     }
     edit.write();
-    markMissing(sets.stream().map(ChunkSet::id).toList());
+    version++;
+  }
+
+  /** Returns true if this device downloads an attachment only for another holder. */
+  public boolean isUnread(Digest id) {
+    return refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.UNREAD)).isPresent();
   }
 
   /** Prevents evictions until some work has ended. */
@@ -133,8 +141,8 @@ public final class OffloadedAttachments {
   }
 
   void onScopeJoined() {
+    version++;
     if (hasAny()) {
-      version++;
       events.notifyAttachmentListeners(AttachmentListener::recallRequested);
     }
   }

@@ -10,7 +10,6 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Position;
-import dev.pleach.replica.internal.kernel.store.CommitSequence;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import dev.pleach.replica.internal.kernel.store.Tombstones;
 import java.nio.ByteBuffer;
@@ -43,9 +42,6 @@ import java.util.TreeSet;
  *   <li>3 1 → {@link DeletionTimer}
  *   <li>4 SHA-256 (32) of a record → {@link AbandonedLog}, as discards (8) and the record
  * </ul>
- *
- * <p>One row of each scope has an empty address and the kind 5, and lists the {@linkplain #id ids}
- * of the storages that need no check by the {@link StorageMove}.
  */
 final class StorageSyncState {
   private static final String TABLE = StoreSchema.Tables.REMOTE_STORAGES;
@@ -55,7 +51,6 @@ final class StorageSyncState {
   private static final byte DOCUMENT = 2;
   private static final byte SWEPT = 3;
   private static final byte ABANDONED = 4;
-  private static final byte CHECKED = 5;
   private static final String DELETED_PREFIX = "deleted/";
 
   /** The number of rows that are deleted in one batch. */
@@ -63,37 +58,13 @@ final class StorageSyncState {
 
   private final Store store;
   private final byte[] prefix;
-  private final byte[] checkedKey;
 
   StorageSyncState(Store store, String address, ScopeId scope) {
     this.store = store;
-    prefix = prefixOf(address, scope);
-    checkedKey = Arrays.copyOf(prefixOf("", scope), PREFIX_BYTES + 1);
-    checkedKey[PREFIX_BYTES] = CHECKED;
-  }
-
-  private static byte[] prefixOf(String address, ScopeId scope) {
     byte[] addressBytes = (address + "\0").getBytes(StandardCharsets.UTF_8);
     byte[] all = Arrays.copyOf(addressBytes, addressBytes.length + scope.bytes().length);
     System.arraycopy(scope.bytes(), 0, all, addressBytes.length, scope.bytes().length);
-    return Arrays.copyOf(Digest.sha256(all).bytes(), PREFIX_BYTES);
-  }
-
-  /** Returns a number that identifies the storage among those of the scope. */
-  long id() {
-    return ByteBuffer.wrap(prefix).getLong();
-  }
-
-  Optional<List<Long>> checkedStorages() {
-    return store.indexes().get(TABLE, checkedKey).map(StorageSyncState::longs);
-  }
-
-  void writeCheckedStorages(List<Long> ids) {
-    write(List.of(IndexRow.put(TABLE, checkedKey, longs(ids))));
-  }
-
-  long commitSequence() {
-    return CommitSequence.read(store.indexes()).current();
+    this.prefix = Arrays.copyOf(Digest.sha256(all).bytes(), PREFIX_BYTES);
   }
 
   /**
@@ -416,10 +387,6 @@ final class StorageSyncState {
   /** Deletes the former progress, which is invalid after documents have been discarded. */
   void deleteFormerProgress() {
     write(formerProgress().keySet().stream().map(this::deleteFormer).toList());
-  }
-
-  void deleteCheckedStorages() {
-    write(List.of(IndexRow.delete(TABLE, checkedKey)));
   }
 
   /** Moves the read progress of records, by record name, to {@link #formerProgress}. */

@@ -42,6 +42,9 @@ public interface AttachmentListener extends ReplicaListener {
    */
   default void beforePrivateWrite(DocumentName name, List<Block> blocks, Consumer<IndexRow> rows) {}
 
+  /** Called when a remote storage has attachments that the other holders may lack. */
+  default void attachmentsFound() {}
+
   /** Called when the deletion of all documents of a scope from this device has begun. */
   default void scopeDiscarded(ScopeId scope) {}
 

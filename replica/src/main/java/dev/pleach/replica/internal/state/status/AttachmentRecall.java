@@ -6,7 +6,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.support.internal.Stages;
-import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.AttachmentGc;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Reference;
 import dev.pleach.replica.internal.feature.attachment.LocalAttachment;
@@ -155,21 +154,8 @@ public final class AttachmentRecall
             gc -> gc.offloaded().suspendUntil(backup.thenAcceptAsync(_ -> {}, scheduler::run)));
     return !hasAny()
         ? done()
-        : find(one -> scopes.test(one.scope())).thenCompose(all -> download(all, true));
-  }
-
-  /** Makes the attachments of some scopes unsent that only a remote storage may have. */
-  public CompletableFuture<Void> recallFromStorages(Set<ScopeId> scopes) {
-    if (collector.get().filter(gc -> gc.inventory().hasUsedStorage()).isEmpty()) {
-      return done();
-    }
-    List<ChunkSet> sets = new ArrayList<>();
-    return jobs.run(
-            JobRunner.Policy.CONTINUOUS,
-            gc().offloaded()
-                .visitAbsentJob(
-                    scopes::contains, one -> gc().inventory().setOf(one).ifPresent(sets::add)))
-        .thenRun(() -> gc().offloaded().recallAbsent(sets));
+        : find(one -> scopes.test(one.scope()) && !gc().offloaded().isUnread(one.id()))
+            .thenCompose(all -> download(all, true));
   }
 
   private CompletableFuture<Void> enqueuePass() {
@@ -180,7 +166,7 @@ public final class AttachmentRecall
                   isPassScheduled = false;
                   return find(
                       one ->
-                          one.isCurrent()
+                          (one.isCurrent() && !gc().offloaded().isUnread(one.id()))
                               || gc().localAttachments().isUnsent(one.scope(), one.id()));
                 })
             .thenCompose(due -> download(due, false).thenApply(_ -> isAnyOffloaded(due)))
@@ -226,7 +212,14 @@ public final class AttachmentRecall
     long batchBytes = 0;
     for (Reference one : batch) {
       long bytes = gc().offloaded().bytesOf(one.id());
-      if (bytes > 0 && gc().hasCapacityFor(batchBytes + bytes) && hasDiskSpace.getAsBoolean()) {
+      // An unsent attachment may exceed the limit, because only an excess starts an eviction.
+      boolean mayExceed =
+          batchBytes == 0
+              && !gc().isOverLimit()
+              && gc().localAttachments().isUnsent(one.scope(), one.id());
+      if (bytes > 0
+          && (mayExceed || gc().hasCapacityFor(batchBytes + bytes))
+          && hasDiskSpace.getAsBoolean()) {
         batchBytes += bytes;
         all = all.thenCombine(gc().inventory().download(one), (_, done) -> done);
       }
@@ -245,6 +238,7 @@ public final class AttachmentRecall
       failed.add(reference.id());
     } else {
       failed.remove(reference.id());
+      retryDelay = RETRY_DELAY_MIN; // Under a storage limit, each pass moves only some attachments.
       uploader.scheduleRounds();
       events.notifyAttachmentListeners(
           listener -> listener.attachmentReferenceChanged(reference.scope()));
@@ -275,7 +269,7 @@ public final class AttachmentRecall
   private CompletableFuture<Void> offer(PeerId host, Reference reference) {
     ScopeId scope = reference.scope();
     Digest id = reference.id();
-    if (!gc().localAttachments().isNeeded(scope, id)
+    if (!(gc().localAttachments().isNeeded(scope, id) || gc().offloaded().isUnread(id))
         || gc().localAttachments().isConfirmedBy(host, scope, id)) {
       return done();
     }
