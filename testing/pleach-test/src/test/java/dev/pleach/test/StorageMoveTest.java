@@ -115,7 +115,7 @@ class StorageMoveTest extends HostFixture {
 
     phone.pleach().join(created.recoveryInvite(), "phone").setName("db");
 
-    assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isTrue();
     assertNextBucketHasAll(phone);
   }
 
@@ -161,19 +161,40 @@ class StorageMoveTest extends HostFixture {
     recover(phone);
 
     phone.pleach().syncThrough(NEXT);
-    network.pass(Duration.ofHours(1));
+    assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isFalse();
+    network.pass(Duration.ofHours(3));
 
+    assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isTrue();
     assertThat(sizes.keySet()).noneMatch(phone.pleach().attachments()::isLocal);
     assertNextBucketHasAll(phone);
   }
 
   @Test
-  void open_photoThatTheBucketKeeps_staysOnThePhone() throws IOException {
+  void syncThrough_photoWasErasedInTheFormerBucket_isSaved() {
+    TestDevice phone = newPhone("phone");
+    phone.pleach().syncThrough(FORMER);
+    recover(phone);
+    sizes.keySet().forEach(owner.pleach().attachments()::erase);
+    network.pass(POLLS);
+
+    phone.pleach().syncThrough(NEXT);
+    network.pass(POLLS);
+
+    assertThat(database(phone).syncState().isSaved()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fetch_photoThatTheBucketKeeps_staysOnThePhone(boolean isMoved) throws IOException {
     TestDevice phone = replacement();
     phone.pleach().syncThrough(FORMER);
+    if (isMoved) {
+      phone.pleach().syncThrough(NEXT);
+      assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isTrue();
+    }
     Attachment photo = notes(phone).findById("current").orElseThrow().attachment("photo").get();
 
-    assertReads(phone, photo);
+    phone.pleach().attachments().fetch(photo);
     network.pass(Duration.ofHours(1));
     phone.pleach().compact();
 
@@ -201,7 +222,7 @@ class StorageMoveTest extends HostFixture {
     phone.pleach().join(created.recoveryInvite(), "phone").setName("db");
     hostAt(database(phone), host);
 
-    assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isTrue();
 
     phone.stop();
     TestDevice last = network.device("last");
@@ -220,7 +241,7 @@ class StorageMoveTest extends HostFixture {
 
     database(phone).stopHostingAt(host.address().text(), "user", UnsentChanges.KEEP);
 
-    assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isTrue();
     assertNextBucketHasAll(phone);
   }
 

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.feature.attachment;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
 import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.feature.attachment.AttachmentInventory.Reference;
@@ -10,12 +11,15 @@ import dev.pleach.replica.internal.kernel.event.AttachmentListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the <i>offloaded</i> attachments, which this device lacks because a host or a remote
@@ -25,6 +29,8 @@ import java.util.function.Predicate;
  * until this device has downloaded and delivered it again. Must be used only on the engine thread.
  */
 public final class OffloadedAttachments {
+  private static final Logger LOG = LoggerFactory.getLogger(OffloadedAttachments.class);
+
   private final ChunkRefCounts refCounts;
   private final AttachmentInventory inventory;
   private final Predicate<ScopeId> isJoined;
@@ -32,6 +38,8 @@ public final class OffloadedAttachments {
 
   /** The number of times since the start that a holder has lacked each attachment. */
   private final Map<Digest, Integer> missCounts = new HashMap<>();
+
+  private final Map<Digest, Reference> unavailable = new HashMap<>();
 
   private long version;
   private int suspensions;
@@ -116,6 +124,50 @@ public final class OffloadedAttachments {
     return refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.UNREAD)).isPresent();
   }
 
+  /**
+   * Keeps an attachment that was downloaded for another holder, because the application uses it.
+   */
+  void onRead(Digest id) {
+    try {
+      if (refCounts
+          .find(id)
+          .filter(set -> set.hasAnyFlag(ChunkSetRow.UNREAD))
+          .filter(set -> !set.isOffloaded() || set.hasAnyFlag(ChunkSetRow.RECALLED))
+          .isPresent()) {
+        ChunkRefCounts.Edit edit = refCounts.edit();
+        edit.rowFor(id).clearFlags(ChunkSetRow.UNREAD);
+        edit.write();
+      }
+    } catch (StoreException e) {
+      LOG.debug("the attachment may be evicted although it was read", e);
+    }
+  }
+
+  /** Records whether the last download of an attachment has failed. */
+  public void setUnavailable(Reference reference, boolean isUnavailable) {
+    unavailable.remove(reference.id());
+    if (isUnavailable) {
+      unavailable.put(reference.id(), reference);
+    }
+  }
+
+  /** Returns a reference to each attachment whose last download has failed, by its id. */
+  public Map<Digest, Reference> unavailable() {
+    return Collections.unmodifiableMap(unavailable);
+  }
+
+  /** Ends the responsibility for an unread attachment that its storage no longer has. */
+  public void removeUnread(Digest id) {
+    unavailable.remove(id);
+    if (isUnread(id) && contains(id)) {
+      ChunkRefCounts.Edit edit = refCounts.edit();
+      edit.rowFor(id).endResponsibility();
+      edit.write();
+      version++;
+      events.notifySyncStateListeners(SyncStateListener::syncStateChanged);
+    }
+  }
+
   /** Prevents evictions until some work has ended. */
   public void suspendUntil(CompletionStage<?> endOnEngineThread) {
     suspensions++;
@@ -160,6 +212,7 @@ public final class OffloadedAttachments {
             .toList();
     if (!added.isEmpty()) {
       inventory.attachments().markRecalled(added);
+      version++;
       added.forEach(id -> missCounts.merge(id, 1, Integer::sum));
       events.notifyAttachmentListeners(AttachmentListener::recallRequested);
       events.notifySyncStateListeners(SyncStateListener::syncStateChanged);

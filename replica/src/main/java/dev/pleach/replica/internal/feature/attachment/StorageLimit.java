@@ -163,8 +163,11 @@ final class StorageLimit {
                     : DeletionPermit.WithoutReceipt.UNUSED);
   }
 
+  /** The {@link HistoryEvictor} evicts an unread copy, so that this device stays responsible. */
   private Optional<ChunkSetRow> findEvictable(Digest id) {
-    return refCounts.find(id).filter(set -> set.isDownload() && !sweeper.isLeased(id));
+    return refCounts
+        .find(id)
+        .filter(set -> set.isDownload() && !set.isUnreadCopy() && !sweeper.isLeased(id));
   }
 
   /** Asks for receipts, and deletes the accepted candidates until enough space is free. */

@@ -70,6 +70,12 @@ final class OffloadedChunkCheck {
     while (engineCalls.call(attachments::updateReferences)) {
       // Each step is a separate task of the engine thread.
     }
+    for (ChunkSet set : engineCalls.call(attachments::unavailableUnread)) {
+      if (store.states().get(record(set).name()).isPresent() && !hasRoot(set)) {
+        engineCalls.run(() -> attachments.onUnreadLost(set.id()));
+        deleteRecords(List.of(set.id()));
+      }
+    }
     long version = engineCalls.call(attachments::referenceVersion);
     if (version != searchedVersion) {
       Map<Digest, Supplier<Optional<ChunkSet>>> absent = list(attachments::findAbsentJob);

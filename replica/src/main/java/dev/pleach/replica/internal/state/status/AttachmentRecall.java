@@ -25,7 +25,6 @@ import dev.pleach.replica.internal.kernel.scheduling.RetryDelays;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,8 +66,8 @@ public final class AttachmentRecall
   private final Supplier<Optional<AttachmentGc>> collector;
   private final BooleanSupplier hasDiskSpace;
 
-  /** The attachments whose last download has failed. */
-  private final Set<Digest> failed = new HashSet<>();
+  /** The last version of the offloaded attachments in which none could need any work. */
+  private long idleVersion = -1;
 
   private CompletableFuture<Void> lastPass = done();
   private Optional<Scheduler.Cancellation> retry = Optional.empty();
@@ -97,14 +96,21 @@ public final class AttachmentRecall
   }
 
   private boolean hasAny() {
-    return collector.get().filter(gc -> gc.offloaded().hasAny()).isPresent();
+    return collector
+        .get()
+        .filter(gc -> gc.offloaded().hasAny() && gc.offloaded().version() != idleVersion)
+        .isPresent();
+  }
+
+  private Set<Digest> failed() {
+    return collector.get().map(gc -> gc.offloaded().unavailable().keySet()).orElse(Set.of());
   }
 
   /** Returns true if an unsent attachment of a scope could not be downloaded. */
   boolean hasFailed(ScopeId scope) {
-    return !failed.isEmpty()
+    return !failed().isEmpty()
         && gc().localAttachments().unsent(scope).stream()
-            .anyMatch(one -> failed.contains(one.id()) && gc().offloaded().contains(one.id()));
+            .anyMatch(one -> failed().contains(one.id()) && gc().offloaded().contains(one.id()));
   }
 
   @Override
@@ -194,13 +200,23 @@ public final class AttachmentRecall
   /** Lists references. Those whose download has failed come last, so that they delay no others. */
   private CompletableFuture<List<Reference>> find(Predicate<Reference> filter) {
     List<Reference> found = new ArrayList<>();
+    long version = gc().offloaded().version();
     return jobs.run(JobRunner.Policy.CONTINUOUS, gc().offloaded().visitJob(found::add))
         .thenApply(
-            _ ->
-                found.stream()
-                    .filter(filter)
-                    .sorted(Comparator.comparing(one -> failed.contains(one.id())))
-                    .toList());
+            _ -> {
+              idleVersion = found.stream().allMatch(this::isIdle) ? version : -1;
+              return found.stream()
+                  .filter(filter)
+                  .sorted(Comparator.comparing(one -> failed().contains(one.id())))
+                  .toList();
+            });
+  }
+
+  /** Most offloaded attachments of a phone are photos of others, which need no repeated scans. */
+  private boolean isIdle(Reference reference) {
+    return gc().offloaded().isUnread(reference.id())
+        && uploader.isPrivate(reference.scope())
+        && !gc().localAttachments().isUnsent(reference.scope(), reference.id());
   }
 
   private CompletableFuture<Void> download(List<Reference> rest, boolean mayGiveUp) {
@@ -227,17 +243,16 @@ public final class AttachmentRecall
     return all.thenCompose(
         _ -> {
           batch.forEach(this::onDownloadEnded);
-          return mayGiveUp && batch.stream().allMatch(one -> failed.contains(one.id()))
+          return mayGiveUp && batch.stream().allMatch(one -> failed().contains(one.id()))
               ? done()
               : download(rest.subList(batch.size(), rest.size()), mayGiveUp);
         });
   }
 
   private void onDownloadEnded(Reference reference) {
-    if (gc().offloaded().contains(reference.id())) {
-      failed.add(reference.id());
-    } else {
-      failed.remove(reference.id());
+    boolean hasFailed = gc().offloaded().contains(reference.id());
+    gc().offloaded().setUnavailable(reference, hasFailed);
+    if (!hasFailed) {
       retryDelay = RETRY_DELAY_MIN; // Under a storage limit, each pass moves only some attachments.
       uploader.scheduleRounds();
       events.notifyAttachmentListeners(
