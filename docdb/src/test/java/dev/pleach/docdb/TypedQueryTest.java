@@ -273,6 +273,8 @@ class TypedQueryTest {
       assertThat(first.stream().map(one -> one.text("_id").orElseThrow()))
           .containsExactly("a", "v0");
       assertThat(first.explain().documentsExamined()).isLessThan(10);
+      assertThat(visits.documents().countDocuments(Filter.lte(field.getKey(), field.getValue())))
+          .isEqualTo(61);
     }
   }
 

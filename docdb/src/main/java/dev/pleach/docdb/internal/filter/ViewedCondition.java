@@ -65,12 +65,6 @@ record ViewedCondition(Condition clause, List<PathView> views) implements Condit
       return bounds;
     }
     KeyRanges replaced = view.replacedKeys(order);
-    if (view.replaced() == PathView.Replaced.IN_DAYS) {
-      KeyRanges others = replaced.complement();
-      return new KeyBounds(
-          bounds.possible().intersect(others).union(view.keysAround(bounds.possible(), order)),
-          bounds.certain().intersect(others).union(view.keysAround(bounds.certain(), order)));
-    }
     // A substitute may be a list, and the bounds of lists accept the most keys.
     KeyRanges accepted = constraint.bounds(order, PathKeys.Shape.LIST).possible();
     return new KeyBounds(

@@ -51,6 +51,26 @@ record IndexScan(IndexSegment segment, List<KeyRanges> bounds, boolean isExact) 
         new IndexScan(segment, bounds, term.isComplete() && decided == term.required().size()));
   }
 
+  /** Separates the keys that prove a match, so that a count reads only the other documents. */
+  List<IndexScan> splitByCertainty(Constraint term) {
+    List<KeyBounds> conditions = conditionsAt(segment, 0, term);
+    if (isExact
+        || !term.isComplete()
+        || conditions.size() != term.required().size()
+        || segment.shapes().get(0).isMultikey()) {
+      return List.of(this);
+    }
+    KeyRanges certain = bounds.get(0);
+    for (KeyBounds condition : conditions) {
+      certain = certain.intersect(condition.certain());
+    }
+    return certain.isEmpty()
+        ? List.of(this)
+        : List.of(
+            new IndexScan(segment, withBounds(0, certain).bounds, true),
+            withBounds(0, bounds.get(0).intersect(certain.complement())));
+  }
+
   static List<KeyBounds> conditionsAt(IndexSegment segment, int part, Constraint term) {
     List<KeyBounds> conditions = new ArrayList<>();
     for (PathConstraint condition : term.required()) {

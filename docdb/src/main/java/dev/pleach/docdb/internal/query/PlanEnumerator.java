@@ -120,7 +120,7 @@ final class PlanEnumerator {
         scans.addAll(
             sort.isPresent()
                 ? OrderedScan.of(scan, sort.get(), scansMax / segments.size())
-                : List.of(OrderedScan.unordered(scan)));
+                : scan.splitByCertainty(term).stream().map(OrderedScan::unordered).toList());
       }
     }
     return new Plan(index, scans, restricts(term, index), hasDuplicates);

@@ -129,12 +129,17 @@ final class PlanExecutor {
   }
 
   long count() {
-    if (!plan.isExact()) {
-      return inAnyOrder().count();
+    if (plan.hasDuplicates()) {
+      return plan.isExact() ? distinctRows(cursors).count() : inAnyOrder().count();
     }
-    return plan.hasDuplicates()
-        ? distinctRows(cursors).count()
-        : cursors.stream().mapToLong(KeyCursor::count).sum();
+    long count = 0;
+    for (KeyCursor cursor : cursors) {
+      count +=
+          cursor.order().scan().isExact()
+              ? cursor.count()
+              : distinctRows(List.of(cursor)).map(this::readIfMatching).count();
+    }
+    return count;
   }
 
   private @Nullable Document readIfMatching(FoundRow found) {

@@ -10,6 +10,7 @@ import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -33,6 +34,8 @@ public final class MappedClass {
 
   /** Paths may contain the keys of maps, so the number of paths has no natural limit. */
   static final int CACHED_PATHS_MAX = 1_024;
+
+  static final long MILLIS_PER_DAY = 86_400_000;
 
   private static final String ID = "id";
   private static final Set<Class<?>> NORMALIZED =
@@ -316,9 +319,22 @@ public final class MappedClass {
     if (value instanceof Value.ListValue list) {
       return Value.of(list.values().stream().map(item -> normalize(types, item)).toList());
     }
-    boolean isExact = element == BigDecimal.class && !(value instanceof Value.Float64);
-    Value read = isExact ? value : readBack(JavaType.of(element), value);
+    Value read = isUsualForm(element, value) ? value : readBack(JavaType.of(element), value);
     return Missing.is(read) ? value : read;
+  }
+
+  /** Recognizes quickly most of the values that a {@link #normalizedType} reads unchanged. */
+  static boolean isUsualForm(Class<?> type, Value value) {
+    if (type == LocalDate.class) {
+      return TypedValue.type(value) == TypedValue.Type.DATE
+          && ((Value.Int) TypedValue.content(value)).int64() % MILLIS_PER_DAY == 0;
+    }
+    if (value instanceof Value.Int number && number.isInt64()) {
+      return type != Float.class && Math.abs(number.int64()) < 1L << 53;
+    }
+    return type == Double.class
+        ? value instanceof Value.Float64
+        : type == BigDecimal.class && TypedValue.type(value) == TypedValue.Type.DECIMAL;
   }
 
   /** Normalizes an operand. An instant is not rounded to a day, so that it can be refused. */

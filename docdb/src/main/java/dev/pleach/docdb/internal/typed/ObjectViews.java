@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Presents the values of stored documents as a mapped class reads them: a missing field has its
@@ -32,8 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * another field is unreadable. Thread-safe.
  */
 final class ObjectViews {
-  private static final long MILLIS_PER_DAY = 86_400_000;
-
   /** No enum constant has this name or this ordinal. */
   private static final List<Value> UNKNOWN_CONSTANTS = List.of(Value.of("?"), Value.of(-1));
 
@@ -113,9 +112,7 @@ final class ObjectViews {
                         view.path(),
                         view.reader(),
                         PathView.Defaults.COMPUTED,
-                        type == LocalDate.class
-                            ? PathView.Replaced.IN_DAYS
-                            : PathView.Replaced.IN_RANGES,
+                        PathView.Replaced.IN_RANGES,
                         bounds,
                         List.of()));
   }
@@ -129,11 +126,17 @@ final class ObjectViews {
     if (type == LocalDate.class) {
       return TypedValue.instant(operand)
           .map(Instant::toEpochMilli)
-          .filter(millis -> millis % MILLIS_PER_DAY == 0)
-          .map(millis -> List.of(operand, operand, TypedValue.date(millis + MILLIS_PER_DAY - 1)))
+          .filter(millis -> millis % MappedClass.MILLIS_PER_DAY == 0)
+          .map(
+              millis ->
+                  List.of(
+                      operand, operand, TypedValue.date(millis + MappedClass.MILLIS_PER_DAY - 1)))
           .orElse(List.of());
     }
-    double number = TypedValue.number(operand).map(BigDecimal::doubleValue).orElse(Double.NaN);
+    double number =
+        operand instanceof Value.Float64 real
+            ? real.value()
+            : TypedValue.number(operand).map(BigDecimal::doubleValue).orElse(Double.NaN);
     // A float has 24 significant bits, and a duration is a number of milliseconds with six
     // decimals.
     double margin =
@@ -188,12 +191,17 @@ final class ObjectViews {
         && replaced == PathView.Replaced.NOTHING_ELSE) {
       return Optional.empty();
     }
-    boolean isFlat = parts.size() == 1 && !isInSet && replaced == PathView.Replaced.NOTHING_ELSE;
+    Class<?> rounded = mapped.normalizedType(types);
+    Predicate<Value> isUnchanged =
+        replaced == PathView.Replaced.ROUNDED
+            ? value -> MappedClass.isUsualForm(rounded, value)
+            : replaced == PathView.Replaced.NOTHING_ELSE ? value -> !isAbsent(value) : _ -> false;
+    boolean isFlat = parts.size() == 1 && !isInSet;
     return Optional.of(
         new PathView(
             path,
             (stored, document) ->
-                isFlat && !isAbsent(Fields.get(document, path.first()))
+                isFlat && isUnchanged.test(Fields.get(document, path.first()))
                     ? document
                     : read(stored, document, parts, depth),
             isComputed

@@ -47,8 +47,6 @@ public record PathView(
     FORMER_FORMS,
     /** Values in some ranges. The other replacements do not affect the condition. */
     IN_RANGES,
-    /** Like {@link #IN_RANGES}, but each value of a range is read as the operand. */
-    IN_DAYS,
     /** Any value, but the reader may only make neighboring values equal. */
     ROUNDED,
     OBJECTS
@@ -76,7 +74,7 @@ public record PathView(
                   KeyRanges.of(
                       new KeyRange(OrderedKey.bracketOf(Value.of(0)), OrderedKey.of(Value.of(0)))));
       case OBJECTS, ROUNDED -> KeyRanges.ALL;
-      case IN_RANGES, IN_DAYS -> keysAround(KeyRanges.ALL, order);
+      case IN_RANGES -> keysAround(order);
       case UNKNOWN_CONSTANTS -> {
         List<KeyRange> known = new ArrayList<>();
         if (order.strings().isEmpty()) {
@@ -88,20 +86,18 @@ public record PathView(
   }
 
   /**
-   * Returns the keys in the ranges around the operands that have one of the given keys. The key of
-   * an operand is left out and does not touch its ranges, so that it stays a point of a scan.
+   * Returns the keys in the ranges around the operands. The key of an operand is left out and does
+   * not touch its ranges, so that it stays a point of a scan.
    */
-  public KeyRanges keysAround(KeyRanges operands, QueryOrder order) {
+  private KeyRanges keysAround(QueryOrder order) {
     List<KeyRange> ranges = new ArrayList<>();
     for (int i = 0; i < substitutes.size(); i += 3) {
       byte[] first = OrderedKey.of(substitutes.get(i), order);
       byte[] operand = OrderedKey.of(substitutes.get(i + 1), order);
       byte[] last = OrderedKey.of(substitutes.get(i + 2), order);
-      if (operands.contains(operand)) {
-        ranges.add(new KeyRange(first, Arrays.copyOf(operand, operand.length - 1)));
-        byte[] after = OrderedKey.next(OrderedKey.afterPrefix(operand));
-        ranges.add(new KeyRange(after, OrderedKey.afterPrefix(last)));
-      }
+      ranges.add(new KeyRange(first, Arrays.copyOf(operand, operand.length - 1)));
+      byte[] after = OrderedKey.next(OrderedKey.afterPrefix(operand));
+      ranges.add(new KeyRange(after, OrderedKey.afterPrefix(last)));
     }
     return KeyRanges.of(ranges);
   }
