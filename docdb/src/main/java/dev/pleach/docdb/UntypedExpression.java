@@ -60,7 +60,7 @@ final class UntypedExpression implements Expression {
    */
   static Expression operandLike(Expression other, Object value) {
     String path = fieldPath(other);
-    OperandLists.requirePresent(path, value);
+    OperandLists.requireAllPresent(path, value);
     return path.isEmpty() ? operand(value) : new UntypedExpression(valueOf(operand(value), path));
   }
 

@@ -191,9 +191,8 @@ class TypedQueryProperties {
     List<Document> before = objects.documents().find().toList();
     for (int i = 0; i < 10; i++) {
       Column column = pick(random, trial.version.columns());
-      // A zoned time is stored as a document, and a lift may store any path in an absent field.
-      boolean isOpen = column.kind() == Kind.ZONED || trial.version.hasLift();
-      String nested = (isOpen ? "f5" : column.name()) + ".depth";
+      // A lift may store any path in an absent field.
+      String nested = (trial.version.hasLift() ? "f5" : column.name()) + ".depth";
       String path = i < 7 ? column.name() : pick(random, List.of("F1", "f5", nested));
       Object operand = pick(random, column.kind().wrongOperands);
       List<ThrowingCallable> calls =

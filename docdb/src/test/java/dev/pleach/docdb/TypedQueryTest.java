@@ -663,6 +663,77 @@ class TypedQueryTest {
   }
 
   @Test
+  void update_insideAListElement_doesNotChangeItsComputedDefault() {
+    record Price(String country, String currency, int cents) {
+      Price {
+        currency = currency != null ? currency : "CH".equals(country) ? "CHF" : "EUR";
+      }
+    }
+    record Offer(String id, List<Price> prices) {}
+    TypedCollection<Offer> offers = stored.as(Mapping.of(Offer.class));
+    insert("{'_id':'a','prices':[{'country':'CH','cents':1},{'country':'DE','cents':2}]}");
+
+    for (String path : List.of("prices.0.country", "prices.$[].country", "prices.$.country")) {
+      assertThatThrownBy(
+              () -> offers.updateOne(Filter.eq("prices.cents", 1), Update.set(path, "FR")))
+          .hasMessageContaining("the constructor computes 'prices'");
+    }
+    offers.updateOne(A, Update.set("prices.1.country", "FR"));
+    offers.updateOne(A, Update.inc("prices.$[].cents", 1));
+    assertThat(offers.findById("a").orElseThrow().prices())
+        .containsExactly(new Price("CH", "CHF", 2), new Price("FR", "EUR", 3));
+    offers.updateOne(A, Update.set("prices.0", json("{'country':'IT','cents':4}")));
+    assertThat(offers.findById("a").orElseThrow().prices()).startsWith(new Price("IT", "EUR", 4));
+  }
+
+  @Test
+  void set_isGroupedInAnyStoredOrder() {
+    record Box(Set<String> labels) {}
+    record Tagged(String id, Set<String> labels, Box box, List<Set<String>> sets) {}
+    TypedCollection<Tagged> all = stored.as(Mapping.of(Tagged.class));
+    insert(
+        "{'_id':'a','labels':['z','b'],'box':{'labels':['z','b']},'sets':[['z','b']]}",
+        "{'_id':'b','labels':['b','z'],'box':{'labels':['b','z']},'sets':[['b','z']]}");
+
+    for (String path : List.of("labels", "box", "sets")) {
+      Stage group = Stage.parse(json("{'$group':{'_id':'$" + path + "'}}"));
+      assertThat(all.aggregate(group).toList()).as(path).hasSize(1);
+    }
+    assertThat(all.documents().distinct("box")).hasSize(1);
+    assertThat(all.documents().distinct("sets")).hasSize(1);
+    assertThat(
+            all.find(Filter.parse(json("{'$expr':{'$eq':['$labels',{'$literal':['z','b']}]}}")))
+                .count())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void emptyOptional_insideAnArrayOfAFilter_isRefused() {
+    Object[] names = {"x", Optional.empty()};
+    for (Object operand : List.of(names, List.of(Optional.empty()), Optional.of(names))) {
+      assertRefused("empty Optional", () -> items.deleteMany(Filter.ne("title", operand)));
+      assertRefused(
+          "empty Optional",
+          () -> stored.deleteMany(Filter.parse(Document.of("name", Map.of("$in", operand)))));
+    }
+  }
+
+  @Test
+  void pathBelowAZonedTime_isKnownOnlyIfItIsStored() {
+    record Meeting(String id, ZonedDateTime start, List<ZonedDateTime> breaks) {}
+    TypedCollection<Meeting> all = stored.as(Mapping.of(Meeting.class));
+    ZonedDateTime time = Instant.EPOCH.atZone(ZoneId.of("Europe/Paris"));
+    all.insertOne(new Meeting("a", time, List.of(time)));
+
+    for (String path : List.of("start.zoen", "start.0", "start.at.x", "breaks.0.zoen")) {
+      assertRefused(path, () -> all.deleteMany(Filter.ne(path, "UTC")));
+    }
+    for (String path : List.of("start.zone", "breaks.zone", "breaks.0.zone")) {
+      assertThat(all.find(Filter.eq(path, "Europe/Paris")).count()).isOne();
+    }
+  }
+
+  @Test
   void set_isComparedInAnyOrder_andGetsNoDuplicate() {
     record Tagged(String id, Set<String> labels, List<BigDecimal> fees) {}
     TypedCollection<Tagged> all = stored.as(Mapping.of(Tagged.class));

@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.ObjectType;
 import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.value.FieldPath;
+import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,8 @@ final class DeclaredPaths {
 
   private static final Set<Class<?>> WITH_ANY_FIELD =
       Set.of(Value.class, Document.class, Attachment.class);
+
+  private static final Set<String> ZONED_TIME_FIELDS = Set.of(MappedClass.INSTANT, "zone", "nanos");
 
   private final Subtypes subtypes;
   private final Map<JavaType, Map<String, JavaType>> fieldsByClass = new ConcurrentHashMap<>();
@@ -68,9 +71,19 @@ final class DeclaredPaths {
   Set<JavaType> typesAt(Set<JavaType> roots, List<String> path) {
     Set<JavaType> types = roots;
     boolean isInMap = false;
-    for (String part : path) {
+    for (int i = 0; i < path.size(); i++) {
+      String part = path.get(i);
+      boolean isOfZonedTime = i == path.size() - 1 && ZONED_TIME_FIELDS.contains(part);
       isInMap |= types.stream().anyMatch(type -> isMap(elementOf(type)));
-      types = types.stream().flatMap(type -> childTypes(type, part)).collect(Collectors.toSet());
+      types =
+          types.stream()
+              .filter(
+                  type ->
+                      isOfZonedTime
+                          || !isZonedTime(type)
+                          || (isPosition(part) && isList(withoutOptional(type))))
+              .flatMap(type -> childTypes(type, part))
+              .collect(Collectors.toSet());
     }
     return types.isEmpty() && isInMap ? Set.of(UNKNOWN) : types;
   }
@@ -96,6 +109,20 @@ final class DeclaredPaths {
 
   boolean isMap(JavaType type) {
     return Map.class.isAssignableFrom(type.raw()) && !subtypes.hasConverter(type.raw());
+  }
+
+  /**
+   * Returns true if the values or elements of a type are zoned times that are stored as objects.
+   */
+  boolean isZonedTime(JavaType type) {
+    JavaType element = elementOf(type);
+    return element.raw() == ZonedDateTime.class && storedType(element).raw() == Document.class;
+  }
+
+  /** Returns true if a type is a set, or a list of sets at any depth. */
+  boolean hasSet(JavaType declared) {
+    JavaType type = withoutOptional(declared);
+    return isList(type) && (Set.class.isAssignableFrom(type.raw()) || hasSet(type.argument(0)));
   }
 
   /** Returns true for a type that can have every value. */

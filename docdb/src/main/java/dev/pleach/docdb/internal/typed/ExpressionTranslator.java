@@ -5,6 +5,7 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
 import dev.pleach.docdb.internal.typed.OperandCheck.Use;
+import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -185,6 +186,9 @@ final class ExpressionTranslator {
       if (!path.isEmpty() && !Missing.is(literal) && !literal.equals(Value.NULL)) {
         Path field = scope.apply(path);
         Value normalized = mapped.normalizeOperand(field.types(), literal);
+        if (normalized instanceof Value.ListValue set && mapped.isSet(field.types())) {
+          normalized = Value.of(set.values().stream().sorted(DocumentOrder.INSTANCE).toList());
+        }
         if (!normalized.equals(literal)) {
           pair.set(1 - i, Fields.of("$literal", normalized));
         }

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -170,14 +169,6 @@ public final class MappedClass {
     return classes.stream().anyMatch(one -> paths.fieldsOf(one).containsKey(name));
   }
 
-  /** Returns the stored names of the fields of the class to which an upcast gives a default. */
-  public List<String> defaultedFields() {
-    return format.defaulted.stream()
-        .map(this::storedName)
-        .filter(name -> !rootTypes(name).isEmpty())
-        .toList();
-  }
-
   /** Returns the name in the class of a stored field, or empty if a rename hides the field. */
   Optional<String> fieldName(String stored) {
     String name = stored;
@@ -271,12 +262,7 @@ public final class MappedClass {
 
   /** Returns true if the values or elements of all the types are zoned times. */
   boolean isZonedTime(Set<JavaType> types) {
-    return types.size() == 1 && isZonedTime(paths.elementOf(types.iterator().next()));
-  }
-
-  boolean isZonedTime(JavaType element) {
-    return element.raw() == ZonedDateTime.class
-        && paths.storedType(element).raw() == Document.class;
+    return types.size() == 1 && paths.isZonedTime(types.iterator().next());
   }
 
   /** Returns true if the types are one set, whose elements are not collections. */

@@ -5,6 +5,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.mapping.JavaType;
 import dev.pleach.docdb.internal.mapping.KotlinType;
+import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -18,7 +19,7 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,9 @@ final class ObjectViews {
     SHALLOW,
     /** Adds all defaults, and gives each value the form in which the class would store it. */
     COMPLETE,
-    /** Also removes the duplicates of sets. An update cannot, because it needs the positions. */
+    /**
+     * Also sorts sets and removes their duplicates. An update cannot, because it needs positions.
+     */
     SHOWN,
     /** Is complete, and removes the fields that the class ignores, so that objects can be equal. */
     EXACT
@@ -183,7 +186,9 @@ final class ObjectViews {
     }
     boolean isInSet = false;
     for (int i = 1; i <= parts.size() && depth == Depth.SHOWN; i++) {
-      isInSet |= mapped.isSet(mapped.resolve(String.join(".", parts.subList(0, i))).types());
+      isInSet |=
+          mapped.resolve(String.join(".", parts.subList(0, i))).types().stream()
+              .anyMatch(mapped.paths()::hasSet);
     }
     if (substitutes.isEmpty()
         && !isComputed
@@ -251,12 +256,12 @@ final class ObjectViews {
       JavaType item = paths.elementOf(element.argument(1));
       return isComposite(item, depth)
           || isRounded(item)
-          || mapped.isSet(Set.of(element.argument(1)))
+          || paths.hasSet(element.argument(1))
           || KotlinType.hasFormerForm(item.raw())
           || !Missing.is(fallbackOf(item));
     }
     return !paths.classesOf(element).isEmpty()
-        || (depth == Depth.EXACT && mapped.isZonedTime(element));
+        || (depth == Depth.EXACT && paths.isZonedTime(element));
   }
 
   private boolean isRounded(JavaType element) {
@@ -290,12 +295,9 @@ final class ObjectViews {
       boolean isPosition = !path.isEmpty() && DeclaredPaths.isPosition(path.get(0));
       List<String> inner = isPosition ? rest(path) : path;
       List<Value> items = new ArrayList<>();
-      Set<Value> seen = new HashSet<>();
-      boolean isDistinct = depth == Depth.SHOWN && mapped.isSet(Set.of(type));
-      for (Value item : list.values()) {
-        if (!isDistinct || seen.add(readBack(type.argument(0), item))) {
-          items.add(read(type.argument(0), item, inner, depth));
-        }
+      boolean isSet = depth == Depth.SHOWN && Set.class.isAssignableFrom(type.raw());
+      for (Value item : isSet ? distinct(type.argument(0), list, !isPosition) : list.values()) {
+        items.add(read(type.argument(0), item, inner, depth));
       }
       return Value.of(items);
     }
@@ -325,6 +327,22 @@ final class ObjectViews {
       return withEntries(value, entries);
     }
     return readObject(type, false, value, value, path, depth);
+  }
+
+  /**
+   * Returns the elements of a set. Sorting gives equal sets the same elements in the same order.
+   */
+  private List<Value> distinct(JavaType element, Value.ListValue set, boolean isSorted) {
+    Map<Value, Value> byShown = new LinkedHashMap<>();
+    for (Value item : set.values()) {
+      byShown.putIfAbsent(read(element, readBack(element, item), List.of(), Depth.SHOWN), item);
+    }
+    List<Value> items = new ArrayList<>(byShown.keySet());
+    if (isSorted) {
+      items.sort(DocumentOrder.INSTANCE);
+    }
+    items.replaceAll(byShown::get);
+    return items;
   }
 
   private Value readBack(JavaType type, Value value) {

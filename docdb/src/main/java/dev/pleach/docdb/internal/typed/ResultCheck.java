@@ -3,12 +3,16 @@ package dev.pleach.docdb.internal.typed;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.internal.typed.ObjectViews.Depth;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -37,18 +41,30 @@ record ResultCheck(MappedClass mapped, Set<String> changed)
     }
     if (mapped.format().hasLift()
         || !MappedClass.apply(mapped.format().toStored(), shown).equals(after.toValue())) {
-      requireExpected(mapped.toFields(before.get().toValue()), after.toValue(), shown);
+      requireExpected(before.get().toValue(), after.toValue(), shown);
     }
   }
 
-  private void requireExpected(Value former, Value stored, Value shown) {
+  private void requireExpected(Value before, Value stored, Value shown) {
+    Value former = mapped.toFields(before);
     Value expected = former;
+    Map<List<String>, Value> lists = new HashMap<>();
     for (String path : changed) {
       List<String> parts = objectPath(path, stored);
       String field = mapped.fieldName(parts.get(0)).orElse(parts.get(0));
       Value value = valueAt(parts, stored);
       if (Missing.is(former) || isOnlyStored(path, Fields.get(shown, field))) {
         return; // The lift may give a field of the stored form any effect.
+      }
+      List<String> all = MappedClass.split(path);
+      if (value instanceof Value.ListValue && !mapped.format().trees().contains(parts.get(0))) {
+        // Unlike the object, the view keeps the stored positions of the elements of a set.
+        Value list = lists.get(parts);
+        if (list == null) {
+          list = valueAt(parts, mapped.views().read(before, before, parts, Depth.COMPLETE));
+        }
+        value = withChange(list, value, all.subList(parts.size(), all.size()));
+        lists.put(List.copyOf(parts), value);
       }
       parts.set(0, field);
       if (!Missing.is(value) || !Missing.is(valueAt(parts, expected))) {
@@ -75,6 +91,33 @@ record ResultCheck(MappedClass mapped, Set<String> changed)
               || mapped.readsAlike(mapped.storedName(field), value, Fields.get(expected, field)),
           field);
     }
+  }
+
+  /** Returns a former value with the stored values at a path, which may lead through lists. */
+  private static Value withChange(Value former, Value stored, List<String> path) {
+    if (path.isEmpty()) {
+      return stored;
+    }
+    String part = path.get(0);
+    List<String> rest = path.subList(1, path.size());
+    if (former instanceof Value.ListValue list
+        && stored instanceof Value.ListValue changed
+        && list.values().size() == changed.values().size()) {
+      List<Value> items = new ArrayList<>(list.values());
+      for (int i = 0; i < items.size(); i++) {
+        if (FieldPath.index(part).orElse(i) == i) {
+          List<String> inner = DeclaredPaths.isPosition(part) ? rest : path;
+          items.set(i, withChange(items.get(i), changed.values().get(i), inner));
+        }
+      }
+      return Value.of(items);
+    }
+    return PathValues.isObject(former) && PathValues.isObject(stored)
+        ? Fields.with(
+            former,
+            List.of(part),
+            withChange(Fields.get(former, part), Fields.get(stored, part), rest))
+        : stored;
   }
 
   private boolean isOnlyStored(String path, Value shown) {
