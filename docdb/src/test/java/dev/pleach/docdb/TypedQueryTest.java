@@ -687,6 +687,45 @@ class TypedQueryTest {
   }
 
   @Test
+  void indexedSort_ordersValuesThatAreReadAsEqualById_andReadsNoFurtherDocument() {
+    record Sale(String id, double fee, LocalDate day, LocalTime time) {}
+    TypedCollection<Sale> sales = stored.as(Mapping.of(Sale.class));
+    List<Object> fees = List.of(0.1, new BigDecimal("0.1"), 0.1, 0.5, 0.5, 0.5, 7);
+    List<Integer> hours = List.of(-1, -24, -2, 0, 0, 0, 24);
+    List<String> times =
+        List.of("08:00:00", "08:00", "08:00:00", "09:00", "09:00", "09:00", "10:00");
+    for (int i = 0; i < fees.size(); i++) {
+      Instant day = Instant.EPOCH.plus(Duration.ofHours(hours.get(i)));
+      stored.insertOne(
+          Document.of("_id", "s" + i, "fee", fees.get(i), "day", day).with("time", times.get(i)));
+    }
+
+    for (String path : List.of("fee", "day", "time")) {
+      sales.createIndex(Index.ascending(path));
+      assertThat(sales.find().sort(Sort.ascending(path)).limit(4).stream().map(Sale::id))
+          .as(path)
+          .containsExactly("s0", "s1", "s2", "s3");
+      assertThat(sales.find().sort(Sort.descending(path)).limit(6).stream().map(Sale::id))
+          .as(path)
+          .containsExactly("s6", "s3", "s4", "s5", "s0", "s1");
+      Find firstTwo = sales.documents().find().sort(Sort.descending(path)).limit(2);
+      assertThat(firstTwo.explain().documentsExamined()).as(path).isEqualTo(2);
+    }
+    Map.of("fee", 0.1, "day", LocalDate.ofEpochDay(-1))
+        .forEach(
+            (path, lowest) ->
+                assertThat(
+                        Stream.of(
+                                Filter.lt(path, lowest),
+                                Filter.lte(path, lowest),
+                                Filter.gt(path, lowest),
+                                Filter.gte(path, lowest))
+                            .map(sales.documents()::countDocuments))
+                    .as(path)
+                    .containsExactly(0L, 3L, 4L, 7L));
+  }
+
+  @Test
   void set_isGroupedInAnyStoredOrder() {
     record Box(Set<String> labels) {}
     record Tagged(String id, Set<String> labels, Box box, List<Set<String>> sets) {}

@@ -228,12 +228,6 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
     return new BufferedRow(found, row);
   }
 
-  /** Returns true if two documents have equal values for all keys. */
-  public boolean isTie(Value left, Value right) {
-    return keys.stream()
-        .allMatch(key -> values.compare(sortValue(key, left), sortValue(key, right)) == 0);
-  }
-
   private Value sortValue(Key key, Value document) {
     Optional<PathView> view = key.view();
     PathValues found =

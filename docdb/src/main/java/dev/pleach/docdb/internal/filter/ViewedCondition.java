@@ -54,7 +54,14 @@ record ViewedCondition(Condition clause, List<PathView> views) implements Condit
   }
 
   private static PathConstraint widen(PathConstraint constraint, PathView view) {
-    return new PathConstraint(view.path(), (order, shape) -> widen(constraint, view, order, shape));
+    // The planner asks several times for the bounds of single values.
+    KeyBounds usual = widen(constraint, view, QueryOrder.SIMPLE, PathKeys.Shape.SINGLE);
+    return new PathConstraint(
+        view.path(),
+        (order, shape) ->
+            shape == PathKeys.Shape.SINGLE && order.equals(QueryOrder.SIMPLE)
+                ? usual
+                : widen(constraint, view, order, shape));
   }
 
   /** A replaced value can match if its substitute can, and its own key proves no match. */
@@ -66,9 +73,11 @@ record ViewedCondition(Condition clause, List<PathView> views) implements Condit
     }
     KeyRanges replaced = view.replacedKeys(order);
     // A substitute may be a list, and the bounds of lists accept the most keys.
-    KeyRanges accepted = constraint.bounds(order, PathKeys.Shape.LIST).possible();
+    boolean mayMatch =
+        view.defaults() == PathView.Defaults.COMPUTED
+            || view.maySubstitute(constraint.bounds(order, PathKeys.Shape.LIST).possible(), order);
     return new KeyBounds(
-        view.maySubstitute(accepted, order) ? bounds.possible().union(replaced) : bounds.possible(),
+        mayMatch ? bounds.possible().union(replaced) : bounds.possible(),
         bounds.certain().intersect(replaced.complement()));
   }
 }

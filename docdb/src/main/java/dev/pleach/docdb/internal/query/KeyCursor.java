@@ -86,6 +86,38 @@ final class KeyCursor {
     return row;
   }
 
+  /**
+   * Returns the first key after the current group, whose prefix ends with the given part, or null
+   * if there is none. The scan may not accept that key.
+   */
+  byte @Nullable [] keyAfter(byte[] group, int part) {
+    for (ViewRow row : buffer) {
+      if (!OrderedKey.startsWith(row.key(), group)) {
+        return row.key();
+      }
+    }
+    if (pending.isEmpty()) {
+      return null;
+    }
+    KeyRange all =
+        scan.bounds()
+            .get(part)
+            .span()
+            .withPrefix(Arrays.copyOf(group, scan.segment().endOfParts(group, part)));
+    boolean isDescending = order.isDescending(part);
+    byte[] from = isDescending ? all.from() : OrderedKey.afterPrefix(group);
+    byte[] below = isDescending ? group : all.below();
+    List<byte[]> found = new ArrayList<>(1);
+    return scan.segment()
+        .view()
+        .read(
+            view -> {
+              view.scanRange(from, below, isDescending, row -> !found.add(row.key()));
+              return found.stream().findFirst();
+            })
+        .orElse(null);
+  }
+
   /** Returns the number of keys and empty ranges that were read. */
   long cost() {
     return cost;

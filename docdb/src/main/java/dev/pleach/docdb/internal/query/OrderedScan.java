@@ -20,21 +20,17 @@ import java.util.Optional;
  *     the same in all keys
  * @param isComplete whether these parts determine the whole order; otherwise the documents that are
  *     equal in these parts must be sorted
- * @param roundedOrder the leading keys of the sort, if a mapped class may read neighboring values
- *     of the last of these keys as equal. Documents that are equal in this order must be sorted
+ * @param rounded the part at which a mapped class may read neighboring keys as equal values. The
+ *     documents with such keys must be sorted
  */
 record OrderedScan(
-    IndexScan scan,
-    List<Integer> directions,
-    boolean isComplete,
-    Optional<SortOrder> roundedOrder) {
-  private OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete) {
-    this(scan, directions, isComplete, Optional.empty());
-  }
+    IndexScan scan, List<Integer> directions, boolean isComplete, Optional<RoundedPart> rounded) {
+  /** A part of the keys, and the view through which the sort reads that part. */
+  record RoundedPart(int index, PathView view) {}
 
   /** Returns a scan for a query that accepts any order. */
   static OrderedScan unordered(IndexScan scan) {
-    return new OrderedScan(scan, List.of(), true);
+    return new OrderedScan(scan, List.of(), true, Optional.empty());
   }
 
   /**
@@ -44,7 +40,7 @@ record OrderedScan(
   static List<OrderedScan> of(IndexScan scan, SortOrder sort, int scansMax) {
     OrderedScan whole = match(scan, sort);
     int next = whole.directions.size();
-    if (whole.isComplete || whole.roundedOrder.isPresent() || next == scan.bounds().size()) {
+    if (whole.isComplete || whole.rounded.isPresent() || next == scan.bounds().size()) {
       return List.of(whole);
     }
     List<IndexScan> byConstant = whole.hasOrder() ? List.of() : splitByConstant(scan, next, sort);
@@ -96,28 +92,34 @@ record OrderedScan(
 
   private static OrderedScan match(IndexScan scan, SortOrder sort) {
     List<Integer> directions = new ArrayList<>();
+    Optional<RoundedPart> rounded = Optional.empty();
     for (SortOrder.Key key : sort.keys()) {
-      if (!matchKey(scan, key, sort.values(), directions)) {
-        return new OrderedScan(scan, directions, false);
-      }
       int part = scan.segment().paths().indexOf(key.path());
-      if (key.view().filter(view -> view.replaced() == PathView.Replaced.ROUNDED).isPresent()
-          && scan.segment().shapes().get(part) == PathKeys.Shape.SINGLE
-          && !scan.bounds().get(part).isPoint()) {
-        List<SortOrder.Key> keys = sort.keys().subList(0, sort.keys().indexOf(key) + 1);
-        return new OrderedScan(
-            scan,
-            directions,
-            false,
-            Optional.of(new SortOrder(keys, sort.values(), sort.metadata())));
+      boolean isRounded =
+          key.view().filter(view -> view.replaced() == PathView.Replaced.ROUNDED).isPresent()
+              && part >= 0
+              && scan.segment().shapes().get(part) == PathKeys.Shape.SINGLE
+              && !scan.bounds().get(part).isPoint();
+      if ((isRounded && rounded.isPresent()) || !matchKey(scan, key, sort.values(), directions)) {
+        return new OrderedScan(scan, directions, false, rounded);
       }
-      if (key.path().equals(IndexSegment.ID) && sort.values().strings().isEmpty()) {
-        return new OrderedScan(scan, directions, true);
+      rounded = isRounded ? key.view().map(view -> new RoundedPart(part, view)) : rounded;
+      if (key.path().equals(IndexSegment.ID) && sort.values().strings().isEmpty() && !isRounded) {
+        return new OrderedScan(scan, directions, true, rounded);
       }
     }
     boolean isComplete =
         matchKey(scan, new SortOrder.Key(IndexSegment.ID, true), QueryOrder.SIMPLE, directions);
-    return new OrderedScan(scan, directions, isComplete);
+    return new OrderedScan(scan, directions, isComplete, rounded);
+  }
+
+  /** Returns true if the sort may find two keys equal up to and including the rounded part. */
+  boolean mayTie(byte[] left, byte[] right) {
+    RoundedPart part = rounded.orElseThrow();
+    IndexSegment segment = scan.segment();
+    return OrderedKey.startsWith(right, Arrays.copyOf(left, segment.endOfParts(left, part.index)))
+        && part.view.mayReadAsEqual(
+            segment.part(left, part.index), segment.part(right, part.index));
   }
 
   /** Appends the directions up to the part that sorts by a key. Returns false if no part does. */

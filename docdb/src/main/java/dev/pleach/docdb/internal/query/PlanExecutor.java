@@ -3,10 +3,10 @@ package dev.pleach.docdb.internal.query;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.replica.ViewRow;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -105,9 +105,7 @@ final class PlanExecutor {
     List<KeyCursor> unordered = new ArrayList<>();
     for (KeyCursor cursor : cursors) {
       if (cursor.order().hasOrder()) {
-        Source<Document> byKey = Source.concat(() -> nextTies(cursor));
-        sources.add(
-            cursor.order().roundedOrder().map(order -> sortTies(byKey, order)).orElse(byKey));
+        sources.add(Source.concat(() -> nextGroup(cursor)));
       } else {
         unordered.add(cursor);
       }
@@ -179,10 +177,41 @@ final class PlanExecutor {
     };
   }
 
-  /** Returns the next documents whose order the keys do not determine. */
-  private @Nullable Source<Document> nextTies(KeyCursor cursor) {
+  /** Returns the next documents in sort order, including all that a rounded part may make equal. */
+  private @Nullable Source<Document> nextGroup(KeyCursor cursor) {
+    OrderedScan order = cursor.order();
     ViewRow first = cursor.peek();
-    if (first == null) {
+    if (first == null || order.rounded().isEmpty()) {
+      return nextTies(cursor, new byte[0]);
+    }
+    IndexSegment segment = order.scan().segment();
+    int part = order.rounded().get().index();
+    byte[] group = Arrays.copyOf(first.key(), segment.endOfParts(first.key(), part + 1));
+    if (order.tiePrefix(first.key()).filter(ties -> ties.length < group.length).isPresent()) {
+      return nextTies(cursor, new byte[0]); // An earlier part is truncated.
+    }
+    byte[] next = cursor.keyAfter(group, part);
+    if (next == null || !order.mayTie(group, next)) {
+      return Source.concat(() -> nextTies(cursor, group));
+    }
+    byte[][] last = {group};
+    return sort(
+        distinct(
+            () -> {
+              ViewRow row = cursor.peek();
+              if (row == null || !order.mayTie(last[0], row.key())) {
+                return null;
+              }
+              cursor.poll();
+              last[0] = row.key();
+              return new FoundRow(segment, row);
+            }));
+  }
+
+  /** Returns the next documents of a group whose order the keys do not determine. */
+  private @Nullable Source<Document> nextTies(KeyCursor cursor, byte[] group) {
+    ViewRow first = cursor.peek();
+    if (first == null || !OrderedKey.startsWith(first.key(), group)) {
       return null;
     }
     Optional<byte[]> prefix = cursor.order().tiePrefix(first.key());
@@ -191,27 +220,6 @@ final class PlanExecutor {
     }
     cursor.poll();
     return single(new FoundRow(cursor.order().scan().segment(), first));
-  }
-
-  /** Sorts each run of documents that are equal at the paths of an order. */
-  private Source<Document> sortTies(Source<Document> documents, SortOrder order) {
-    List<Document> pending = new ArrayList<>();
-    return Source.concat(
-        () -> {
-          List<Document> ties = new ArrayList<>(pending);
-          pending.clear();
-          for (Document next = documents.poll(); next != null; next = documents.poll()) {
-            if (!ties.isEmpty() && !order.isTie(ties.get(0).toValue(), next.toValue())) {
-              pending.add(next);
-              break;
-            }
-            ties.add(next);
-          }
-          if (ties.size() < 2) {
-            return ties.isEmpty() ? null : Source.of(ties);
-          }
-          return SortedMerge.sort(Source.of(ties), query.sort(), limit);
-        });
   }
 
   private Source<Document> single(FoundRow row) {

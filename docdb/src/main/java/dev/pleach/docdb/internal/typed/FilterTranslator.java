@@ -152,16 +152,21 @@ final class FilterTranslator {
               ? clause(path, "$in", Value.of(List.of(condition)), selectsUnknown)
               : clause(path, "$eq", condition, selectsUnknown));
     } else {
-      Map<String, Value> operators = new HashMap<>(((Value.MapValue) condition).entries());
-      Map<String, Value> regex = new HashMap<>(operators);
-      regex.keySet().retainAll(Set.of("$regex", "$options"));
-      operators.keySet().removeAll(regex.keySet());
+      Map<String, Value> regex = new HashMap<>();
+      ((Value.MapValue) condition)
+          .entries()
+          .forEach(
+              (name, operand) -> {
+                if (name.equals("$regex") || name.equals("$options")) {
+                  regex.put(name, operand);
+                } else {
+                  clauses.add(clause(path, name, operand, selectsUnknown));
+                }
+              });
       if (!regex.isEmpty()) {
         boolean isText = check.accepts(path, Fields.get(condition, "$regex"), Use.TEXT);
         clauses.add(viewed(path.name(), Value.of(regex), isText ? viewOf(path, false) : List.of()));
       }
-      operators.forEach(
-          (name, operand) -> clauses.add(clause(path, name, operand, selectsUnknown)));
     }
   }
 
@@ -259,7 +264,7 @@ final class FilterTranslator {
     if (isComparison && !check.isLifted(path)) {
       List<Value> operands =
           LISTS.contains(operator) ? FilterParser.list(operator, operand) : List.of(operand);
-      mapped.views().near(path, operands).ifPresent(views::add);
+      mapped.views().near(path, operator, operands).ifPresent(views::add);
     }
     List<Value> constants = mapped.constantsOf(path.types());
     int rank = constants.indexOf(operand);
@@ -394,7 +399,8 @@ final class FilterTranslator {
 
   private Value viewed(String key, Value operand, List<PathView> views) {
     if (!views.isEmpty()) {
-      onViews.accept(Map.entry(key, operand), views.stream().distinct().toList());
+      onViews.accept(
+          Map.entry(key, operand), views.size() == 1 ? views : views.stream().distinct().toList());
     }
     return entry(key, operand);
   }

@@ -137,6 +137,7 @@ record Lifts(OperandCheck check) {
         PathView.Defaults.COMPUTED,
         PathView.Replaced.OBJECTS,
         List.of(),
-        check.mapped().constantsOf(path.types()));
+        check.mapped().constantsOf(path.types()),
+        Object.class);
   }
 }

@@ -10,6 +10,7 @@ import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -33,8 +34,6 @@ public final class MappedClass {
 
   /** Paths may contain the keys of maps, so the number of paths has no natural limit. */
   static final int CACHED_PATHS_MAX = 1_024;
-
-  static final long MILLIS_PER_DAY = 86_400_000;
 
   private static final String ID = "id";
   private static final Set<Class<?>> NORMALIZED =
@@ -313,7 +312,7 @@ public final class MappedClass {
   static boolean isUsualForm(Class<?> type, Value value) {
     if (type == LocalDate.class) {
       return TypedValue.type(value) == TypedValue.Type.DATE
-          && ((Value.Int) TypedValue.content(value)).int64() % MILLIS_PER_DAY == 0;
+          && ((Value.Int) TypedValue.content(value)).int64() % PathView.MILLIS_PER_DAY == 0;
     }
     if (value instanceof Value.Int number && number.isInt64()) {
       return type != Float.class && Math.abs(number.int64()) < 1L << 53;

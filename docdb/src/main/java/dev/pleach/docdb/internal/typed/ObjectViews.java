@@ -13,7 +13,6 @@ import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.PathView;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -37,6 +36,10 @@ final class ObjectViews {
   /** No enum constant has this name or this ordinal. */
   private static final List<Value> UNKNOWN_CONSTANTS = List.of(Value.of("?"), Value.of(-1));
 
+  /** These types never read a lower stored value as a higher object. */
+  private static final Set<Class<?>> ORDER_PRESERVING =
+      Set.of(Double.class, Float.class, LocalDate.class);
+
   /** Tells what a view does to the objects at the end of its path. */
   enum Depth {
     /** Leaves the objects and their values unchanged. */
@@ -56,6 +59,7 @@ final class ObjectViews {
   private final MappedClass mapped;
   private final FieldDefaults defaults;
   private final Map<Key, Optional<PathView>> cache = new ConcurrentHashMap<>();
+  private final Map<JavaType, Value> fallbacks = new ConcurrentHashMap<>();
 
   ObjectViews(MappedClass mapped) {
     this.mapped = mapped;
@@ -90,21 +94,33 @@ final class ObjectViews {
                 PathView.Defaults.UNIFORM,
                 PathView.Replaced.NOTHING_ELSE,
                 List.of(),
-                constants));
+                constants,
+                Object.class));
   }
 
   /**
    * Returns the view for comparing the values at a path with operands, or empty if each stored
    * value compares with the operands as its normalized value does.
    */
-  Optional<PathView> near(MappedClass.Path path, List<Value> operands) {
+  Optional<PathView> near(MappedClass.Path path, String operator, List<Value> operands) {
     Class<?> type = mapped.normalizedType(path.types());
     List<Value> bounds = new ArrayList<>();
     for (Value one : type == Object.class ? List.<Value>of() : operands) {
       if (one instanceof Value.ListValue) {
         return of(path, Depth.COMPLETE);
       }
-      bounds.addAll(rangeAround(type, one));
+      List<Value> range = new ArrayList<>(rangeAround(type, one));
+      if (!range.isEmpty() && ORDER_PRESERVING.contains(type)) {
+        // A range has the same result for its bound and for all values on one side of the bound.
+        switch (operator) {
+          case "$gte", "$lt" -> range.set(2, one);
+          case "$gt", "$lte" -> range.set(0, one);
+          default -> {}
+        }
+      }
+      if (range.stream().anyMatch(end -> !end.equals(one))) {
+        bounds.addAll(range);
+      }
     }
     return bounds.isEmpty()
         ? Optional.empty()
@@ -117,35 +133,31 @@ final class ObjectViews {
                         PathView.Defaults.COMPUTED,
                         PathView.Replaced.IN_RANGES,
                         bounds,
-                        List.of()));
+                        List.of(),
+                        Object.class));
   }
 
   /** Returns an operand between the bounds of the stored values that a type may read as it. */
   private static List<Value> rangeAround(Class<?> type, Value operand) {
     if (type == LocalTime.class && operand instanceof Value.Text time) {
-      String minute = time.value().substring(0, Math.min(5, time.value().length()));
+      String minute =
+          time.value().substring(0, Math.min(PathView.MINUTE_LENGTH, time.value().length()));
       return List.of(Value.of(minute), operand, Value.of(minute + ":99"));
     }
     if (type == LocalDate.class) {
       return TypedValue.instant(operand)
           .map(Instant::toEpochMilli)
-          .filter(millis -> millis % MappedClass.MILLIS_PER_DAY == 0)
+          .filter(millis -> millis % PathView.MILLIS_PER_DAY == 0)
           .map(
               millis ->
-                  List.of(
-                      operand, operand, TypedValue.date(millis + MappedClass.MILLIS_PER_DAY - 1)))
+                  List.of(operand, operand, TypedValue.date(millis + PathView.MILLIS_PER_DAY - 1)))
           .orElse(List.of());
     }
     double number =
         operand instanceof Value.Float64 real
             ? real.value()
             : TypedValue.number(operand).map(BigDecimal::doubleValue).orElse(Double.NaN);
-    // A float has 24 significant bits, and a duration is a number of milliseconds with six
-    // decimals.
-    double margin =
-        type == Float.class
-            ? Math.abs(number) / (1 << 22) + Float.MIN_VALUE
-            : Math.ulp(number) + (type == Duration.class ? 1e-6 : 0);
+    double margin = PathView.margin(type, number);
     boolean isExact = type == BigDecimal.class && number == (int) number;
     return Double.isFinite(Math.abs(number) + margin) && !isExact
         ? List.of(
@@ -214,7 +226,8 @@ final class ObjectViews {
                 : isUniform ? PathView.Defaults.UNIFORM : PathView.Defaults.LISTED,
             replaced,
             List.copyOf(substitutes),
-            mapped.constantsOf(types)));
+            mapped.constantsOf(types),
+            rounded));
   }
 
   /** Returns the fields of the classes to which one part of a stored path can refer. */
@@ -270,8 +283,13 @@ final class ObjectViews {
 
   /** Returns the constant that an enum reads for an unknown value, or missing if there is none. */
   Value fallbackOf(JavaType type) {
+    return type.raw().isEnum()
+        ? fallbacks.computeIfAbsent(type, this::findFallback)
+        : Missing.VALUE;
+  }
+
+  private Value findFallback(JavaType type) {
     return UNKNOWN_CONSTANTS.stream()
-        .filter(_ -> type.raw().isEnum())
         .map(unknown -> mapped.readBack(type, unknown))
         .filter(constant -> !Missing.is(constant))
         .findFirst()

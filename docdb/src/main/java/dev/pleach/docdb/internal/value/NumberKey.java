@@ -44,6 +44,12 @@ final class NumberKey {
         : OrderedKey.join(head(floor, whole), digits(exact));
   }
 
+  /** Returns the greatest 64-bit float that does not exceed the number with the given encoding. */
+  static double floor(byte[] encoded) {
+    long bits = ByteBuffer.wrap(Arrays.copyOf(encoded, Long.BYTES)).getLong();
+    return Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
+  }
+
   private static double floor(BigDecimal exact) {
     double near = exact.doubleValue();
     if (Double.isInfinite(near)) {

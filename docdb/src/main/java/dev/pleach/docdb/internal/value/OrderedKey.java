@@ -139,6 +139,11 @@ public final class OrderedKey {
     if (part[0] != bracket(Value.of(""))) {
       return Optional.empty();
     }
+    return Optional.of(Value.of(new String(contentOf(part), StandardCharsets.UTF_8)));
+  }
+
+  /** Returns the content of a part without its escapes. A truncated part has one further byte. */
+  static byte[] contentOf(byte[] part) {
     byte[] text = new byte[part.length];
     int length = 0;
     int at = 1;
@@ -146,7 +151,7 @@ public final class OrderedKey {
       byte next = part[at++];
       text[length++] = next == ESCAPE ? (byte) (part[at++] - 1) : next;
     }
-    return Optional.of(Value.of(new String(text, 0, length, StandardCharsets.UTF_8)));
+    return Arrays.copyOf(text, length);
   }
 
   public static boolean startsWith(byte[] key, byte[] prefix) {

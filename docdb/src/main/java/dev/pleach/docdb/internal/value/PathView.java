@@ -1,6 +1,9 @@
 package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +21,7 @@ import java.util.function.Consumer;
  * @param substitutes documents that together have each value which the reader can substitute; for
  *     {@link Replaced#IN_RANGES}, the first value, the operand and the last value of each range
  * @param constants the stored values of an enum in declaration order; empty for another type
+ * @param rounded the class of the values if they are {@link Replaced#ROUNDED}
  */
 public record PathView(
     FieldPath path,
@@ -25,7 +29,13 @@ public record PathView(
     Defaults defaults,
     Replaced replaced,
     List<Value> substitutes,
-    List<Value> constants) {
+    List<Value> constants,
+    Class<?> rounded) {
+  public static final long MILLIS_PER_DAY = 86_400_000;
+
+  /** The length of the hour and the minute in a stored time of day. */
+  public static final int MINUTE_LENGTH = 5;
+
   private static final KeyRanges ABSENT_KEYS =
       PathKeys.MISSING.union(PathKeys.NO_OBJECTS).union(PathKeys.NULL);
 
@@ -60,7 +70,7 @@ public record PathView(
           return current;
         };
     return new PathView(
-        path, reader, Defaults.COMPUTED, Replaced.NOTHING_ELSE, List.of(), List.of());
+        path, reader, Defaults.COMPUTED, Replaced.NOTHING_ELSE, List.of(), List.of(), Object.class);
   }
 
   /** Returns the index keys of the stored values that the reader may replace. */
@@ -125,6 +135,36 @@ public record PathView(
     return replaced != Replaced.OBJECTS
         && replaced != Replaced.FORMER_FORMS
         && (constants.isEmpty() || (keys.isPoint() && order.strings().isEmpty()));
+  }
+
+  /** Returns false if the reader keeps the values of two key parts apart. */
+  public boolean mayReadAsEqual(byte[] left, byte[] right) {
+    if (left[0] != right[0]) {
+      return false;
+    }
+    byte[] one = OrderedKey.contentOf(left);
+    byte[] other = OrderedKey.contentOf(right);
+    if (rounded == LocalTime.class) {
+      return Arrays.equals(Arrays.copyOf(one, MINUTE_LENGTH), Arrays.copyOf(other, MINUTE_LENGTH));
+    }
+    double number = NumberKey.floor(one);
+    double neighbor = NumberKey.floor(other);
+    if (rounded == LocalDate.class) {
+      return Math.floorDiv((long) number, MILLIS_PER_DAY)
+          == Math.floorDiv((long) neighbor, MILLIS_PER_DAY);
+    }
+    // The keys give only the floor of each number, and each number has its own margin.
+    double distance = Math.abs(number - neighbor);
+    return !Double.isFinite(distance) || distance <= 4 * margin(rounded, number);
+  }
+
+  /** Returns the greatest distance of the stored numbers that a type reads as a given number. */
+  public static double margin(Class<?> type, double number) {
+    // A float has 24 significant bits, and a duration is a number of milliseconds with six
+    // decimals.
+    return type == Float.class
+        ? Math.abs(number) / (1 << 22) + Float.MIN_VALUE
+        : Math.ulp(number) + (type == Duration.class ? 1e-6 : 0);
   }
 
   /** Returns the position of an enum constant, and any other value unchanged. */
