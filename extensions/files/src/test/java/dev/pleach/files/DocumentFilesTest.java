@@ -57,6 +57,23 @@ class DocumentFilesTest {
     assertThat(files.importFile(folder.resolve("plants.json"), plants).unchanged()).isEqualTo(2);
   }
 
+  @Test
+  void importFile_datesWithOffsets_matchStoredDatesInUtc() throws IOException {
+    String line =
+        "{'_id':{'$date':'2026-05-01T@'},'at':[{'$date':'2026-05-02T@'}]}".replace('\'', '"');
+    Path file = Files.writeString(folder.resolve("a.jsonl"), line.replace("@", "17:00:00+09:00"));
+    DocumentFiles files = DocumentFiles.of(pleach);
+    Document inUtc = Document.parse(line.replace("@", "08:00:00Z"));
+    plants.insertOne(inUtc);
+    assertThat(files.importFile(file, plants).unchanged()).isEqualTo(1);
+
+    plants.deleteMany(Filter.all());
+    assertThat(files.importFile(file, plants).inserted()).isEqualTo(1);
+    assertThat(plants.find().toList()).extracting(Document::id).containsExactly(inUtc.id());
+    Files.writeString(file, line.replace("@", "10:00:00+02:00"));
+    assertThat(files.importFile(file, plants).refused()).hasSize(1);
+  }
+
   /** Java's x-UTF-16LE-BOM writes what Excel calls Unicode text. */
   @ParameterizedTest
   @CsvSource({"windows-1252, windows-1252", "x-UTF-16LE-BOM, UTF-16", "UTF-16LE, UTF-16LE"})

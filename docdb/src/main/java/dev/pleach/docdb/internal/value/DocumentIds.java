@@ -11,7 +11,7 @@ import java.util.UUID;
 /**
  * Generates and validates the ids of documents within a collection. An id is a string of 1 to
  * {@value #TEXT_CHARS_MAX} characters, a byte string with the same limits, an integer, a UUID, an
- * ObjectId or a date in UTC.
+ * ObjectId or a date, which is stored in UTC.
  *
  * <p>A generated id is a string of 20 characters that encodes 12 random bytes in base32. The id is
  * a string because people pass ids through JSON, shells and URLs. The id contains no timestamp,
@@ -61,12 +61,9 @@ public final class DocumentIds {
    * equals in a filter.
    */
   public static Value normalize(Value id) {
-    if (TypedValue.type(id) == TypedValue.Type.DATE) {
-      return TypedValue.date(((Value.Int) TypedValue.content(id)).int64());
-    }
     if (isValid(id)
         || !(id.kind() == Value.Kind.FLOAT || TypedValue.type(id) == TypedValue.Type.DECIMAL)) {
-      return id;
+      return toUtc(id);
     }
     try {
       return Document.of(Document.ID, id)
@@ -76,6 +73,21 @@ public final class DocumentIds {
     } catch (ArithmeticException _) {
       return id;
     }
+  }
+
+  private static Value toUtc(Value id) {
+    return TypedValue.type(id) == TypedValue.Type.DATE
+        ? TypedValue.date(((Value.Int) TypedValue.content(id)).int64())
+        : id;
+  }
+
+  /** Returns a document whose id, if it is a date, has no offset. */
+  public static Document withUtcId(Document document) {
+    return document
+        .id()
+        .filter(id -> !toUtc(id).equals(id))
+        .map(id -> document.with(Document.ID, toUtc(id)))
+        .orElse(document);
   }
 
   private static boolean isInRange(int length) {
@@ -96,15 +108,17 @@ public final class DocumentIds {
               + JsonText.abbreviated(id)
               + "; pass only the id, or select several documents with Filter.in(\"_id\", ids)");
     }
-    return id;
+    return toUtc(id);
   }
 
-  public static Value require(Value id) {
+  /** Returns the stored form of an id, or throws if no document can have the id. */
+  public static Value require(Value given) {
+    Value id = toUtc(given);
     if (!isValid(id)) {
       throw new InvalidDocumentException(
           "an _id must be a string or bytes of length 1 to "
               + TEXT_CHARS_MAX
-              + ", an integer, a UUID, an ObjectId or a date in UTC, got "
+              + ", an integer, a UUID, an ObjectId or a date, got "
               + JsonText.abbreviated(id)
               + "; omit the _id to have one generated");
     }

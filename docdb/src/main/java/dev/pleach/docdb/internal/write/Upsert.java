@@ -5,6 +5,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class Upsert {
     }
     document
         .id()
-        .filter(ownId -> !ownId.equals(id))
+        .filter(ownId -> !DocumentIds.normalize(ownId).equals(DocumentIds.normalize(id)))
         .ifPresent(
             ownId -> {
               throw new InvalidQueryException(

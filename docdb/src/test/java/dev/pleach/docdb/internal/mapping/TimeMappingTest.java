@@ -15,6 +15,7 @@ import dev.pleach.docdb.Node;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.TypedCollection;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -90,16 +91,25 @@ class TimeMappingTest {
   }
 
   @Test
-  void offsetDateTime_asAnIdOrAKey_mustBeInUtc() {
+  void offsetDateTime_asAnId_isStoredInUtc_andIsRefusedInAnObject() {
+    record Slot(OffsetDateTime id) {}
     record Shifts(Map<OffsetDateTime, String> names) {}
     assertThatThrownBy(() -> Mapping.of(Shifts.class).toDocument(new Shifts(Map.of(TOKYO, "ann"))))
         .hasMessageContaining("UTC");
     try (Node node = Node.isolated()) {
       Collection slots = ApiBridge.createDatabase(node.pleach()).createCollection("slots");
-      assertThatThrownBy(() -> slots.insertOne(Document.of("_id", TOKYO)))
-          .hasMessageContaining("UTC");
-      slots.insertOne(Document.of("_id", TOKYO.toInstant()));
-      assertThat(slots.findById(TOKYO)).isPresent();
+      TypedCollection<Slot> typed = slots.as(Mapping.of(Slot.class));
+      assertThatThrownBy(() -> typed.insertOne(new Slot(TOKYO))).hasMessageContaining("UTC");
+      Document slot = Document.of("_id", TOKYO);
+      Document inUtc = Document.of("_id", TOKYO.toInstant());
+      assertThat(inUtc.id()).hasValue(slots.insertOne(slot).insertedId());
+      assertThat(slots.findById(TOKYO)).hasValue(inUtc);
+      assertThat(slots.history(TOKYO)).hasSize(1);
+      slots.replaceOne(Filter.eq("_id", TOKYO), slot.with("n", 1));
+      assertThat(slots.find().toList()).containsExactly(inUtc.with("n", 1));
+      slots.deleteMany(Filter.all());
+      slots.replaceOne(Filter.eq("_id", TOKYO), slot, UpdateOptions.upsert());
+      assertThat(slots.find().toList()).containsExactly(inUtc);
       assertThat(slots.deleteOne(Filter.eq("_id", TOKYO)).deletedCount()).isEqualTo(1);
     }
   }
