@@ -165,11 +165,14 @@ public interface Condition {
         try {
           return LogicOperators.isTrue(expression.apply(Row.of(root)));
         } catch (InvalidQueryException e) {
+          String id = JsonText.abbreviated(Fields.get(root, FieldPath.ID));
+          // Most operators name the document themselves.
           throw new InvalidQueryException(
               "$expr fails for the document "
-                  + JsonText.abbreviated(Fields.get(root, FieldPath.ID))
+                  + id
                   + ": "
-                  + e.getMessage()
+                  + String.valueOf(e.getMessage())
+                      .replace("in the document with _id " + id + ": ", "")
                   + "; repair the document, or exclude it with $type or skipUnreadable()");
         }
       }

@@ -32,7 +32,8 @@ class DocumentPatchTest {
   private static void applyPatch(SimulatedReplica replica, Document original, Document changed) {
     SetLists sets = new SetLists();
     changed.get("set").ifPresent(sets::add);
-    DocumentPatch patch = new DocumentPatch(original, changed, sets, List.of(), changed::equals);
+    DocumentPatch patch =
+        new DocumentPatch(original, changed, sets, List.of(), changed::equals, _ -> true);
     replica.write(json("{}"), (editor, now, stored) -> patch.apply(editor, now, stored, stored));
   }
 
