@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  *
  * <p>The constant must have no other meaning, because no write of an object stores the constant.
  * {@code updateOne} and {@code replaceOne} keep the stored name where the object still has the
- * constant. An insert of the constant, or a change to the constant, is refused. An enum can have
+ * constant. An insert, a save or an update that assigns the constant is refused. An enum can have
  * one such constant. The keys of a map have no fallback, because several entries would then have
  * one key.
  */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Locale;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +78,37 @@ class StoredAndShownValuesTest {
     jobs.updateOne(Filter.eq("id", "c"), Update.pull("tags", "z"));
     assertThat(jobs.find().stream().map(Job::tags))
         .containsExactly(List.of("x"), List.of("y"), List.of());
+  }
+
+  @Test
+  void query_upcastFailsForADocument_failsAndNamesTheDocument() {
+    record Person(String id, String last, int visits) {}
+    TypedCollection<Person> people =
+        stored.as(
+            Mapping.of(Person.class)
+                .withLift(
+                    one ->
+                        one.without("name")
+                            .with("last", one.text("name").orElseThrow().split(" ")[1]),
+                    one -> one.without("last").with("name", "? " + one.text("last").orElse(""))));
+    stored.insertMany(
+        List.of(json("{'_id':'a','name':'? Lee'}"), json("{'_id':'c','name':'Cher'}")));
+    Filter others = Filter.ne("last", "Cher");
+    Sort byName = Sort.descending("last");
+    for (ThrowingCallable call :
+        List.<ThrowingCallable>of(
+            () -> people.find(Filter.eq("last", "Cher")).toList(),
+            () -> people.find().sort(byName).first(),
+            () -> people.deleteMany(others))) {
+      assertThatThrownBy(call).hasMessageContaining("the upcast fails for the document \"c\"");
+    }
+    Person lee = new Person("a", "Lee", 0);
+    assertThat(people.find(others).skipUnreadable().toList()).containsExactly(lee);
+    assertThat(people.find().sort(byName).skipUnreadable().toList()).containsExactly(lee);
+
+    people.updateOne(Filter.eq("id", "c"), Update.inc("visits", 1));
+    assertThat(stored.findById("c")).hasValue(json("{'_id':'c','name':'Cher','visits':1}"));
+    assertThat(people.deleteById("c").deletedCount()).isEqualTo(1);
   }
 
   @Test

@@ -253,4 +253,14 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
         ? Collections.min(candidates, values)
         : Collections.max(candidates, values);
   }
+
+  /** Returns this order for a query that omits the documents for which a lift fails. */
+  public SortOrder toleratingUnreadable() {
+    return new SortOrder(
+        keys.stream()
+            .map(key -> new Key(key.path, key.isAscending, key.view.map(PathView::orStored)))
+            .toList(),
+        values,
+        metadata);
+  }
 }

@@ -1,7 +1,9 @@
 package dev.pleach.docdb.internal.typed;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.typed.MappedClass.Path;
 import dev.pleach.docdb.internal.typed.ObjectViews.Depth;
@@ -30,10 +32,10 @@ record Lifts(OperandCheck check) {
     return view(
         path,
         (stored, current) -> {
-          Value upcast = mapped.upcast(stored);
+          Value upcast = requireUpcast(stored);
           Value value = Fields.get(upcast, field);
           // Documents declare no fields, so a field that the upcast removes stays visible.
-          if (Missing.is(upcast) || (Missing.is(value) && path.types().isEmpty())) {
+          if (Missing.is(value) && path.types().isEmpty()) {
             return current;
           }
           Value one = Fields.with(upcast, List.of(target.first()), value);
@@ -51,6 +53,25 @@ record Lifts(OperandCheck check) {
         });
   }
 
+  private Value requireUpcast(Value stored) {
+    try {
+      return check
+          .mapped()
+          .format()
+          .upcast()
+          .apply(ApiBridge.mergedDocument((Value.MapValue) stored))
+          .toValue();
+    } catch (InvalidDocumentException e) {
+      throw new InvalidQueryException(
+          "the upcast fails for the document "
+              + JsonText.abbreviated(Fields.get(stored, Document.ID))
+              + ": "
+              + e.getMessage()
+              + "; repair the document, or omit it with skipUnreadable()"
+              + OperandCheck.REMEDY);
+    }
+  }
+
   /**
    * Returns a view for an update or a stage, which work on the stored values. The view refuses a
    * document whose object has other values at the path.
@@ -58,7 +79,9 @@ record Lifts(OperandCheck check) {
   PathView unconverted(Path path, Depth depth) {
     FieldPath target = path.stored().orElseThrow();
     ObjectViews views = check.mapped().views();
-    PathView shown = shown(path, Depth.COMPLETE);
+    PathView strict = shown(path, Depth.COMPLETE);
+    // Only a stage reads at this depth. An update may change a document that an upcast rejects.
+    PathView shown = depth == Depth.SHOWN ? strict : strict.orStored();
     return view(
         path,
         (stored, current) -> {

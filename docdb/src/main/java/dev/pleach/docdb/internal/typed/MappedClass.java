@@ -364,6 +364,15 @@ public final class MappedClass {
     return List.copyOf(stored);
   }
 
+  /** Returns true if a value that a type can read contains a fallback constant's own name. */
+  boolean hasFallback(JavaType declared, Value value) {
+    List<String> found = new ArrayList<>();
+    if (reader.fallbacks().hasConstants() && !Missing.is(readBack(declared, value))) {
+      Object _ = reader.reportingFallbacks(found::add).read(declared, value, "");
+    }
+    return !found.isEmpty();
+  }
+
   /**
    * Reads a value as a type, and returns the value that the resulting object would store. Returns
    * {@link Missing#VALUE} if the type cannot read the value.

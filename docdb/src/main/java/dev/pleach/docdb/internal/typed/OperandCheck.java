@@ -125,6 +125,14 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     }
     for (JavaType type : path.types()) {
       if (accepts(type, operand, use)) {
+        if (use == Use.ASSIGNMENT && refuses() && mapped.hasFallback(type, operand)) {
+          throw new InvalidQueryException(
+              "at '"
+                  + path.name()
+                  + "': a @FallbackConstant stands for a name that this program does not know, and"
+                  + " cannot be stored; set another constant"
+                  + REMEDY);
+        }
         return true;
       }
     }

@@ -259,7 +259,7 @@ public final class TypedQueryMapper implements QueryMapper {
             (isConverted
                     ? check.view(source, Depth.SHOWN)
                     : mapped.views().of(source, Depth.SHALLOW))
-                .map(view -> view.read(document))
+                .map(view -> view.orStored().read(document))
                 .orElse(document);
       }
       if (!read.equals(document) || !source.name().equals(name)) {

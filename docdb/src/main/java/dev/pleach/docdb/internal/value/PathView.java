@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidQueryException;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -71,6 +72,21 @@ public record PathView(
         };
     return new PathView(
         path, reader, Defaults.COMPUTED, Replaced.NOTHING_ELSE, List.of(), List.of(), Object.class);
+  }
+
+  /** Returns this view, except that it keeps the values of a document for which a lift fails. */
+  public PathView orStored() {
+    BinaryOperator<Value> tolerant =
+        (stored, current) -> {
+          try {
+            return reader.apply(stored, current);
+          } catch (InvalidQueryException _) {
+            return current;
+          }
+        };
+    return replaced == Replaced.OBJECTS
+        ? new PathView(path, tolerant, defaults, replaced, substitutes, constants, rounded)
+        : this;
   }
 
   /** Returns the index keys of the stored values that the reader may replace. */

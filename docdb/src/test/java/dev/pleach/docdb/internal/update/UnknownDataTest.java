@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.FallbackConstant;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Node;
 import dev.pleach.docdb.TypedCollection;
+import dev.pleach.docdb.Update;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -87,6 +89,25 @@ class UnknownDataTest {
     assertFallbackRefused("status", () -> bills.updateOne(read(bills), copy));
     assertStored("'cents':1,'status':'PAID'");
     assertThat(documents.findById("copy")).isEmpty();
+  }
+
+  @Test
+  void update_fallbackConstantAsAnAssignedOperand_isRefused() {
+    String lines = "'lines':[{'name':'x','count':1,'status':'LATE'}]";
+    TypedCollection<Order> orders = with(Order.class, lines);
+    Line line = new Line("y", 1, Status.UNKNOWN);
+    for (Update update :
+        List.of(
+            Update.set("lines.0.status", Status.UNKNOWN),
+            Update.set("lines", List.of(line)),
+            Update.push("lines", line),
+            Update.addToSet("lines", line))) {
+      assertThatThrownBy(() -> orders.updateMany(Filter.all(), update))
+          .hasMessageContainingAll("@FallbackConstant", "documents()");
+    }
+    assertStored(lines);
+    orders.documents().updateMany(Filter.all(), Update.set("lines.0.status", Status.UNKNOWN));
+    assertStored(lines.replace("LATE", "UNKNOWN"));
   }
 
   @Test
