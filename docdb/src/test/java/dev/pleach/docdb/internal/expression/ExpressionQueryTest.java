@@ -115,7 +115,7 @@ class ExpressionQueryTest {
     orders.watch(filter, WatchStart.NOW, event::complete);
     started.join();
     orders.insertMany(List.of(json("{'_id':1,'n':0}"), json("{'_id':2,'n':1}")));
-    assertThat(failure.join()).hasMessageContainingAll("_id 1", "division by zero");
+    assertThat(failure.join()).hasMessageContainingAll("document 1:", "division by zero");
     assertThat(event.join().id()).isEqualTo(Value.of(2L));
   }
 
