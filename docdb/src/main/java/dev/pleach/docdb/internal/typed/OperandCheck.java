@@ -126,12 +126,7 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     for (JavaType type : path.types()) {
       if (accepts(type, operand, use)) {
         if (use == Use.ASSIGNMENT && refuses() && mapped.hasFallback(type, operand)) {
-          throw new InvalidQueryException(
-              "at '"
-                  + path.name()
-                  + "': a @FallbackConstant stands for a name that this program does not know, and"
-                  + " cannot be stored; set another constant"
-                  + REMEDY);
+          throw storesFallback(path.name());
         }
         return true;
       }
@@ -301,5 +296,14 @@ record OperandCheck(MappedClass mapped, boolean isStrict) {
     return operand instanceof Value.ListValue list
         ? list.values().stream().anyMatch(OperandCheck::hasObject)
         : PathValues.isObject(operand);
+  }
+
+  static InvalidQueryException storesFallback(String path) {
+    return new InvalidQueryException(
+        "at '"
+            + path
+            + "': a @FallbackConstant stands for a name that this program does not know, and"
+            + " cannot be stored; set another constant"
+            + REMEDY);
   }
 }

@@ -39,10 +39,22 @@ record ResultCheck(MappedClass mapped, Set<String> changed)
       }
       return;
     }
+    for (String path : changed) {
+      if (hasFallback(path, after) && !hasFallback(path, before.get())) {
+        throw OperandCheck.storesFallback(path);
+      }
+    }
     if (mapped.format().hasLift()
         || !MappedClass.apply(mapped.format().toStored(), shown).equals(after.toValue())) {
       requireExpected(before.get().toValue(), after.toValue(), shown);
     }
+  }
+
+  /** The operands of a pipeline are expressions, so only the result shows a fallback constant. */
+  private boolean hasFallback(String path, Document document) {
+    Value value = valueAt(MappedClass.split(path), document.toValue());
+    return !Missing.is(value)
+        && mapped.resolve(path).types().stream().anyMatch(type -> mapped.hasFallback(type, value));
   }
 
   private void requireExpected(Value before, Value stored, Value shown) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.FallbackConstant;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;
@@ -100,6 +101,7 @@ class UnknownDataTest {
         List.of(
             Update.set("lines.0.status", Status.UNKNOWN),
             Update.set("lines", List.of(line)),
+            Update.pipeline(Document.of("$set", Document.of("lines", List.of(line)))),
             Update.push("lines", line),
             Update.addToSet("lines", line))) {
       assertThatThrownBy(() -> orders.updateMany(Filter.all(), update))
