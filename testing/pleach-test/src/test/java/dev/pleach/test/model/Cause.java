@@ -67,11 +67,6 @@ enum Cause {
   /** A removed admin has erased a part of its own transaction, and the other parts keep waiting. */
   ERASED_PART,
   /**
-   * A signed-out device reports a complete collection, and has neither an erased document nor its
-   * erasure.
-   */
-  UNRECEIVED_ERASURE,
-  /**
    * A conflict handler has received a base with a write that was revoked when a user wrote one of
    * the conflicting values.
    */

@@ -41,14 +41,9 @@ final class Claims {
 
   void checkComplete(Peer peer, String collection, String call) {
     if (!hasInitialEdits(peer.device, collection)) {
-
       run.fail(
           Invariant.COMPLETE,
-          Cause.UNRECEIVED_ERASURE.when(
-              run.hasAccounts()
-                  && run.rights.hasSignedOut(peer)
-                  && missingInitialEdits(peer.device, collection)
-                      .allMatch(edit -> run.erasures.wasErased(edit.document))),
+          Optional.empty(),
           call
               + " of "
               + peer

@@ -19,7 +19,6 @@ final class KnownFailureScripts {
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
       case REPLACED_LATE_JOIN -> useExpiredInviteThroughFolder(script);
-      case UNRECEIVED_ERASURE -> eraseDuringSignedOutFirstSync(script);
       case REVOKED_BASE -> replaceTagBesideDemotion(script);
       case EXECUTED_REQUEST -> requestRemovalOfOtherPhone(script);
       case UNSCANNED_HOST -> subscribeBesideFullHost(script);
@@ -48,16 +47,6 @@ final class KnownFailureScripts {
     script.meet(script.owner, script.writer);
     UndoActions.revert(script.run, script.owner, deletion);
     UndoActions.revert(script.run, script.writer, deletion);
-  }
-
-  private static void eraseDuringSignedOutFirstSync(Script script) {
-    Run run = script.run;
-    AccountActions.removeDevice(run, script.owner, script.admin);
-    script.writer.database().setSyncedCollections(List.of("*"));
-    script.write(script.writer);
-    AccountActions.signOut(run, script.writer);
-    RemovalActions.erase(run, script.owner, new DocumentLocation(DocumentLocation.NOTES, "x"));
-    script.meet(script.owner, script.writer);
   }
 
   private static void answerRequestTwice(Script script) {

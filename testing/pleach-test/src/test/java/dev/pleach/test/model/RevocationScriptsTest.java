@@ -121,4 +121,20 @@ class RevocationScriptsTest {
           script.meet(script.owner, script.admin);
         });
   }
+
+  @Test
+  void firstSync_ofASignedOutDevice_isCompleteOnlyWithTheErasures() {
+    assertNoViolation(
+        "ERASE+PARTIAL_DEVICE+SIGN_OUTS", RevocationScriptsTest::eraseDuringSignedOutFirstSync);
+  }
+
+  private static void eraseDuringSignedOutFirstSync(Script script) {
+    Run run = script.run;
+    AccountActions.removeDevice(run, script.owner, script.admin);
+    script.writer.database().setSyncedCollections(List.of("*"));
+    script.write(script.writer);
+    AccountActions.signOut(run, script.writer);
+    RemovalActions.erase(run, script.owner, new DocumentLocation(DocumentLocation.NOTES, "x"));
+    script.meet(script.owner, script.writer);
+  }
 }

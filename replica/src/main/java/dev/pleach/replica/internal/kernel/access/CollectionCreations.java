@@ -6,14 +6,12 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.List;
 import java.util.Optional;
@@ -67,14 +65,9 @@ final class CollectionCreations {
 
   /** Returns empty unless the scope is a catalogue that this device can read. */
   private Optional<ScopeSecret> idSecret() {
-    return log.namingSecret().filter(this::isCatalogue).map(names -> names.scopeSecret("\0"));
-  }
-
-  private boolean isCatalogue(DatabaseId names) {
-    return scope.equals(
-        log.state().hasKeyPerCollection()
-            ? log.catalogue()
-            : ScopeMembership.closed(names.scopeSecret(""), log.database()).scopeId());
+    return log.namingSecret()
+        .filter(_ -> log.findCatalogue().equals(Optional.of(scope)))
+        .map(names -> names.scopeSecret("\0"));
   }
 
   private boolean isCreation(Block block, ScopeSecret secret) {

@@ -329,6 +329,13 @@ public final class LocalMemberLog {
     return catalogue;
   }
 
+  /** Returns the id of the catalogue's scope, or empty if this device cannot derive the id. */
+  public Optional<ScopeId> findCatalogue() {
+    return state().hasKeyPerCollection()
+        ? Optional.of(catalogue)
+        : namingSecret().map(names -> scope(names.scopeSecret("")));
+  }
+
   long millis() {
     return ports.wallClock().millis();
   }
