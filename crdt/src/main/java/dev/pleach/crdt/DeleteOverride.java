@@ -1,6 +1,5 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.dag.AuthorId;
@@ -8,11 +7,9 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -52,74 +49,10 @@ public final class DeleteOverride {
     return payload.ops().contains(MARKER);
   }
 
-  /** Returns true if a copy would have purged values that the state with the block lacks. */
-  public boolean needsCopy(DocumentState restored) {
+  /** Returns true if a state lacks purged values that the document had before the delete. */
+  public boolean lacksPurgedValues(DocumentState restored) {
     return restored.lacksPurgedContent()
         && !ThreeWayMerge.isSame(restored.snapshot().root(), deleted.root());
-  }
-
-  /**
-   * Writes a copy of each field whose restored value a purge would change. The copy inherits the
-   * time of its parents and is passive, so that later edits and deletes by other devices win.
-   *
-   * @param purged the editor's map document as it would be after the purge
-   * @param restored the same document if the purge retained the restored values
-   */
-  public static void copyPurgedFields(
-      DocumentEditor editor, DocumentSnapshot purged, DocumentSnapshot restored) {
-    OpWriter out = new OpWriter(editor.passive().writtenAt(0));
-    copyFields(
-        new SnapshotWriter(out, true),
-        editor,
-        Path.ROOT,
-        out.root(),
-        (Node.OfMap) editor.state().snapshot().root(),
-        (Node.OfMap) purged.root(),
-        (Node.OfMap) restored.root());
-  }
-
-  private static void copyFields(
-      SnapshotWriter copier,
-      DocumentEditor editor,
-      Path path,
-      OpWriter.Target map,
-      Node.OfMap current,
-      Node.OfMap purged,
-      Node.OfMap restored) {
-    for (Map.Entry<String, Node.Slot> field : current.slots().entrySet()) {
-      String key = field.getKey();
-      Node value = field.getValue().visible();
-      Node.Slot remaining = purged.slots().get(key);
-      Node.Slot retained = restored.slots().get(key);
-      if (retained == null
-          || key.getBytes(StandardCharsets.UTF_8).length > Path.STEP_BYTES_MAX
-          || (remaining != null && ThreeWayMerge.isSame(remaining.visible(), value))) {
-        continue;
-      }
-      if (value instanceof Node.OfMap object
-          && remaining != null
-          && remaining.visible() instanceof Node.OfMap purgedObject
-          && retained.visible() instanceof Node.OfMap restoredObject) {
-        copyFields(
-            copier,
-            editor,
-            path.key(key),
-            map.child(key, ContainerType.MAP),
-            object,
-            purgedObject,
-            restoredObject);
-      } else if (ThreeWayMerge.isSame(retained.visible(), value)
-          && !editor.state().lacksPurgedContent(path.key(key))
-          && (remaining == null || !hasRemainingConflict(field.getValue(), remaining))) {
-        map.emitValue(OpKind.REMOVE, Value.of(key));
-        copier.put(type -> map.child(key, type), value);
-      }
-    }
-  }
-
-  /** Returns true if a copy would remove a conflicting value that the purge leaves. */
-  private static boolean hasRemainingConflict(Node.Slot current, Node.Slot purged) {
-    return current.conflicts().stream().skip(1).anyMatch(purged.conflicts()::contains);
   }
 
   /** Returns true if a payload deletes its document. */

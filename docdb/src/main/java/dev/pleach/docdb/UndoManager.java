@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Undoing.</b> An undo is a new edit: it is durable, is checked against schemas and access
  * rights, and is synced like any other edit. A step that covers several documents is undone in one
- * transaction. A document that was erased is left unchanged. A purge does not affect the steps. A
- * step that contains a transaction is undone either in all documents that the step changed, or in
- * none.
+ * transaction. A document that was erased is left unchanged. A delete cannot be undone once values
+ * of its document are purged. A step that contains a transaction is undone either in all documents
+ * that the step changed, or in none.
  *
  * <p><b>Concurrent edits.</b> An undo merges like any other edit with the writes that have not
  * arrived yet. A restored value therefore hides a value that another device has set concurrently
@@ -130,6 +130,8 @@ public final class UndoManager implements AutoCloseable {
    *     to continue with the earlier steps
    * @throws NotAllowedException if the role or a rule forbids the reverting write. Reverting an
    *     insert is a delete, which a rule for any field forbids to the lower roles
+   * @throws IllegalArgumentException if the step has deleted a document whose values were purged
+   *     since; call {@link #skipUndo} to continue with the earlier steps
    * @throws IllegalStateException if a subscriber has evicted the history of a document, and is
    *     offline
    */

@@ -3,7 +3,6 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -262,7 +261,7 @@ class UndoneDeleteTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ann", "bob"})
-  void undo_concurrentWithPurge_keepsTheRestoredValues(String inserter) {
+  void undo_concurrentWithPurge_omitsAndReportsThePurgedValues(String inserter) {
     Collection own = team.collection(bob, "till");
     own.updateOne(
         X,
@@ -280,102 +279,22 @@ class UndoneDeleteTest {
       assertThat(till.purgeHistory(X)).isEqualTo(1);
       undo.undo();
     }
-    own.updateOne(X, Update.inc("sum", 1));
+    own.updateOne(X, Update.set("state", "new"));
     bob.restart();
     team.join("eve");
 
     for (TestDevice device : team.network.devices()) {
       Collection synced = team.collection(device, "till");
-      assertThat(synced.findById("x"))
-          .contains(json("{'_id': 'x', 'sum': 101, 'o': {'a': null}, 'log': [1], 't': 'Dear'}"));
-      assertThat(synced.history("x", "pin")).isEmpty();
-      assertThat(device.pleach().purgeWarnings()).isEmpty();
-    }
-  }
-
-  /** Bob deletes the document, and undoes the delete after Ann has inserted it again and purged. */
-  private void undoBesidePurge(String fields, String reinserted, Runnable purge) {
-    team.collection(bob, "till").updateOne(X, json("{'$set': " + fields + "}"));
-    team.connect();
-    team.network.disconnectAll();
-    try (UndoManager undo = team.database(bob).undoManager()) {
-      team.collection(bob, "till").deleteOne(X);
-      team.network.meet(ann, bob);
-      till.insertOne(json(reinserted).with("_id", "x"));
-      purge.run();
-      team.network.pass(Duration.ofMinutes(2));
-      undo.undo();
+      assertThat(synced.findById("x").orElseThrow().toJson())
+          .contains("new")
+          .doesNotContain("100", "Dear", "secret");
+      assertThat(synced.findById("x")).isEqualTo(till.findById("x"));
+      assertThat(device.pleach().purgeWarnings()).hasSize(1);
     }
   }
 
   @Test
-  void lateCopy_keepsTheEditThatFollowsThePurge() {
-    TestDevice eve = team.join("eve");
-    undoBesidePurge(
-        "{'state': 'old'}",
-        "{}",
-        () -> {
-          team.network.meet(ann, eve);
-          till.purgeHistory(X);
-          till.updateOne(X, Update.set("state", "new"));
-        });
-    team.network.meet(bob, eve);
-    team.network.meet(ann, bob);
-    team.connect();
-
-    assertThat(till.findById("x")).contains(json("{'_id': 'x', 'sum': 100, 'state': 'new'}"));
-  }
-
-  @Test
-  void lateCopy_keepsAnUnseenEditOfAnotherNestedField() {
-    TestDevice eve = team.join("eve");
-    undoBesidePurge(
-        "{'o.a': 1}",
-        "{}",
-        () -> {
-          till.purgeHistory(X);
-          till.updateOne(X, Update.set("o.b", "old"));
-          team.network.meet(ann, eve);
-          team.collection(eve, "till").updateOne(X, Update.set("o.b", "new"));
-        });
-    team.network.meet(ann, bob);
-    team.connect();
-
-    assertThat(till.findById("x"))
-        .contains(json("{'_id': 'x', 'sum': 100, 'o': {'a': 1, 'b': 'new'}}"));
-  }
-
-  @Test
-  void lateCopy_keepsAConflictingValueOfTheNewInsert() {
-    undoBesidePurge("{'t': 'Dear'}", "{'t': 'new'}", () -> till.purgeHistory(X));
-    team.collection(bob, "till").updateOne(X, json("{'$editText': {'t': 'Dear Bob'}}"));
-    team.connect();
-
-    assertThat(till.conflicts("x", "t")).contains(Value.of("new"));
-  }
-
-  @Test
-  void lateCopy_omitsAPurgedValueThatTheUndoDidNotRestore() {
-    TestDevice eve = team.join("eve");
-    undoBesidePurge(
-        "{'state': 'old'}",
-        "{'pin': 'secret'}",
-        () -> {
-          team.network.meet(ann, eve);
-          till.updateOne(X, Update.unset("pin"));
-          till.purgeHistory(X);
-        });
-    team.collection(eve, "till").updateOne(X, json("{'$editText': {'pin': 'secret!'}}"));
-    team.network.meet(bob, eve);
-    team.connect();
-
-    assertThat(till.findById("x").orElseThrow().toString())
-        .contains("old")
-        .doesNotContain("secret");
-  }
-
-  @Test
-  void undo_ofADocumentThatLackedPurgedValues_writesNoCopy() {
+  void undo_ofADocumentThatLackedPurgedValues_isNotRefused() {
     Collection own = team.collection(bob, "till");
     own.updateOne(X, Update.inc("n", 1));
     till.deleteOne(X);
@@ -416,18 +335,29 @@ class UndoneDeleteTest {
   }
 
   @Test
-  void undo_afterPurge_writesACopy() {
-    try (UndoManager undo = team.database(ann).undoManager()) {
-      till.deleteOne(X);
+  void undo_afterPurge_isRefusedAndKeepsTheEarlierSteps() {
+    Database database = team.database(ann);
+    try (UndoManager undo = database.undoManager()) {
+      team.collection(ann, "bank").updateOne(X, Update.inc("sum", 5));
+      WriteResult delete = till.deleteOne(X);
       till.insertOne(Document.of("_id", "x"));
       till.purgeHistory(X);
       undo.undo();
-      assertThat(till.history("x")).anyMatch(Revision::isPurged);
-      undo.undo();
+      List<Revision> history = till.history("x");
+
+      assertThatThrownBy(undo::undo)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContainingAll("were purged", "skipUndo");
+      assertThatThrownBy(() -> database.revert(delete))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("were purged");
+      assertThat(till.history("x")).isEqualTo(history);
+      assertThat(undo.skipUndo()).isTrue();
+      assertThat(undo.undoStep()).isEqualTo(UndoResult.REVERTED);
     }
     team.connect();
 
-    assertThat(sums(ann)).isEqualTo(sums(bob)).containsExactly(100L, 0L);
+    assertThat(sums(ann)).isEqualTo(sums(bob)).containsExactly(-1L, 0L);
   }
 
   @Test

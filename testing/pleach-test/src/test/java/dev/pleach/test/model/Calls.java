@@ -134,7 +134,7 @@ final class Calls {
                         edit.kind = Edit.Kind.UPDATE; // The other writes keep the document.
                       }
                       edit.call = edits;
-                      recordRestore(edit, added, exists);
+                      checkRestore(edit, added, exists);
                       edits.add(edit);
                       run.check(
                           view.expected().edits.stream()
@@ -148,15 +148,13 @@ final class Calls {
     return edits;
   }
 
-  /** Checks that the undo of a delete writes a copy only after a purge. */
-  private void recordRestore(Edit edit, Set<Edit> added, boolean existed) {
-    edit.isCopy =
-        edit.kind == Edit.Kind.RESTORE
-            && !existed
-            && added.stream()
-                .noneMatch(one -> one.kind == Edit.Kind.OVERRIDE && edit.past.contains(one));
+  /** Checks that the undo of a delete writes no copy. */
+  private void checkRestore(Edit edit, Set<Edit> added, boolean existed) {
     run.check(
-        !edit.isCopy || run.recorder.targets().contains(edit.document.id()),
+        edit.kind != Edit.Kind.RESTORE
+            || existed
+            || added.stream()
+                .anyMatch(one -> one.kind == Edit.Kind.OVERRIDE && edit.past.contains(one)),
         Invariant.REVERTED,
         () -> edit + " has written a copy");
   }

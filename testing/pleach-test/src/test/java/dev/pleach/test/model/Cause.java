@@ -9,11 +9,6 @@ import java.util.Optional;
 enum Cause {
 
   /**
-   * Undoing the deletion of a purged document writes a copy, which doubles or hides content beside
-   * concurrent edits, and which a revert of an earlier write does not match.
-   */
-  RESTORED_COPY,
-  /**
    * An undo or a redo inserts a copy of a character. The copy stays if another device concurrently
    * undoes or redoes the same write, or if the write or its undo is revoked.
    */

@@ -284,10 +284,7 @@ final class ConflictHandlers {
           : removers.isEmpty()
               && lists.stream().noneMatch(list -> list.contains(tag))
               && !isPurgedAfterDelete(run, view, adder)) {
-        Optional<Cause> cause =
-            new MergeCauses(expected, run)
-                .of(adder)
-                .or(() -> Cause.REVOKED_BASE.when(areAllRevoked(run, tag, removers, later)));
+        Optional<Cause> cause = Cause.REVOKED_BASE.when(areAllRevoked(run, tag, removers, later));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks that one document of one device shows each expected write once, and no other write. */
 final class DocumentChecks {
@@ -85,7 +84,7 @@ final class DocumentChecks {
     BigDecimal sum = shown.stream().map(Write::amount).reduce(BigDecimal.ZERO, BigDecimal::add);
     BigDecimal difference = document.decimal("sum").orElse(BigDecimal.ZERO).subtract(sum);
     if (difference.signum() != 0) {
-      fail(Invariant.SUMS, causes.ofSum(difference), "the visible writes add up to " + sum);
+      fail(Invariant.SUMS, Optional.empty(), "the visible writes add up to " + sum);
     }
   }
 
@@ -93,11 +92,11 @@ final class DocumentChecks {
     int count = Collections.frequency(shown, write);
     boolean isExpected = expected.isInEffect(edit);
     if (count > 1) {
-      fail(Invariant.EXACTLY_ONCE, causes.of(edit), write + " is there " + count + " times");
+      fail(Invariant.EXACTLY_ONCE, Optional.empty(), write + " is there " + count + " times");
     } else if (count == 0 && isExpected) {
       fail(Invariant.DURABILITY, causes.ofMissing(edit), write + " is missing");
     } else if (count == 1 && !isExpected) {
-      fail(Invariant.STAYS_REMOVED, causes.of(edit), write + " was removed, but is visible");
+      fail(Invariant.STAYS_REMOVED, Optional.empty(), write + " was removed, but is visible");
     } else if (count == 1) {
       checkOverwritten(edit, write);
       if (model.added.containsKey(write) && !view.isHidden()) {
@@ -115,7 +114,7 @@ final class DocumentChecks {
 
       fail(
           Invariant.CAUSALITY,
-          causes.of(edit),
+          Optional.empty(),
           "the value that " + write + " has replaced is back");
     }
   }
@@ -134,16 +133,12 @@ final class DocumentChecks {
                     .filter(items -> items.contains(added))
                     .isPresent());
     boolean isDeleted = deleters.stream().anyMatch(one -> shown.contains(one.write.orElseThrow()));
-    Optional<Cause> cause =
-        Stream.concat(Stream.of(edit), deleters.stream())
-            .flatMap(one -> causes.of(one).stream())
-            .findFirst();
     CharacterCopies copies = new CharacterCopies(expected, run.rights, edit, deleters);
     int count = (content.length() - content.replace(added, "").length()) / added.length();
     if (count > (isCharacter ? copies.countMax() : 1)) {
       fail(
           Invariant.EXACTLY_ONCE,
-          isCharacter ? cause.or(copies::causeOfSurplus) : cause,
+          isCharacter ? copies.causeOfSurplus() : Optional.empty(),
           added + " of " + write + " is there " + count + " times");
     } else if (count == 0) {
       if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(isDeleted))
@@ -151,24 +146,20 @@ final class DocumentChecks {
           && !hasConflictWith(field, added)) {
         fail(
             Invariant.DURABILITY,
-            cause.or(
-                () ->
-                    isCharacter
-                        ? causes.ofMissingCharacter(edit)
-                        : causes.ofMissingNode(edit, deleters)),
+            isCharacter ? Optional.empty() : causes.ofMissingNode(edit, deleters),
             added + " of " + write + " is missing");
       }
     } else if (isCharacter && isDeleted && !copies.maySurviveDeletion()) {
       fail(
           Invariant.STAYS_REMOVED,
-          cause.or(copies::causeOfSurplus),
+          copies.causeOfSurplus(),
           "the deleted character " + added + " is back");
     } else if (model.marks.containsKey(write)
         && !(model.marks.get(write).equals(Model.SHARED_MARK)
             && (model.unmarked.contains(added) || mayBeUnmarkedWhileRevoked(edit)))
         && !lacksPurgedValue
         && !hasMark(added, model.marks.get(write))) {
-      fail(Invariant.DURABILITY, cause, "the mark of " + write + " is missing");
+      fail(Invariant.DURABILITY, Optional.empty(), "the mark of " + write + " is missing");
     }
   }
 

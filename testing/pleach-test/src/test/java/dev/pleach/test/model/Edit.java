@@ -48,9 +48,6 @@ final class Edit {
   /** The edit that this edit undoes or reverts. The target of a redo is an undo. */
   Optional<Edit> target = Optional.empty();
 
-  /** True for a restore that had to write a copy, because the document was purged. */
-  boolean isCopy;
-
   /** All edits of the same call. A call with several edits is a transaction. */
   List<Edit> call = List.of(this);
 
@@ -88,7 +85,7 @@ final class Edit {
   /** Returns true for an edit that does not preserve a concurrently deleted document. */
   boolean isPassive() {
     return kind == Kind.BACKGROUND
-        || (kind == Kind.RESTORE && !isCopy)
+        || kind == Kind.RESTORE
         || (kind == Kind.UPDATE && target.isPresent());
   }
 

@@ -75,21 +75,6 @@ final class Expectation {
     return edits.stream().filter(edit -> edit.kind == kind);
   }
 
-  /** Returns the undos that have restored a purged document. */
-  Stream<Edit> copies() {
-    return edits.stream().filter(edit -> edit.isCopy);
-  }
-
-  /** Returns the background edits that have copied restored fields before a purge was applied. */
-  Stream<Edit> lateCopies(Run run) {
-    return ofKind(Edit.Kind.BACKGROUND)
-        .filter(copy -> run.recorder.targets().contains(copy.document.id()))
-        .filter(
-            copy ->
-                ofKind(Edit.Kind.OVERRIDE)
-                    .anyMatch(undo -> undo.author.equals(copy.author) && copy.past.contains(undo)));
-  }
-
   /** Returns the undos and redos of an edit. */
   List<Edit> undosOf(Edit edit) {
     return edits.stream().filter(one -> !one.equals(edit) && one.origin().equals(edit)).toList();
@@ -102,9 +87,6 @@ final class Expectation {
       seen = contentOf(edit.past);
       seen.removeAll(deletedWhileEvicted(edit));
       unopposedDeletes(edit).map(delete -> delete.past).forEach(seen::removeAll);
-      if (edit.isCopy) {
-        seen.addAll(seenBy(edit.target.orElseThrow()));
-      }
       seenByEdit.put(edit, seen);
     }
     return seen;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Describes one line of {@code known-failures.txt}.
  *
- * @param id the id of the fault in docs/reference/known-faults.md, such as {@code KF-1}
+ * @param id the id of the fault in docs/reference/known-faults.md, such as {@code KF-4}
  * @param cause the fault, which may violate the invariants
  * @param exampleFeatures the features of a scenario that violates the first invariant
  * @param exampleSeed the seed of that scenario, or empty if {@link KnownFailureScripts} has its

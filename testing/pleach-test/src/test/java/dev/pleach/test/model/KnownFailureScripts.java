@@ -14,7 +14,6 @@ final class KnownFailureScripts {
 
   static void perform(Cause cause, Script script) {
     switch (cause) {
-      case RESTORED_COPY -> undoBesideCopiedDocument(script);
       case COPIED_CHARACTER -> revertDeletionTwice(script);
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
@@ -25,17 +24,6 @@ final class KnownFailureScripts {
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
-  }
-
-  private static void undoBesideCopiedDocument(Script script) {
-    script.write(script.writer);
-    script.meet(script.owner, script.writer);
-    EditActions.delete(script.run, script.owner, Script.JOB, false);
-    script.write(script.owner);
-    PurgeActions.purge(script.run, script.owner, DocumentLocation.JOBS);
-    UndoActions.undoOrRedo(script.run, script.owner, true);
-    UndoActions.undoOrRedo(script.run, script.owner, true);
-    UndoActions.undoOrRedo(script.run, script.writer, true);
   }
 
   private static void revertDeletionTwice(Script script) {

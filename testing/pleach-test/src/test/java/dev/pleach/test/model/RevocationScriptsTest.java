@@ -33,6 +33,22 @@ class RevocationScriptsTest {
   }
 
   @Test
+  void undoOfAPurgedDelete_besideAnotherUndo_doublesNothing() {
+    assertNoViolation(
+        "DELETE+PURGE+UNDO",
+        script -> {
+          script.write(script.writer);
+          script.meet(script.owner, script.writer);
+          EditActions.delete(script.run, script.owner, Script.JOB, false);
+          script.write(script.owner);
+          PurgeActions.purge(script.run, script.owner, DocumentLocation.JOBS);
+          UndoActions.undoOrRedo(script.run, script.owner, true);
+          UndoActions.undoOrRedo(script.run, script.owner, true);
+          UndoActions.undoOrRedo(script.run, script.writer, true);
+        });
+  }
+
+  @Test
   void insertAfterRevokedDelete_doesNotOverrideAValidDelete() {
     assertNoViolation(
         "DELETE+MEMBERS",

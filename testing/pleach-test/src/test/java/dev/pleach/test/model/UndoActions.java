@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Undoes, redoes and reverts calls. The scenario, not the result, determines which call is
@@ -35,8 +36,17 @@ final class UndoActions {
     }
     UndoManager manager = peer.undo.orElseThrow();
     run.log(peer + (isUndo ? " undoes " : " redoes ") + from.element());
-    List<Edit> edits =
-        undo(run, peer, from.element(), isUndo ? manager::undoStep : manager::redoStep);
+    List<Edit> edits;
+    try {
+      edits = undo(run, peer, from.element(), isUndo ? manager::undoStep : manager::redoStep);
+    } catch (IllegalArgumentException e) {
+      if (!isAboutPurge(
+          run, e, from.element().stream().filter(edit -> edit.kind == Edit.Kind.DELETE))) {
+        throw e;
+      }
+      run.logResult("refused");
+      return;
+    }
     from.pop();
     if (!edits.isEmpty()) {
       (isUndo ? peer.redoSteps : peer.undoSteps).push(edits);
@@ -78,18 +88,20 @@ final class UndoActions {
                   peer.database().revert(call.stream().map(edit -> edit.cid).toList()).outcome()));
     } catch (IllegalArgumentException e) {
       String message = String.valueOf(e.getMessage());
-      boolean isPurged =
-          message.contains("were purged")
-              && call.stream()
-                  .anyMatch(edit -> run.recorder.targets().contains(edit.document.id()));
       boolean isWaiting =
           message.contains("waits for the rest")
               && call.stream().anyMatch(edit -> isWaiting(run, peer, edit));
-      if (!isPurged && !isWaiting) {
+      if (!isAboutPurge(run, e, call.stream()) && !isWaiting) {
         throw e;
       }
       run.logResult("refused");
     }
+  }
+
+  private static boolean isAboutPurge(
+      Run run, IllegalArgumentException refusal, Stream<Edit> targets) {
+    return String.valueOf(refusal.getMessage()).contains("were purged")
+        && targets.anyMatch(edit -> run.recorder.targets().contains(edit.document.id()));
   }
 
   private static boolean isWaiting(Run run, Peer peer, Edit edit) {
@@ -161,8 +173,6 @@ final class UndoActions {
         || (target.kind == Edit.Kind.UPDATE
             && expected.isInEffect(target)
             && expected.undosOf(target).isEmpty()
-            && expected.copies().allMatch(target.past::contains)
-            && expected.lateCopies(run).allMatch(target.past::contains)
             && target
                 .write
                 .filter(run.model.writesIn(view.shown().orElse(Document.EMPTY))::contains)

@@ -12,7 +12,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.IntFunction;
 
 /**
  * Presents the events of a document with the same numbers, but at another version: up to some
@@ -34,14 +33,11 @@ final class EventVersion implements Events<Payload> {
   /** The payloads of the current step. Reading a released payload again is expensive. */
   private final List<Payload> step = new ArrayList<>();
 
-  private final IntFunction<Payload> payloads;
   private int size;
 
-  private EventVersion(
-      Events<Payload> all, IntFunction<Payload> payloads, boolean ignoresSkips, BitSet later) {
+  private EventVersion(Events<Payload> all, boolean ignoresSkips, BitSet later) {
     this.later = later;
     this.all = all;
-    this.payloads = payloads;
     this.ignoresSkips = ignoresSkips;
   }
 
@@ -57,17 +53,12 @@ final class EventVersion implements Events<Payload> {
         later.clear(all.parent(event, i));
       }
     }
-    return new EventVersion(all, all::op, false, later);
+    return new EventVersion(all, false, later);
   }
 
   /** Returns the version in which the skipped events take effect. */
   static EventVersion withoutSkips(Events<Payload> all) {
-    return new EventVersion(all, all::op, true, new BitSet());
-  }
-
-  /** Returns all events with other payloads. */
-  static EventVersion withPayloads(Events<Payload> all, IntFunction<Payload> payloads) {
-    return new EventVersion(all, payloads, false, new BitSet());
+    return new EventVersion(all, true, new BitSet());
   }
 
   /**
@@ -85,7 +76,7 @@ final class EventVersion implements Events<Payload> {
     }
     return descendants.cardinality() == later.cardinality()
         ? Optional.empty()
-        : Optional.of(new EventVersion(all, all::op, false, descendants));
+        : Optional.of(new EventVersion(all, false, descendants));
   }
 
   /** Merges the version. */
@@ -105,7 +96,7 @@ final class EventVersion implements Events<Payload> {
   }
 
   private Payload read(int event) {
-    return later.get(event) ? Payload.EMPTY : payloads.apply(event);
+    return later.get(event) ? Payload.EMPTY : all.op(event);
   }
 
   /** Returns the events that the merged version excludes. */

@@ -16,7 +16,11 @@ import java.util.Optional;
 
 /** Creates the block that restores a deleted document. Must be used only on the engine thread. */
 record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeAccess access) {
-  /** Returns the block, or empty if the undo must write a copy. The document is not changed. */
+  /**
+   * Returns the block, or empty if the undo must write a copy. The document is not changed.
+   *
+   * @throws IllegalArgumentException if the restored document would lack purged values
+   */
   Optional<Block> createBlock(DeleteOverride override, AuthorId author, byte[] note) {
     BlockReader stored = histories.local().blocks();
     if (!stored.contains(document.id(), override.delete())) {
@@ -24,9 +28,14 @@ record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeA
     }
     Block plaintext =
         override.toBlock(author, cid -> stored.require(document.id(), cid).block(), note);
-    return lacksPurgedValues(override, plaintext)
-        ? Optional.empty()
-        : Optional.of(access.encrypt(plaintext)).filter(this::isAllowed);
+    if (lacksPurgedValues(override, plaintext)) {
+      throw new IllegalArgumentException(
+          "the delete of document "
+              + document.id()
+              + " cannot be undone, because some of its values were purged; insert the wanted values"
+              + " instead, and discard the step of an undo manager with skipUndo() or skipRedo()");
+    }
+    return Optional.of(access.encrypt(plaintext)).filter(this::isAllowed);
   }
 
   private boolean lacksPurgedValues(DeleteOverride override, Block plaintext) {
@@ -35,10 +44,9 @@ record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeA
     }
     CachedDocument restored = document.copy();
     restored.merge(List.of(plaintext));
-    // The restored state also differs if concurrent edits return, which a copy would omit.
-    return !document.isFinal()
-        || (override.needsCopy(restored.state())
-            && override.needsCopy(document.stateBefore(override.delete())));
+    // The restored state also differs if concurrent edits return, which is no reason to refuse.
+    return override.lacksPurgedValues(restored.state())
+        && override.lacksPurgedValues(document.stateBefore(override.delete()));
   }
 
   /**
