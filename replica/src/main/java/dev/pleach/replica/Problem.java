@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param message a human-readable description, whose wording may change
  * @param cause the exception, if one was thrown
  * @param count the number of rejected blocks, of missed problems or of documents with revoked or
- *     voided writes; 1 for all other kinds
+ *     voided writes or erasures; 1 for all other kinds
  * @param member the id of the member whose write, invite, role, removal or rule a decision has
  *     voided
  */
@@ -129,10 +129,14 @@ public record Problem(
     REVOKED_PURGE,
 
     /**
-     * An erasure of a document was revoked, but the document has returned without some writes.
-     * Either the erasure has deleted the writes, or the writes have followed the erasure and wait
-     * for their author's device, which is the problem's peer. Reported once for each document after
-     * each start.
+     * A decision has revoked an erasure, so <b>the erased documents return</b>. Admin devices
+     * report each collection, with the member who has erased, until an admin erases the documents
+     * again or calls {@code acceptWrites} for that member. {@code revokedWrites} lists the
+     * documents.
+     *
+     * <p>A problem that names a document reports that the document lacks writes. Either the erasure
+     * has deleted the writes, or the writes have followed the erasure and wait for their author's
+     * device, which is the problem's peer. Such a problem is reported once after each start.
      */
     REVOKED_ERASURE,
 

@@ -52,14 +52,13 @@ class RevertedErasureTest {
     team.database(bob).eraseCollection("till");
     team.network.meet(bob, cat);
     team.database(cat).createCollection("till").insertOne(Document.of("_id", "new"));
-    List<Problem> problems = watchProblems(team.ann);
+    List<Problem> problems = watchReturns(team.ann);
 
     removeBob();
     cat.restart();
     team.network.meet(team.ann, cat);
 
     assertThat(problems)
-        .filteredOn(problem -> problem.document().isEmpty())
         .extracting(Problem::scope)
         .containsExactly(Optional.of(team.database(team.ann).scope("till").scopeId()));
     assertThat(team.collection(team.ann, "till").countDocuments()).isEqualTo(2);
@@ -116,7 +115,16 @@ class RevertedErasureTest {
         .hasSize(2);
   }
 
+  /** Collects the reports of documents that lack writes. */
   private List<Problem> watchProblems(TestDevice device) {
+    return watch(device, true);
+  }
+
+  private List<Problem> watchReturns(TestDevice device) {
+    return watch(device, false);
+  }
+
+  private List<Problem> watch(TestDevice device, boolean hasDocument) {
     List<Problem> problems = new ArrayList<>();
     var _ =
         device
@@ -125,7 +133,8 @@ class RevertedErasureTest {
             .watchProblems(
                 Runnable::run,
                 problem -> {
-                  if (problem.kind() == Problem.Kind.REVOKED_ERASURE) {
+                  if (problem.kind() == Problem.Kind.REVOKED_ERASURE
+                      && problem.document().isPresent() == hasDocument) {
                     problems.add(problem);
                   }
                 });

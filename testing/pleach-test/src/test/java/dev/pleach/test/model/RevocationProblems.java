@@ -31,12 +31,21 @@ final class RevocationProblems {
           var _ =
               pleach.watchProblems(
                   problem -> {
-                    kinds.get(peer).add(problem.kind());
+                    if (!reportsOnlyAReturn(problem)) {
+                      kinds.get(peer).add(problem.kind());
+                    }
                     if (problem.kind() == Problem.Kind.MEMBER_WRITES_REVOKED) {
                       members.add(problem.member().orElseThrow());
                     }
                   });
         });
+  }
+
+  /** The report that some documents return does not excuse a write that the documents lack. */
+  private static boolean reportsOnlyAReturn(Problem problem) {
+    return problem.kind() == Problem.Kind.REVOKED_ERASURE
+        && problem.document().isEmpty()
+        && !problem.message().contains("the whole collection");
   }
 
   boolean hasReported(Peer peer, Problem.Kind kind) {
