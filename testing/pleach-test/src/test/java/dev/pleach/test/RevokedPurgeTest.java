@@ -261,6 +261,31 @@ class RevokedPurgeTest extends MemberFixture {
   }
 
   @Test
+  void author_signsOutBeforeTheRevocation_isHiddenAndReportedUntilAccepted() {
+    List<Problem> problems = new ArrayList<>();
+    owner.pleach().watchProblems(problems::add);
+    TestDevice dave = add("dave", Role.READ);
+    purgeOrderOf(carol);
+    members(carol).signOut();
+    network.meet(carol, bob);
+    network.meet(bob, dave);
+    decide(Decision.READER);
+    heal();
+
+    assertThat(notes(owner).countDocuments(Filter.eq("customer", "Lee"))).isZero();
+    assertThat(problems)
+        .filteredOn(one -> one.kind() == Problem.Kind.REVOKED_PURGE)
+        .extracting(Problem::document)
+        .containsExactly(Optional.of(notes(owner).documentId("order")));
+    assertThat(dave.pleach().purgeWarnings()).anyMatch(one -> one.purger().isPresent());
+
+    members(owner).acceptWrites("bob");
+    network.settle();
+
+    assertOrder(EXPECTED, owner, dave);
+  }
+
+  @Test
   void contentThatOnlyRemovedAdminAttests_isHiddenAndReportedUntilAccepted() {
     TestDevice dave = add("dave", Role.WRITE);
     List<Problem> problems = new ArrayList<>();
