@@ -114,15 +114,24 @@ final class FieldHistory {
 
   /**
    * Returns the version of an edit, or for a resolution the version of the merged writes. A
-   * resolution may follow a delete that none of these writes had seen.
+   * resolution may follow a delete that none of these writes had seen. The version lacks the blocks
+   * that the writer had skipped, because a revoked block can take effect again.
+   *
+   * @param state the result of replaying {@link #versionOf} the write
    */
-  BitSet versionSeenByUsers(int write) {
+  BitSet versionSeenByUsers(int write, DocumentState state) {
     BitSet version = versionOf(write);
-    if (!resolutions.get(write)) {
-      return version;
+    List<Integer> events = indexesIn(version);
+    if (resolutions.get(write)) {
+      version.clear(write);
+      version = withAncestors(writesIn(version));
     }
-    version.clear(write);
-    return withAncestors(writesIn(version));
+    for (int event = 0; event < events.size(); event++) {
+      if (state.wasSkippedBy(events.size() - 1, event)) {
+        version.clear(events.get(event));
+      }
+    }
+    return version;
   }
 
   private BitSet withAncestors(BitSet heads) {
@@ -170,20 +179,31 @@ final class FieldHistory {
     return unedited;
   }
 
-  /** Returns true if a version has unedited resolutions, and none of them has seen all edits. */
+  /**
+   * Returns true if a version has unedited resolutions, and each of them has missed an edit or has
+   * seen a block that the version lacks.
+   */
   boolean hasOutdatedResolution(BitSet version) {
     BitSet unedited = uneditedResolutions(version);
     BitSet all = intersection(version, edits);
     return !unedited.isEmpty()
         && indexesIn(unedited).stream()
-            .noneMatch(block -> intersection(all, versionOf(block)).equals(all));
+            .map(this::versionOf)
+            .noneMatch(seen -> containsAll(seen, all) && containsAll(version, seen));
   }
 
-  /** Merges a version without the effects of the skipped blocks. */
+  private static boolean containsAll(BitSet set, BitSet subset) {
+    return intersection(set, subset).equals(subset);
+  }
+
+  /** Merges a version without the effects of the skipped blocks, and of ancestors that it lacks. */
   DocumentState replay(BitSet version, BitSet skipped) {
     Set<Cid> ineffective = new HashSet<>(excluded);
-    ineffective.addAll(idsOf(skipped));
-    List<Block> included = indexesIn(version).stream().map(blocks::get).toList();
+    BitSet all = withAncestors(version);
+    BitSet lacking = copyOf(all);
+    lacking.andNot(version);
+    ineffective.addAll(idsOf(union(skipped, lacking)));
+    List<Block> included = indexesIn(all).stream().map(blocks::get).toList();
     return DocumentHistory.replay(DocumentCrdt.MAP.empty(), included, ineffective);
   }
 

@@ -143,11 +143,12 @@ final class FieldMerger {
         return List.of();
       }
       BitSet version = history.versionOf(i);
-      List<Value> values = valuesIn(replay(version, new BitSet()));
+      DocumentState state = replay(version, new BitSet());
+      List<Value> values = valuesIn(state);
       // A commit that only edits the winning value of a conflict has not caused the conflict.
       if (values.size() < 2) {
         superseded.or(version);
-        BitSet seen = history.versionSeenByUsers(i);
+        BitSet seen = history.versionSeenByUsers(i, state);
         values.forEach(value -> writers.add(new Branch(value, seen)));
       }
     }

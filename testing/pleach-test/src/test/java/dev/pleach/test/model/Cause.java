@@ -62,11 +62,6 @@ enum Cause {
   /** A removed admin has erased a part of its own transaction, and the other parts keep waiting. */
   ERASED_PART,
   /**
-   * A conflict handler has received a base with a write that was revoked when a user wrote one of
-   * the conflicting values.
-   */
-  REVOKED_BASE,
-  /**
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.
    */

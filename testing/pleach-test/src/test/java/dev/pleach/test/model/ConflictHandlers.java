@@ -180,23 +180,6 @@ final class ConflictHandlers {
                     edit -> edit.past.contains(remover) && !edit.author.equals(remover.author)));
   }
 
-  /** Checks each independent removal of a tag. A later list merely lacks the removed tag. */
-  private static boolean areAllRevoked(Run run, Value tag, Set<Edit> removers, Set<Edit> sets) {
-    return !removers.isEmpty()
-        && removers.stream()
-            .filter(remover -> removers.stream().noneMatch(remover.past::contains))
-            .allMatch(remover -> isKeptWhileRevoked(run, tag, remover, sets));
-  }
-
-  /** Returns true if a user has kept a tag while its removal may have been revoked. */
-  private static boolean isKeptWhileRevoked(Run run, Value tag, Edit remover, Set<Edit> sets) {
-    return run.rights.isContested(remover)
-        && sets.stream()
-            .filter(edit -> edit.past.contains(remover))
-            .flatMap(edit -> edit.write.stream())
-            .anyMatch(write -> run.model.tags.get(write).contains(tag));
-  }
-
   /** Returns true if a user has kept a tag while the list without the tag was a losing value. */
   private static boolean isOverwrittenAsConflict(Run run, Value tag, Edit remover, Set<Edit> sets) {
     return Exemption.CONFLICT.covers(
@@ -284,10 +267,9 @@ final class ConflictHandlers {
           : removers.isEmpty()
               && lists.stream().noneMatch(list -> list.contains(tag))
               && !isPurgedAfterDelete(run, view, adder)) {
-        Optional<Cause> cause = Cause.REVOKED_BASE.when(areAllRevoked(run, tag, removers, later));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
-            cause,
+            Optional.empty(),
             view + " has the tags " + shown + ", and " + tag + " was removed by " + removers);
       }
     }

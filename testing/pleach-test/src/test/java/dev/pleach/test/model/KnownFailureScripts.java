@@ -2,7 +2,6 @@ package dev.pleach.test.model;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Watch;
 import dev.pleach.test.NetworkInspector;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,6 @@ final class KnownFailureScripts {
       case SECOND_ANSWER -> answerRequestTwice(script);
       case VOIDED_SIGN_OUT -> removeMemberBesideSignOut(script);
       case REPLACED_LATE_JOIN -> useExpiredInviteThroughFolder(script);
-      case REVOKED_BASE -> replaceTagBesideDemotion(script);
       case EXECUTED_REQUEST -> requestRemovalOfOtherPhone(script);
       case UNSCANNED_HOST -> subscribeBesideFullHost(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
@@ -93,21 +91,5 @@ final class KnownFailureScripts {
     JoinActions.shareFolder(run, guest, script.admin);
     script.meet(guest, script.owner);
     run.observe(guest);
-  }
-
-  private static void replaceTagBesideDemotion(Script script) {
-    Run run = script.run;
-    ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
-    script.meet(script.admin, script.writer);
-    ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
-    ConflictHandlers.editTags(run, script.writer, Script.JOB, true);
-    ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
-    // The owner must resolve the conflict, because the writer's result would be revoked.
-    script.writer.conflictHandlers.forEach(Watch::close);
-    script.meet(script.writer, script.owner);
-    MemberActions.changeRole(run, script.admin, script.writer, Optional.of(Role.READ));
-    script.meet(script.admin, script.writer);
-    ConflictHandlers.editTags(run, script.admin, Script.JOB, true);
-    ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
   }
 }

@@ -3,8 +3,10 @@ package dev.pleach.test.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Watch;
 import dev.pleach.replica.Direction;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,5 +154,26 @@ class RevocationScriptsTest {
     AccountActions.signOut(run, script.writer);
     RemovalActions.erase(run, script.owner, new DocumentLocation(DocumentLocation.NOTES, "x"));
     script.meet(script.owner, script.writer);
+  }
+
+  @Test
+  void conflictHandler_revokedWriteTakesEffectAgain_keepsRemovedElementsRemoved() {
+    assertNoViolation("CONFLICT_HANDLER+ADMINS", RevocationScriptsTest::replaceTagBesideDemotion);
+  }
+
+  private static void replaceTagBesideDemotion(Script script) {
+    Run run = script.run;
+    ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
+    script.meet(script.admin, script.writer);
+    ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
+    ConflictHandlers.editTags(run, script.writer, Script.JOB, true);
+    ConflictHandlers.editTags(run, script.admin, Script.JOB, false);
+    // The owner must resolve the conflict, because the writer's result would be revoked.
+    script.writer.conflictHandlers.forEach(Watch::close);
+    script.meet(script.writer, script.owner);
+    MemberActions.changeRole(run, script.admin, script.writer, Optional.of(Role.READ));
+    script.meet(script.admin, script.writer);
+    ConflictHandlers.editTags(run, script.admin, Script.JOB, true);
+    ConflictHandlers.editTags(run, script.owner, Script.JOB, true);
   }
 }
