@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -141,5 +142,75 @@ class AcceptWritesTest extends MemberFixture {
     network.settle();
 
     assertNotes(owner, "first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void revoke_otherMemberHasWrittenSinceTheRestore_keepsTheCollection(boolean seesTheDrop) {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice carol = add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    insert(carol, "before");
+    network.settle();
+    if (!seesTheDrop) {
+      network.partition(carol);
+    }
+    database(owner).dropCollectionEverywhere("notes");
+    network.settle();
+    network.heal();
+    network.partition(owner);
+    members(owner).revoke("bob");
+    database(bob).restoreCollection("notes");
+    insert(bob, "revoked");
+    network.settle();
+
+    insert(carol, "after");
+    heal();
+
+    assertNotes(owner, "first", "before", "after");
+    assertNotes(carol, "first", "before", "after");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void drop_concurrentFirstWriteAfterARestore_staysInEffect(boolean ownerDrops) {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice carol = add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    database(bob).dropCollectionEverywhere("notes");
+    database(bob).restoreCollection("notes");
+    network.settle();
+    network.partition(owner);
+
+    database(ownerDrops ? owner : carol).dropCollectionEverywhere("notes");
+    network.pass(Duration.ofMinutes(1));
+    insert(ownerDrops ? carol : owner, "concurrent");
+    heal();
+
+    assertThat(database(owner).collectionNames()).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void revoke_writerOfOneCollectionHasWrittenSinceTheRestore_hidesTheCollection() {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice carol = add("carol", Role.WRITE, "notes");
+    TestDevice bob = add("bob", Role.WRITE);
+    database(owner).dropCollectionEverywhere("notes");
+    network.settle();
+    network.partition(owner);
+    members(owner).revoke("bob");
+    database(bob).restoreCollection("notes");
+    network.settle();
+
+    insert(carol, "second");
+    heal();
+
+    assertThat(database(owner).collectionNames()).isEmpty();
+    database(owner).restoreCollection("notes");
+    network.settle();
+    assertNotes(owner, "first", "second");
   }
 }

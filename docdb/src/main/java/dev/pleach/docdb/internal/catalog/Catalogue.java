@@ -1,20 +1,26 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.crdt.Path;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.KnownSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;
+import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.util.List;
@@ -22,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -38,6 +45,7 @@ public final class Catalogue {
   public static final String LISTING = "";
 
   private static final String DROPPED = "dropped";
+  private static final Path DROPPED_PATH = Path.of(DROPPED);
 
   private final Replica replica;
   private final OpenResources resources;
@@ -45,6 +53,7 @@ public final class Catalogue {
   private final DatabaseSecrets secrets;
   private final KnownSecrets knownSecrets;
   private final DatabaseRules rules;
+  private final AtomicLong changeCount = new AtomicLong();
 
   /** Maps collection names to the documents of the list. Created on first use. */
   private volatile Optional<DocumentIdMapper> idMapper = Optional.empty();
@@ -204,17 +213,74 @@ public final class Catalogue {
         .thenAccept(_ -> {});
   }
 
-  /** Marks or unmarks the entry of a collection. Writes nothing if the entry is missing. */
-  CompletionStage<Void> setDropped(String name, boolean isDropped) {
-    if (contains(name) != isDropped) {
-      return CompletableFuture.completedFuture(null);
-    }
+  /** Marks an entry as dropped. Writes nothing unless the collection is listed. */
+  CompletionStage<Void> drop(String name) {
+    return contains(name)
+        ? change(
+            name, (editor, _, _) -> editor.writtenAfterParents().set(DROPPED_PATH, Value.of(true)))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /** Marks an entry as restored. Writes nothing if the entry is missing. */
+  CompletionStage<Void> restore(String name) {
+    return change(name, (editor, _, _) -> editor.set(DROPPED_PATH, Value.of(false)));
+  }
+
+  /** Returns true if a collection is listed because of a restore that a removal could revoke. */
+  boolean hasRevocableRestore(String name) {
+    return database().isPrivate() && entry(name).filter(Catalogue::isRestored).isPresent();
+  }
+
+  private static boolean isRestored(Document entry) {
+    return Value.of(false).equals(entry.fields().get(DROPPED));
+  }
+
+  /**
+   * Writes the restore of a collection again, unless this device has written the entry since the
+   * last drop. The write inherits its time, so that a concurrent drop wins.
+   */
+  CompletionStage<Void> repeatRestore(String name) {
+    return change(
+        name,
+        (editor, _, current) -> {
+          if (isRestored(current) && hasUnseenChange(entryId(name))) {
+            editor.passive().writtenAt(0).set(DROPPED_PATH, Value.of(false));
+          }
+        });
+  }
+
+  /** Returns true if no block of this device follows a drop or a restore, which are not passive. */
+  private boolean hasUnseenChange(DocumentId entry) {
+    List<Block> history = replica.internal().historyOnLane(entry);
+    List<Cid> own =
+        history.stream()
+            .filter(block -> block.author().equals(replica.authorId()))
+            .map(Block::cid)
+            .reduce((_, later) -> later)
+            .stream()
+            .toList();
+    Set<Block> seen = Set.copyOf(DocumentHistory.withAncestors(history, Frontier.of(own)));
+    return history.stream()
+        .anyMatch(
+            block ->
+                !seen.contains(block)
+                    && !block.links().isEmpty()
+                    && !Payload.of(block).isPassive());
+  }
+
+  private CompletionStage<Void> change(String name, CollectionWriter.Change change) {
     return listing()
         .writer(listing().access())
-        .changeOne(
-            Filter.eq(Document.ID, name),
-            Sort.BY_ID,
-            (editor, _, _) -> editor.set(Path.of(DROPPED), Value.of(isDropped)))
+        .changeOne(Filter.eq(Document.ID, name), Sort.BY_ID, change)
         .thenAccept(_ -> {});
+  }
+
+  /** Returns a number that grows with each change of an entry, even if its content stays equal. */
+  long changeCount() {
+    return changeCount.get();
+  }
+
+  void onChanged() {
+    changeCount.incrementAndGet();
   }
 }

@@ -11,7 +11,10 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Creates the collections of all databases of a node. Thread-safe. */
 public final class CollectionFactory {
@@ -48,6 +51,20 @@ public final class CollectionFactory {
 
   /** Creates a collection that is neither joined nor open yet. */
   LocalCollection create(OpenResources resources, DatabaseSecrets secrets, String name) {
+    return create(resources, secrets, name, () -> CompletableFuture.completedFuture(null));
+  }
+
+  /** Like {@link #create}, for a collection of a catalogue that the application may write to. */
+  LocalCollection createWritable(OpenResources resources, Catalogue catalogue, String name) {
+    return create(
+        resources, catalogue.secrets(), name, new RestoreRepeater(executor, catalogue, name));
+  }
+
+  private LocalCollection create(
+      OpenResources resources,
+      DatabaseSecrets secrets,
+      String name,
+      Supplier<CompletionStage<?>> beforeWrite) {
     CollectionScope scope = new CollectionScope(replica, executor, resources, rules, secrets, name);
     return new LocalCollection(
         scope,
@@ -59,7 +76,8 @@ public final class CollectionFactory {
         ticker,
         events,
         transactions,
-        undoManagers);
+        undoManagers,
+        beforeWrite);
   }
 
   long writeRuleVersion() {

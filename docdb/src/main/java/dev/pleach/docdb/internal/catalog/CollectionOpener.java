@@ -92,11 +92,16 @@ public final class CollectionOpener {
     return executor
         .compose(
             () -> {
-              if (!states.exists(name) && !catalogue.isDropped(name)) {
+              boolean isDropped = catalogue.isDropped(name);
+              if (!states.exists(name) && !isDropped) {
                 throw ApiBridge.newUnknownCollectionException(name);
               }
               return joinAndList(
-                  name, () -> addToList(name).thenCompose(_ -> catalogue.setDropped(name, false)));
+                  name,
+                  () ->
+                      isDropped
+                          ? addToList(name).thenCompose(_ -> catalogue.restore(name))
+                          : addToList(name));
             })
         .thenCompose(_ -> open(name));
   }

@@ -26,7 +26,7 @@ public record DatabaseCollections(
       int collectionsMax) {
     Catalogue catalogue = new Catalogue(replica, resources, factory, baseSecrets);
     JoinedCollections joined =
-        new JoinedCollections(replica, resources, factory, catalogue.secrets(), selection);
+        new JoinedCollections(replica, resources, factory, catalogue, selection);
     CollectionStates states = new CollectionStates(catalogue, selection, joined);
     CollectionWaits waits = new CollectionWaits(executor, selection, joined, states);
     CollectionSelector selector =

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,7 @@ public final class LocalCollection {
   private final CollectionObservers observers;
   private final OrderedIdGenerator orderedIds;
   private final DirectAccess access;
+  private final Supplier<CompletionStage<?>> beforeWrite;
   private final DocumentLocks locks = new DocumentLocks();
 
   private final FeedFollowers followers = new FeedFollowers();
@@ -74,7 +76,9 @@ public final class LocalCollection {
       Ticker ticker,
       Executor events,
       TransactionRunner transactions,
-      UndoManagers undoManagers) {
+      UndoManagers undoManagers,
+      Supplier<CompletionStage<?>> beforeWrite) {
+    this.beforeWrite = beforeWrite;
     this.scope = scope;
     this.resources = resources;
     this.replica = replica;
@@ -154,6 +158,7 @@ public final class LocalCollection {
             resources,
             replica.internal().partialSync(),
             orderedIds::takeIfFresh,
+            beforeWrite,
             sequencer,
             peers);
     return new CollectionWriter(
