@@ -30,9 +30,16 @@ public final class DeleteOverride {
   private final int delete;
   private final long time;
   private final DocumentSnapshot deleted;
+  private final boolean isRedundant;
 
   DeleteOverride(
-      Causality causality, EventGraph<?> events, int delete, long time, DocumentSnapshot deleted) {
+      Causality causality,
+      EventGraph<?> events,
+      int delete,
+      long time,
+      DocumentSnapshot deleted,
+      boolean isRedundant) {
+    this.isRedundant = isRedundant;
     this.deleted = deleted;
     this.causality = causality;
     this.events = events;
@@ -53,6 +60,14 @@ public final class DeleteOverride {
   public boolean lacksPurgedValues(DocumentState restored) {
     return restored.lacksPurgedContent()
         && !ThreeWayMerge.isSame(restored.snapshot().root(), deleted.root());
+  }
+
+  /**
+   * Returns true if a concurrent edit already keeps the document. The block then matters only if
+   * that edit is revoked.
+   */
+  public boolean isRedundant() {
+    return isRedundant;
   }
 
   /** Returns true if a payload deletes its document. */

@@ -4,6 +4,7 @@ import dev.pleach.crdt.OpWriter.Target;
 import dev.pleach.crdt.ThreeWayMerge.Location;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Slot;
+import dev.pleach.crdt.internal.graph.Causality;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -90,14 +91,26 @@ record DocumentInverse(
     if (wasAbsent && isPlain && inverse.others.isDeletedAgain()) {
       return;
     }
-    if (wasAbsent
-        && !(isPlain && inverse.editor.overrideDelete(inverse.others.step.get(0), before))) {
+    boolean overrides =
+        isPlain
+            && (wasAbsent || isOverriddenByOthers())
+            && inverse.editor.overrideDelete(inverse.others.step.get(0), before);
+    if (wasAbsent && !overrides) {
       inverse.copier.forDeletedDocument().fill(inverse.out.root(), before.root());
     } else if (isPlain) {
       inverse.editor.passive();
       revertAdditions(root(before), ListInverse::revertDeletions);
     }
-    writeNotesIf(wasAbsent);
+    writeNotesIf(wasAbsent || overrides);
+  }
+
+  /** Returns true if a concurrent edit has overridden the delete, and no later delete follows. */
+  private boolean isOverriddenByOthers() {
+    long delete = Causality.op(inverse.others.step.get(0), 0);
+    Causality causality = inverse.editor.state().causality();
+    return causality.takesEffect(delete)
+        && !causality.clearTakesEffect(delete)
+        && !inverse.others.isDeletedAgain();
   }
 
   /** Returns true if a delete has no other ops than those that {@link #revertInsert} writes. */

@@ -17,18 +17,25 @@ import java.util.Optional;
 /** Creates the block that restores a deleted document. Must be used only on the engine thread. */
 record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeAccess access) {
   /**
-   * Returns the block, or empty if the undo must write a copy. The document is not changed.
+   * Returns the block, or empty if the undo must write a copy or needs no block. The document is
+   * not changed.
    *
    * @throws IllegalArgumentException if the restored document would lack purged values
    */
+  @SuppressWarnings("ReferenceEquality") // PUBLIC is a singleton.
   Optional<Block> createBlock(DeleteOverride override, AuthorId author, byte[] note) {
     BlockReader stored = histories.local().blocks();
-    if (!stored.contains(document.id(), override.delete())) {
+    // No edit is revoked in a public database.
+    if (!stored.contains(document.id(), override.delete())
+        || (override.isRedundant() && access == ScopeAccess.PUBLIC)) {
       return Optional.empty();
     }
     Block plaintext =
         override.toBlock(author, cid -> stored.require(document.id(), cid).block(), note);
     if (lacksPurgedValues(override, plaintext)) {
+      if (override.isRedundant()) {
+        return Optional.empty();
+      }
       throw new IllegalArgumentException(
           "the delete of document "
               + document.id()
