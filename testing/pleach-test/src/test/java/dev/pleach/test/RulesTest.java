@@ -21,6 +21,7 @@ import dev.pleach.docdb.WriteRule;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Problem;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -228,6 +229,24 @@ class RulesTest {
     network.settle();
     undo.undo();
     assertAllShow(ORDER);
+  }
+
+  /** A return to earlier files has the same effect as a program that ignores the later log. */
+  @Test
+  void setRules_writerReturnsToAStateWithoutTheRule_doesNotBindTheWriter() {
+    create(CollectionRules.NONE);
+    TestDevice bob = join("bob", Role.WRITE);
+    DeviceSnapshot withoutRule = bob.snapshot();
+    database(owner).setRules("orders", PRICE);
+    network.settle();
+    assertRefused("price", () -> orders(bob).updateOne(A, Update.set("price", 1)));
+    network.pass(Duration.ofHours(1));
+
+    network.partition(bob);
+    bob.restore(withoutRule);
+    orders(bob).updateOne(A, Update.set("price", 1));
+
+    assertAllShow(ORDER.with("price", 1));
   }
 
   @Test
