@@ -26,10 +26,12 @@ public interface KeyStore {
    * Generates a new author key, stores it durably and returns it. Later calls of {@link #authorKey}
    * return the new key. The engine calls this method when it finds blocks that were signed with the
    * current key but that this device does not have. That means that the device was restored from a
-   * backup, or that another device has a copy of the key.
+   * backup, or that another device has a copy of the key. The engine also calls this method before
+   * the device joins a private database again.
    *
    * <p>The default implementation keeps and returns the current key. The device then forks its
-   * author chains, which costs time but loses no data.
+   * author chains, which costs time but loses no data. After the removal of its member, the device
+   * can join again only if an admin has also removed the device.
    *
    * @throws StoreException if the key cannot be generated, in which case the current key remains in
    *     use

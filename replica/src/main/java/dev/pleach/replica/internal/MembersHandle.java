@@ -314,7 +314,7 @@ public final class MembersHandle {
   public CompletionStage<Void> decide(
       Cid member, Optional<Role> role, Set<ScopeId> allowedScopes, Set<ScopeId> incompleteScopes) {
     return memberWriter
-        .writeChange(
+        .writeMembers(
             database,
             log -> revocations.assignAccount(log, member, role, allowedScopes, incompleteScopes))
         .thenAccept(_ -> {});
@@ -376,7 +376,7 @@ public final class MembersHandle {
    */
   public CompletionStage<Void> removeDevice(PublicKey device, Set<ScopeId> incompleteScopes) {
     return memberWriter
-        .writeChange(database, log -> revocations.removeDevice(log, device, incompleteScopes))
+        .writeMembers(database, log -> revocations.removeDevice(log, device, incompleteScopes))
         .thenAccept(_ -> {});
   }
 

@@ -364,7 +364,7 @@ class CompleteSyncTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
-  void sync_joinAfterLeaving_waitsForAConnectedAdmin(int otherAdmins) {
+  void sync_joinAfterLeaving_completesTheJoin(int otherAdmins) {
     IntStream.range(0, otherAdmins).forEach(i -> team.join("admin" + i, Role.ADMIN, "*"));
     TestDevice bob = team.join("bob");
     network.heal();

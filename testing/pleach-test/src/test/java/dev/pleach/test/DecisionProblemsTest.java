@@ -258,14 +258,12 @@ class DecisionProblemsTest {
 
     assertThat(till(ann).findById("of unknown")).isEmpty();
     assertOne(unresolved(ann), Kind.MEMBER_WRITES_REVOKED, "phone", "acceptWrites");
-    // The revocation of the invite voids the sign-out, and so ends the next sign-in too.
-    assertThat(members(unknown).self()).isEmpty();
+    assertThat(members(unknown).self().isPresent()).isEqualTo(hasNewUser);
+    assertThat(till(ann).findById("of next").isPresent()).isEqualTo(hasNewUser);
     members(ann).acceptWrites("phone");
-    members(ann).acceptWrites("next");
     assertThat(unresolved(ann))
-        .singleElement()
-        .returns(Kind.ADMIN_CHANGE_VOIDED, Problem::kind)
-        .returns(Optional.of(unknown.peerId()), Problem::peer);
+        .extracting(Problem::kind)
+        .isEqualTo(hasNewUser ? List.of() : List.of(Kind.ADMIN_CHANGE_VOIDED));
     assertThat(till(ann).findById("of unknown")).isPresent();
     assertThat(till(ann).findById("of next").isPresent()).isEqualTo(hasNewUser);
   }
@@ -336,7 +334,20 @@ class DecisionProblemsTest {
                 log ->
                     log.write(
                         (entries, state) ->
-                            entries.revocations(state).removeDevice(device.peerId().key(), none))));
+                            List.of(
+                                withoutFinalRow(
+                                    entries
+                                        .revocations(state)
+                                        .removeDevice(device.peerId().key(), none)
+                                        .get(0))))));
+  }
+
+  /** Replaces the last row of a removal, row 15, with row 13, which has no effect. */
+  private static byte[] withoutFinalRow(byte[] removal) {
+    assertThat(removal).endsWith(15);
+    byte[] changed = removal.clone();
+    changed[changed.length - 1] = 13;
+    return changed;
   }
 
   @Test

@@ -21,7 +21,6 @@ import dev.pleach.port.NameSystem;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
-import dev.pleach.replica.SyncReason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -223,31 +222,22 @@ class FolderRecoveryTest {
     assertRecovered(third, "first", "second");
   }
 
-  /** Reproduces KF-158, which about every third seed meets, and follows its precaution. */
-  @Test
-  void acceptWrites_removalOfTheArchivesDeviceArrivesAfterAWrite_restoresTheWrite()
+  /** The seed decides where the removal lies in the order of the member log. */
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3, 4, 5, 6, 7})
+  void join_removalOfTheArchivesDeviceArrivesAfterAWrite_keepsTheWrite(long seed)
       throws IOException {
-    TestDevice second;
-    TestDevice third;
-    long seed = 1;
-    do {
-      network.close();
-      startNetwork(++seed);
-      second = replaceWithoutUpload(true);
-      drive.setOnline(second, true);
-      pass();
-      drive.setDelay(Duration.ofSeconds(1), Duration.ofHours(1));
-      third = enterLink(restore(install("third")));
-      insert(third, "early");
-      network.pass(Duration.ofHours(3));
-      drive.recover();
-      second.start();
-      pass();
-    } while (MemberFixture.notes(second).findById("early").isPresent() && seed < 30);
-    assertNotes(second, "first", "second");
-    assertThat(database(third).syncState().reason()).contains(SyncReason.WRITES_REVOKED);
-
-    members(third).acceptWrites(members(third).self().orElseThrow().name());
+    network.close();
+    startNetwork(seed);
+    TestDevice second = replaceWithoutUpload(true);
+    drive.setOnline(second, true);
+    pass();
+    drive.setDelay(Duration.ofSeconds(1), Duration.ofHours(1));
+    TestDevice third = enterLink(restore(install("third")));
+    insert(third, "early");
+    network.pass(Duration.ofHours(3));
+    drive.recover();
+    second.start();
     pass();
 
     assertNotes(second, "first", "second", "early");

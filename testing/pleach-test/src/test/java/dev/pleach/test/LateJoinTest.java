@@ -456,7 +456,7 @@ class LateJoinTest extends HostFixture {
   }
 
   @Test
-  void signOut_beforeTheJoinOfTheNewPhoneHasArrived_newPhoneNamesTheRemedy() {
+  void signOut_beforeTheJoinOfTheNewPhoneHasArrived_keepsTheNewPhone() {
     addHost();
     TestDevice old = join("old", invite("bob", Role.WRITE), owner, Path.DIRECT);
     Invite invite = members(old).inviteOwnDevice(WEEK);
@@ -465,9 +465,6 @@ class LateJoinTest extends HostFixture {
     insert(next, "unsent");
     members(old).signOut();
     heal();
-    assertThat(members(next).joinFailure().orElseThrow()).contains("signed out", "inviteDevice");
-
-    join(next, members(owner).inviteDevice("bob", WEEK));
 
     assertJoined(next, "first", "unsent");
     assertNotes(owner, "first", "unsent");

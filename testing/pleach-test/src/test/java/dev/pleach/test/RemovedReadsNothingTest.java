@@ -49,8 +49,8 @@ class RemovedReadsNothingTest extends HostFixture {
     REMOVAL_BY_LAPTOP
   }
 
-  /** A call on Bob's laptop, which is only a request until an admin or Bob's phone has synced. */
-  enum Request {
+  /** A call on Bob's laptop, which belongs to another member of his account than his phone. */
+  enum OwnChange {
     REMOVE_DEVICE,
     LEAVE,
     RELAY
@@ -113,7 +113,7 @@ class RemovedReadsNothingTest extends HostFixture {
 
   @ParameterizedTest
   @EnumSource
-  void request_noAdminIsOnline_hidesLaterWrites(Request request) {
+  void ownChange_noAdminIsOnline_hidesLaterWrites(OwnChange change) {
     TestDevice cat = add("cat", Role.WRITE);
     // The thief also has the secret of this invite.
     Invite openInvite = members(bob).inviteOwnDevice(Optional.empty());
@@ -123,7 +123,7 @@ class RemovedReadsNothingTest extends HostFixture {
     network.settle();
     bob.stop();
 
-    switch (request) {
+    switch (change) {
       case REMOVE_DEVICE -> members(laptop).removeDevice(bob.peerId());
       case LEAVE -> members(laptop).revoke("bob");
       case RELAY -> members(laptop).grant("bob", Role.RELAY, List.of());
@@ -138,7 +138,7 @@ class RemovedReadsNothingTest extends HostFixture {
     network.settle();
     assertThat(notes(bob).findById("secret")).isEmpty();
     assertThat(notes(laptop).findById("secret").isPresent())
-        .isEqualTo(request == Request.REMOVE_DEVICE);
+        .isEqualTo(change == OwnChange.REMOVE_DEVICE);
   }
 
   private TestDevice addCat(Path path) {

@@ -13,9 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Tests a data directory that two users sign in with, one after the other. */
 @Tag("long")
 class SharedTabletTest extends AlbumFixture {
-  /** Reproduces KF-88. The history should name Cat. */
   @Test
-  void history_formerUserIsRemovedConcurrently_namesTheFormerUser() {
+  void history_formerUserIsRemovedConcurrently_namesTheNewUser() {
     create(true);
     TestDevice admin = add("admin", invite(Role.ADMIN), options -> {});
     TestDevice tablet = add("bob", inviteWriter("bob"), options -> {});
@@ -32,7 +31,7 @@ class SharedTabletTest extends AlbumFixture {
     network.heal();
     network.settle();
 
-    assertThat(notes(ann).history("of cat")).extracting(Revision::member).containsExactly("bob");
+    assertThat(notes(ann).history("of cat")).extracting(Revision::member).containsExactly("cat");
   }
 
   private Invite inviteWriter(String name) {

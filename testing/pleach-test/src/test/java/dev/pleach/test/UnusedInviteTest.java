@@ -33,6 +33,10 @@ class UnusedInviteTest extends MemberFixture {
     return members(owner).inviteDevice("bob", Optional.empty());
   }
 
+  private Invite inviteCarol() {
+    return members(owner).inviteDevice("carol", Optional.empty());
+  }
+
   private void assertPhoneStaysRemoved() {
     heal();
     phone.crash();
@@ -152,7 +156,7 @@ class UnusedInviteTest extends MemberFixture {
   }
 
   @Test
-  void removeDevice_whileTheDeviceOfARemovedMemberWaitsToJoin_endsTheJoin() {
+  void removeDevice_deviceOfARemovedMemberHasJoinedOffline_endsTheJoin() {
     join(phone, invite("bob", Role.WRITE));
     members(owner).revoke("bob");
     Invite invite = invite("carol", Role.WRITE);
@@ -163,8 +167,7 @@ class UnusedInviteTest extends MemberFixture {
     members(owner).removeDevice(phone.peerId());
 
     assertPhoneStaysRemoved();
-    join(phone, invite);
-    assertNotes(phone, "first", "secret");
+    assertNotes(join(phone, inviteCarol()), "first", "secret");
   }
 
   @Test
@@ -242,18 +245,18 @@ class UnusedInviteTest extends MemberFixture {
   }
 
   @Test
-  void removeDevice_requestToJoinAgainWasReceived_endsTheJoin() {
+  void removeDevice_deviceOfARemovedMemberHasJustJoined_endsTheJoin() {
     join(phone, invite("bob", Role.WRITE));
     members(owner).revoke("bob");
     Invite invite = invite("carol", Role.WRITE);
     network.settle();
     phone.pleach().join(invite);
-    network.pass(Duration.ofMillis(150)); // The admin device answers after 200 ms.
+    network.pass(Duration.ofMillis(150));
 
     members(owner).removeDevice(phone.peerId());
 
     assertPhoneStaysRemoved();
-    assertNotes(join(phone, invite), "first", "secret");
+    assertNotes(join(phone, inviteCarol()), "first", "secret");
   }
 
   @Test

@@ -4,20 +4,18 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The requests with which a device that is no admin removes a device, or lowers the role, of
- * another member of its own account (docs/spec/accounts.md#requests). Immutable.
+ * The requests with which a device of an earlier release has asked to remove a device, or to lower
+ * the role, of another member of its own account (docs/spec/accounts.md#requests). Immutable.
  *
  * @param bySubject the requested role, by the id of the member or the key of the device
  */
@@ -26,25 +24,8 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
 
   private static final int SUBJECT_BYTES = 32;
 
-  static byte[] encode(Digest subject, Optional<Role> role) {
-    return ByteBuffer.allocate(SUBJECT_BYTES + 1)
-        .put(subject.bytes())
-        .put((byte) (level(role) + 1))
-        .array();
-  }
-
   private static int level(Optional<Role> role) {
     return role.map(Role::ordinal).orElse(-1);
-  }
-
-  /** Returns true if a member may request a change of another member or of one of its devices. */
-  static boolean mayRequest(MemberState state, Cid requester, Role role, Cid target) {
-    Accounts accounts = new Accounts(state);
-    return !requester.equals(target)
-        && accounts.idOf(requester).equals(accounts.idOf(target))
-        && roleOf(state, target)
-            .filter(other -> !other.mayInvite() && other.compareTo(role) <= 0)
-            .isPresent();
   }
 
   private static Optional<Role> roleOf(MemberState state, Cid member) {
@@ -133,28 +114,8 @@ record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
         && isAllowed(state, request, device.member());
   }
 
-  /**
-   * Returns true if a device or an invite may not read once the open requests have been executed.
-   * The removal of a device also revokes the invites whose secrets the device has.
-   */
-  boolean endsReading(MemberState state, DeviceRecord row) {
-    if (bySubject.isEmpty()) {
-      return false;
-    }
-    return aboutMember(state, row.member())
-            .filter(request -> request.role().filter(Role::mayRead).isEmpty())
-            .isPresent()
-        || bySubject.keySet().stream()
-            .map(subject -> PublicKey.of(subject.bytes()))
-            .filter(key -> removesDevice(state, key))
-            .map(key -> Objects.requireNonNull(state.devices().get(key)))
-            .anyMatch(
-                device ->
-                    row.isInvite() ? device.knowsSecretOf(row) : device.key().equals(row.key()));
-  }
-
   private static boolean isAllowed(MemberState state, RoleAssignment request, Cid target) {
     Authorization author = request.node().authorization().orElseThrow();
-    return mayRequest(state, author.member(), author.role(), target);
+    return new Accounts(state).mayRestrict(author.member(), author.role(), target);
   }
 }

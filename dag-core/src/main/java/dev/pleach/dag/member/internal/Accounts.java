@@ -115,7 +115,7 @@ public final class Accounts {
     SortedSet<EntryNode> origins = originsInUse();
     state.index().listedMembers().forEach(id -> origins.add(record(id).origin()));
     for (EntryNode origin : origins) {
-      Member member = withRequests(state.member(origin.cid()).orElseThrow());
+      Member member = state.member(origin.cid()).orElseThrow();
       Member primary = found.get(idOf(member.id()));
       if (primary != null
           && (!isInUse(member)
@@ -126,30 +126,6 @@ public final class Accounts {
       }
     }
     return List.copyOf(found.values());
-  }
-
-  /** Returns a member as it will be when the open requests of its account have been executed. */
-  private Member withRequests(Member member) {
-    AccountRequests requests = state.adminRecords().requests();
-    if (requests.bySubject().isEmpty()) {
-      return member;
-    }
-    Optional<RoleAssignment> request = requests.aboutMember(state, member.id());
-    return new Member(
-        member.id(),
-        member.name(),
-        request.map(RoleAssignment::role).orElse(member.role()),
-        request.isPresent() ? Set.of() : member.only(),
-        member.devices().stream()
-            .map(
-                one ->
-                    requests.removesDevice(state, one.key())
-                        ? new Device(one.key(), one.authors(), one.name(), true)
-                        : one)
-            .toList(),
-        member.expiresMillis(),
-        member.invitedBy(),
-        member.invites());
   }
 
   private static Member merge(Member primary, Member linked) {
@@ -219,56 +195,33 @@ public final class Accounts {
                         .isPresent());
   }
 
-  /**
-   * Returns the payload with which a device requests a lower role for another member of its
-   * account, or empty if the device needs no request or may not make the request.
-   */
-  public Optional<byte[]> requestRole(PublicKey self, Cid member, Optional<Role> role) {
-    return request(self, member, member.digest(), role);
-  }
-
-  /** Does what {@link #requestRole} does, for the removal of a device. */
-  public Optional<byte[]> requestRemoval(PublicKey self, PublicKey device) {
-    return Optional.ofNullable(state.devices().get(device))
-        .filter(DeviceRecord::isActive)
-        .flatMap(
-            row -> request(self, row.member(), Revocations.subjectOf(device), Optional.empty()));
-  }
-
-  private Optional<byte[]> request(
-      PublicKey self, Cid member, Digest subject, Optional<Role> role) {
-    return state
-        .role(self)
-        .filter(own -> !own.mayInvite())
-        .filter(own -> AccountRequests.mayRequest(state, memberOf(self), own, member))
-        .map(_ -> AccountRequests.encode(subject, role));
+  /** Returns true if a member with a role may remove or demote another member of its account. */
+  boolean mayRestrict(Cid member, Role role, Cid target) {
+    return !member.equals(target)
+        && idOf(member).equals(idOf(target))
+        && Optional.ofNullable(state.memberRecords().get(target))
+            .flatMap(MemberRecord::role)
+            .filter(other -> !other.mayInvite() && other.compareTo(role) <= 0)
+            .isPresent();
   }
 
   private Cid memberOf(PublicKey device) {
     return Objects.requireNonNull(state.devices().get(device)).member();
   }
 
-  /** Returns true if an open request removes a device or its member. */
-  public boolean isRemovalRequested(PublicKey device) {
-    AccountRequests requests = state.adminRecords().requests();
-    return !requests.bySubject().isEmpty()
-        && state.devices().containsKey(device)
-        && (requests.removesDevice(state, device)
-            || requests
-                .aboutMember(state, memberOf(device))
-                .filter(request -> request.role().isEmpty())
-                .isPresent());
-  }
-
   /**
    * Returns the function that creates the entries for the first open request that a device may
-   * execute. An admin may execute every request, and another device those about its own member.
+   * execute. An admin may execute every request, and another device those about its own account.
    */
   public Optional<Function<RevocationEntries, List<byte[]>>> nextRequest(PublicKey self) {
     AccountRequests requests = state.adminRecords().requests();
     Optional<Role> role = state.role(self);
     Predicate<Cid> mayChange =
-        member -> role.isPresent() && (role.get().mayInvite() || member.equals(memberOf(self)));
+        member ->
+            role.isPresent()
+                && (role.get().mayInvite()
+                    || member.equals(memberOf(self))
+                    || mayRestrict(memberOf(self), role.get(), member));
     for (Digest subject : requests.bySubject().keySet()) {
       PublicKey device = PublicKey.of(subject.bytes());
       if (requests.removesDevice(state, device) && mayChange.test(memberOf(device))) {
@@ -299,10 +252,7 @@ public final class Accounts {
         .allMatch(device -> idOf(device).equals(Optional.of(account)));
   }
 
-  /**
-   * Returns true if a device is still active in a removed member, so that the device cannot join
-   * again.
-   */
+  /** Returns true if the member of a device was removed, but not the device itself. */
   public boolean belongsToRemovedMember(PublicKey device) {
     DeviceRecord row = state.devices().get(device);
     return row != null && row.isActive() && state.role(device).isEmpty();
@@ -356,11 +306,6 @@ public final class Accounts {
                 entry ->
                     entry instanceof Entry.RemoveDevice removal
                         && !removal.device().equals(device));
-  }
-
-  /** Returns the devices of removed members that ask an admin for their own removal. */
-  public List<PublicKey> removalRequests() {
-    return state.rejoins().openRequests(state);
   }
 
   /**

@@ -107,7 +107,7 @@ record Authorization(
   boolean isSeniorToUsersOf(MemberState state, DeviceRecord invite) {
     MemberRecord invited = Objects.requireNonNull(state.memberRecords().get(invite.member()));
     // A device can join directly after the invite, however late the device really uses the invite.
-    EntryNode created = JuniorRevocations.entryOf(invite);
+    EntryNode created = invite.effectiveChange().invite().orElseThrow();
     return invited
         .role()
         .map(

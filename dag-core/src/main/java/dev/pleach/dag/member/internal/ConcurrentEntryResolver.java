@@ -17,6 +17,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Decides which of the concurrent entries of a member log take effect, and merges them. The class
@@ -61,7 +62,7 @@ final class ConcurrentEntryResolver implements CausalContext {
     Collections.reverse(nodes);
     nodes.forEach(node -> positions.put(node, positions.size()));
     applyRanks(new RecoveryPrecedence(after));
-    applyRevocations();
+    applyRevocations(after);
   }
 
   /** Returns the member state after the given entries and all their ancestors. */
@@ -91,7 +92,7 @@ final class ConcurrentEntryResolver implements CausalContext {
     }
   }
 
-  private void applyRevocations() {
+  private void applyRevocations(Function<EntryNode, MemberState> after) {
     List<EntryNode> authorizedNodes =
         nodes.stream().filter(node -> node.authorization().isPresent()).toList();
     Map<Object, List<EntryNode>> byActor = new HashMap<>();
@@ -129,24 +130,73 @@ final class ConcurrentEntryResolver implements CausalContext {
     }
     revocations.forEach(
         (revocation, affected) -> {
-          if (!invalidated.contains(revocation) && invalidateConcurrent(revocation, affected)) {
+          if (invalidated.contains(revocation)) {
+            return;
+          }
+          Stream<EntryNode> revoked =
+              affected.stream()
+                  .filter(one -> one.authorization().orElseThrow().isRevokedBy(revocation.entry()));
+          if (revocation.isFinalRemoval()) {
+            revoked =
+                Stream.concat(
+                    revoked, entriesOfUnseenGuests(revocation, after.apply(revocation), byActor));
+          }
+          if (invalidateConcurrent(revocation, revoked)) {
             invalidateDependents(authorizedNodes);
           }
         });
   }
 
-  private boolean invalidateConcurrent(EntryNode revocation, List<EntryNode> affected) {
+  /**
+   * Returns the entries of the devices that have joined with an invite of a removed device, unless
+   * the removal descends from the join.
+   *
+   * @param byActor the entries by their device, their member and the invite of their device
+   */
+  private Stream<EntryNode> entriesOfUnseenGuests(
+      EntryNode removal, MemberState state, Map<Object, List<EntryNode>> byActor) {
+    DeviceRecord removed = state.devices().get(((Entry.RemoveDevice) removal.entry()).device());
+    List<EntryNode> found = new ArrayList<>();
+    byActor.forEach(
+        (actor, entries) -> {
+          DeviceRecord invite = actor instanceof Cid id ? state.invites().get(id) : null;
+          if (removed != null && invite != null && removed.knowsSecretOf(invite)) {
+            for (EntryNode entry : entries) {
+              Authorization author = entry.authorization().orElseThrow();
+              if (author.invite().equals(invite.effectiveChange().invite())
+                  && !happenedBefore(author.deviceSince(), removal)) {
+                found.add(entry);
+              }
+            }
+          }
+        });
+    return found.stream();
+  }
+
+  private boolean invalidateConcurrent(EntryNode revocation, Stream<EntryNode> affected) {
     Authorization authorization = revocation.authorization().orElseThrow();
     List<EntryNode> juniors =
-        affected.stream()
+        affected
             .filter(node -> RecoveryPrecedence.rankOf(node) <= authorization.rank())
-            .filter(node -> node.authorization().orElseThrow().isRevokedBy(revocation.entry()))
+            .filter(
+                node -> {
+                  Authorization by = node.authorization().orElseThrow();
+                  return !by.deviceSince().isSparedBy(revocation, by.invite(), this);
+                })
             .filter(
                 node ->
                     authorization.isSelfRevocation(revocation.entry())
+                        || voidsDeviceInvite(revocation, node)
                         || authorization.isSeniorTo(node.authorization().orElseThrow()))
             .toList();
     return invalidateIfConcurrent(revocation, juniors);
+  }
+
+  /** A device that its own account has removed cannot add a device, even if it is senior. */
+  private static boolean voidsDeviceInvite(EntryNode revocation, EntryNode node) {
+    return node.entry() instanceof Entry.InviteDevice
+        && revocation.entry() instanceof Entry.RemoveDevice removal
+        && removal.cutoff().has(CutoffMarker.OWN_ACCOUNT);
   }
 
   private boolean invalidateIfConcurrent(EntryNode revocation, List<EntryNode> juniors) {
@@ -209,9 +259,21 @@ final class ConcurrentEntryResolver implements CausalContext {
                         node.entry() instanceof Entry.AssignRole assignment
                             && assignment.member().equals(author.member())
                             && assignment.role().filter(Role::mayInvite).isEmpty()
+                            && !(assignment.cutoff().has(CutoffMarker.OWN_ACCOUNT)
+                                && isAcceptance(entry))
                             && takesEffect(node)
                             && !happenedBefore(node, entry)
                             && !happenedBefore(entry, node)));
+  }
+
+  /** Returns true if an entry accepts revoked writes, which stepping down does not cancel. */
+  private static boolean isAcceptance(EntryNode node) {
+    return node.entry() instanceof Entry.RevokeInvite revocation
+        && Extension.decode(node.cid(), revocation.cutoff())
+            .filter(one -> one.type() == Extension.Type.AMENDMENT)
+            .flatMap(one -> Amendment.decode(one.payload()))
+            .filter(one -> one.decision().isEmpty())
+            .isPresent();
   }
 
   @Override
@@ -226,7 +288,7 @@ final class ConcurrentEntryResolver implements CausalContext {
         : ancestorsAt(second).get(first);
   }
 
-  /** A removal on a branch can be concurrent with all entries of many years. */
+  /** A stored removal can be concurrent with all entries of many years. */
   private BitSet ancestorsAt(int position) {
     while (ancestorPositions.size() <= position) {
       BitSet found = new BitSet();

@@ -35,11 +35,23 @@ enum CutoffMarker {
   /** Names earlier listings of the same decision, and the blocks that they no longer contain. */
   WITHDRAWN,
 
-  /** The removal of a device refuses the open request of the device to join again. */
+  /** Only earlier releases have written this row, which has no effect. */
   REFUSES_JOIN,
 
   /** The revocation of an invite also revokes the writes of its users that are out already. */
-  REVOKES_USERS;
+  REVOKES_USERS,
+
+  /**
+   * The removal of a device is valid even if the device is out already, and also ends the unseen
+   * sign-ins with the invites of the device.
+   */
+  FINAL,
+
+  /**
+   * The voluntary entry may concern any member of its author's account. A sign-out keeps the
+   * invites for further devices, and stepping down keeps concurrent acceptances.
+   */
+  OWN_ACCOUNT;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

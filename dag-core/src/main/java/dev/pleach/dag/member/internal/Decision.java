@@ -5,6 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An entry that takes rights from a member or a device. Immutable.
@@ -33,9 +34,10 @@ record Decision(
     boolean isPlainSignOut =
         listings.size() == 1
             && remaining.role().isEmpty()
-            && Arrays.deepEquals(
-                listings.get(0).cutoff().rows().toArray(),
-                RevocationEntries.VOLUNTARY.rows().toArray());
+            && Stream.of(RevocationEntries.VOLUNTARY, RevocationEntries.OWN_ACCOUNT)
+                .map(plain -> plain.rows().toArray())
+                .anyMatch(
+                    rows -> Arrays.deepEquals(listings.get(0).cutoff().rows().toArray(), rows));
     return new Decision(subject, remaining, earlier, listings, List.of(), isPlainSignOut);
   }
 

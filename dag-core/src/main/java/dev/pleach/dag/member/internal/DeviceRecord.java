@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -96,6 +97,38 @@ record DeviceRecord(
         joins,
         wasActive || change.isActive(),
         newCutoff.rows().isEmpty() ? cutoffs : AppendOnlyList.append(cutoffs, newCutoff));
+  }
+
+  /**
+   * Ends the earlier sign-ins, and moves the device to a member.
+   *
+   * @param isIgnored selects the removals that do not concern the new sign-in
+   */
+  DeviceRecord movedTo(Cid member, Predicate<Change> isIgnored) {
+    return withChanges(
+        changes.stream()
+            .filter(one -> !(one.node().entry() instanceof Entry.Join) && !isIgnored.test(one))
+            .map(
+                one -> one.isActive() ? one : new Change(one.node(), false, member, one.invite())));
+  }
+
+  /** Returns the device without the effects of some joins. */
+  DeviceRecord withoutJoins(List<Cid> replaced) {
+    return withChanges(changes.stream().filter(one -> !replaced.contains(one.node().cid())));
+  }
+
+  private DeviceRecord withChanges(Stream<Change> rest) {
+    return new DeviceRecord(
+        key,
+        point,
+        name,
+        rest.toList(),
+        authors,
+        isInvite,
+        expiresMillis,
+        joins,
+        wasActive,
+        cutoffs);
   }
 
   DeviceRecord withAuthor(AuthorId author, DeviceCertificate certificate) {

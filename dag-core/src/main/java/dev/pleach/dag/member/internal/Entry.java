@@ -67,8 +67,13 @@ sealed interface Entry {
   /**
    * Adds a device that joins with an invite. The key of the invite has signed the key of the
    * device.
+   *
+   * @param isRepeated whether the join also ends the earlier sign-in of the device
+   * @param replaced the first joins that the device has discarded, and that a peer may still have
    */
   record Join(
+      boolean isRepeated,
+      List<Cid> replaced,
       Cid invite,
       Signature proof,
       DeviceCertificate certificate,

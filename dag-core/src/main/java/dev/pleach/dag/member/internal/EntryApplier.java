@@ -92,11 +92,7 @@ final class EntryApplier {
       case Entry.Recover recover -> recover(recover);
       case Entry.Author author -> {
         DeviceRecord device = requirePresent(devices.get(author.certificate().device()));
-        rejoins =
-            rejoins
-                .withAuthorEntry(
-                    device, requirePresent(members.get(device.member())), node, context)
-                .withFurtherAuthor(device, node.author());
+        rejoins = rejoins.withFurtherAuthor(device, node.author());
         bindAuthor(author.certificate());
       }
       case Entry.AssignRole decide -> {
@@ -108,8 +104,13 @@ final class EntryApplier {
                 .withAssignment(decide.member(), assignment, decide.cutoff(), context)
                 .withoutRequest(decide.member().digest(), node, context);
       }
-      case Entry.RemoveDevice removal ->
-          removeDevice(requirePresent(devices.get(removal.device())), removal.cutoff());
+      case Entry.RemoveDevice removal -> {
+        DeviceRecord device = requirePresent(devices.get(removal.device()));
+        DeviceRecord.Change current = device.effectiveChange();
+        if (!current.node().isSparedBy(node, current.invite(), context)) {
+          removeDevice(device, removal.cutoff());
+        }
+      }
       case Entry.RevokeInvite revocation -> {
         if (revocation.cutoff().has(CutoffMarker.REVOKES_USERS)) {
           revokeEndedSignInsWith(revocation.invite());
@@ -201,17 +202,27 @@ final class EntryApplier {
   }
 
   /**
-   * Applies a join. A device that is already active stays with its member. If the invite was
-   * revoked concurrently or has no effect, the device is recorded but is not active.
+   * Applies a join. An active device stays with its member, unless the join ends or replaces the
+   * earlier sign-in. If the invite was revoked concurrently or has no effect, the device is
+   * recorded but is not active.
    */
   private void join(Entry.Join join) {
     DeviceRecord invite = requirePresent(invites.get(join.invite()));
     invites = invites.put(join.invite(), invite.withJoin(node));
     DeviceRecord known = devices.get(join.certificate().device());
     DeviceRecord device =
-        known != null ? known : DeviceRecord.device(join.certificate(), join.name());
-    if (!device.isActive() || device.changes().isEmpty()) {
-      rejoins = rejoins.withJoin(device, node, adminRecords, context);
+        known != null
+            ? known.withoutJoins(join.replaced())
+            : DeviceRecord.device(join.certificate(), join.name());
+    boolean endsSignIn = join.isRepeated() && !before.ownerDevices().equals(Set.of(device.key()));
+    if (endsSignIn || !device.isActive() || device.changes().isEmpty()) {
+      if (endsSignIn) {
+        rejoins = rejoins.withRepeatedJoin(device, node, invite.member(), before);
+        Optional<EntryNode> used = invite.effectiveChange().invite();
+        device = device.movedTo(invite.member(), one -> node.isSparedBy(one.node(), used, context));
+      } else {
+        rejoins = rejoins.withJoin(device, node, adminRecords, context);
+      }
       adminRecords =
           adminRecords.withoutRequest(Revocations.subjectOf(device.key()), node, context);
       DeviceRecord.Change inviteChange = invite.effectiveChange();
@@ -290,7 +301,8 @@ final class EntryApplier {
 
   /**
    * Removes a device and revokes the invites whose secrets the device knows: the invite that it
-   * joined with and the invites that it created, unless they are spent.
+   * joined with and the invites that it created. A final removal also covers the invites that are
+   * closed already.
    */
   private void removeDevice(DeviceRecord device, RevocationCutoff cutoff) {
     DeviceRecord.Change effective = device.effectiveChange();
@@ -303,23 +315,37 @@ final class EntryApplier {
             .withRemoval(device, node, cutoff, context)
             .withoutRequest(Revocations.subjectOf(device.key()), node, context);
     List<Cid> known = new ArrayList<>();
-    before
-        .index()
-        .activeInvites()
+    (node.isFinalRemoval() ? before.invites() : before.index().activeInvites())
         .forEach(
             candidate -> {
               Cid id = candidate.effectiveChange().invite().orElseThrow().cid();
               DeviceRecord invite = requirePresent(invites.get(id));
-              if (invite.isActive() && device.knowsSecretOf(invite)) {
+              if ((invite.isActive() || node.isFinalRemoval())
+                  && device.knowsSecretOf(invite)
+                  && !staysOpen(invite, device)) {
                 known.add(id);
               }
             });
     known.forEach(invite -> revokeInvite(invite, cutoff));
+    if (node.isFinalRemoval()) {
+      known.forEach(this::revokeEndedSignInsWith);
+    }
     List<Decision> removals = adminRecords.about(Revocations.subjectOf(device.key())).decisions();
     Decision removal = removals.get(removals.size() - 1);
     if (removal.isCurrent() && !removal.isVoluntary()) {
       revokeEndedSignIns(device);
     }
+  }
+
+  /** Returns true if this entry is a sign-out, and an invite is for its member's next device. */
+  private boolean staysOpen(DeviceRecord invite, DeviceRecord device) {
+    return node.entry() instanceof Entry.RemoveDevice removal
+        && removal.cutoff().has(CutoffMarker.OWN_ACCOUNT)
+        && removal.device().equals(device.key())
+        && node.authorization().orElseThrow().isSelfRevocation(removal)
+        && invite.effectiveChange().invite().orElseThrow().entry() instanceof Entry.InviteDevice
+        && !invite.isReusable()
+        && !invite.isUsedBy(device.key());
   }
 
   /**
@@ -357,7 +383,8 @@ final class EntryApplier {
   private void revokeEndedSignInsWith(Cid invite) {
     for (EntryNode join : requirePresent(invites.get(invite)).joins()) {
       DeviceRecord device = requirePresent(devices.get(DeviceRecord.deviceOf(join)));
-      if (!device.isActive() || rejoins.retiredAuthors().containsKey(join.author())) {
+      if (!context.happenedBefore(join, node)
+          && (!device.isActive() || rejoins.retiredAuthors().containsKey(join.author()))) {
         rejoins = rejoins.withRevokedSignIn(device, join.author());
       }
     }
@@ -370,9 +397,17 @@ final class EntryApplier {
     DeviceRecord.Change change =
         new DeviceRecord.Change(node, false, effective.member(), effective.invite());
     invites = invites.put(id, invite.with(change, cutoff, context));
-    for (PublicKey user : invite.usedBy()) {
-      DeviceRecord device = requirePresent(devices.get(user));
-      if (device.isActive()
+    for (EntryNode join : invite.joins()) {
+      DeviceRecord device = requirePresent(devices.get(DeviceRecord.deviceOf(join)));
+      DeviceRecord.Change signIn = device.effectiveChange();
+      if (signIn.node().endsEarlierSignIns() && !signIn.invite().equals(effective.invite())) {
+        // The next user of the device stays, and only the sign-in with this invite is revoked.
+        if (!cutoff.has(CutoffMarker.VOLUNTARY)
+            && rejoins.retiredAuthors().containsKey(join.author())
+            && !context.happenedBefore(join, node)) {
+          rejoins = rejoins.withRevokedSignIn(device, join.author());
+        }
+      } else if (device.isActive()
           && Recovery.generationOf(device) == 0
           && !context.happenedBefore(device.effectiveChange().node(), node)) {
         removeDevice(device, cutoff);

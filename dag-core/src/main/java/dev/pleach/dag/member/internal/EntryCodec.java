@@ -44,6 +44,8 @@ final class EntryCodec {
   private static final int GENESIS_RECOVERABLE = 14;
   private static final int GENESIS_RECOVERABLE_KEY_PER_COLLECTION = 15;
   private static final int RECOVER = 16;
+  private static final int JOIN_AGAIN = 17;
+  private static final int JOIN_REPLACING = 18;
 
   private static final int FORMER_KEY_BYTES =
       ContentKey.ID_BYTES + SivCipher.IV_BYTES + ContentKey.BYTES;
@@ -64,7 +66,7 @@ final class EntryCodec {
 
   private static Entry read(CborReader in) {
     in.startList();
-    int kind = (int) in.int64("kind of entry", 0, RECOVER);
+    int kind = (int) in.int64("kind of entry", 0, JOIN_REPLACING);
     Entry entry =
         switch (kind) {
           case GENESIS,
@@ -81,12 +83,19 @@ final class EntryCodec {
                   publicKey(in),
                   point(in),
                   readWrappedKey(in));
-          case JOIN -> {
+          case JOIN, JOIN_AGAIN, JOIN_REPLACING -> {
+            List<Cid> replaced = kind == JOIN_REPLACING ? readBlockCids(in) : List.of();
             Cid invite = readBlockCid(in);
             Signature proof = Signature.of(in.bytesOf("proof", Signature.BYTES));
             DeviceCertificate certificate = readCertificate(in);
             yield new Entry.Join(
-                invite, proof, certificate, name(in, certificate.device()), readWrappedKey(in));
+                kind == JOIN_AGAIN,
+                replaced,
+                invite,
+                proof,
+                certificate,
+                name(in, certificate.device()),
+                readWrappedKey(in));
           }
           case AUTHOR -> new Entry.Author(readCertificate(in));
           case ASSIGN_ROLE ->
@@ -178,7 +187,14 @@ final class EntryCodec {
         out.bytes(invite.wrappedKey().bytes());
       }
       case Entry.Join join -> {
-        start(out, JOIN, 5).bytes(join.invite().digest().bytes()).bytes(join.proof().bytes());
+        if (join.replaced().isEmpty()) {
+          start(out, join.isRepeated() ? JOIN_AGAIN : JOIN, 5);
+        } else {
+          start(out, JOIN_REPLACING, 6).startList(join.replaced().size());
+          join.replaced().forEach(one -> out.bytes(one.digest().bytes()));
+          out.endList();
+        }
+        out.bytes(join.invite().digest().bytes()).bytes(join.proof().bytes());
         out.bytes(join.certificate().bytes())
             .bytes(join.name().bytes())
             .bytes(join.wrappedKey().bytes());
@@ -267,6 +283,16 @@ final class EntryCodec {
 
   private static ScopeId scope(CborReader in) {
     return ScopeId.of(in.bytesOf("scope", 32));
+  }
+
+  private static List<Cid> readBlockCids(CborReader in) {
+    List<Cid> found = new ArrayList<>();
+    in.startList();
+    while (!in.atEnd()) {
+      found.add(readBlockCid(in));
+    }
+    in.endList();
+    return List.copyOf(found);
   }
 
   private static SortedSet<ScopeId> scopes(CborReader in) {

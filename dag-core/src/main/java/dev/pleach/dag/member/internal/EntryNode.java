@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorization the authorization with which the entry was written, if the entry grants or
  *     revokes permissions
  * @param account the account to which an invite links its member
+ * @param joinsAsWriter true for a join whose member may write in the state at the links
  */
 record EntryNode(
     Cid cid,
@@ -29,7 +30,8 @@ record EntryNode(
     List<EntryNode> links,
     Entry entry,
     Optional<Authorization> authorization,
-    Optional<Cid> account)
+    Optional<Cid> account,
+    boolean joinsAsWriter)
     implements Comparable<EntryNode> {
   private static final Comparator<EntryNode> ORDER =
       Comparator.comparingLong(EntryNode::height).thenComparing(EntryNode::cid);
@@ -68,5 +70,31 @@ record EntryNode(
   @Override
   public String toString() {
     return "EntryNode(" + height + ", " + cid + ")";
+  }
+
+  /** Returns true for the removal of a device with the marker {@link CutoffMarker#FINAL}. */
+  boolean isFinalRemoval() {
+    return entry instanceof Entry.RemoveDevice removal && removal.cutoff().has(CutoffMarker.FINAL);
+  }
+
+  /** Returns true for a join that ends or replaces the earlier sign-ins of its device. */
+  boolean endsEarlierSignIns() {
+    return entry instanceof Entry.Join join && (join.isRepeated() || !join.replaced().isEmpty());
+  }
+
+  /**
+   * Returns true if this entry is a repeated join that the removal of its device does not end. Only
+   * an admin's decision ends a sign-in that its author has not seen. The exception is a join with
+   * the device's own invite or with an archive, by which a stolen device could evade its removal.
+   */
+  boolean isSparedBy(EntryNode removal, Optional<EntryNode> invite, CausalContext context) {
+    return entry instanceof Entry.Join join
+        && join.isRepeated()
+        && removal.entry() instanceof Entry.RemoveDevice removed
+        && (CutoffMarker.isVoluntary(removed)
+            || !removal.authorization().orElseThrow().role().mayInvite())
+        && !invite.orElseThrow().authorization().orElseThrow().device().equals(removed.device())
+        && !(invite.orElseThrow().entry() instanceof Entry.InviteDevice own && own.isReusable())
+        && (compareTo(removal) > 0 || !context.happenedBefore(this, removal));
   }
 }

@@ -59,7 +59,9 @@ final class EntryValidator {
       case Entry.AssignRole decide ->
           authorize(entry, actor -> checkRoleAssignment(decide).or(() -> checkRank(entry, actor)));
       case Entry.RemoveDevice removal ->
-          authorize(entry, actor -> checkDeviceRemoval(removal).or(() -> checkRank(entry, actor)));
+          authorize(
+              entry,
+              actor -> checkDeviceRemoval(removal, actor.role()).or(() -> checkRank(entry, actor)));
       case Entry.RevokeInvite revocation ->
           authorize(entry, _ -> checkInviteRevocation(revocation));
       case Entry.Label _ -> authorize(entry, _ -> checkKeyPerCollection());
@@ -111,6 +113,9 @@ final class EntryValidator {
    * author's own member, so that any role is sufficient.
    */
   private Optional<Role> requiredRole(Entry entry, Cid own, Role role) {
+    if (isAboutOwnAccount(entry, own, role)) {
+      return Optional.empty();
+    }
     return switch (entry) {
       case Entry.Invite invite -> Optional.of(atLeastAdmin(Optional.of(invite.role())));
       case Entry.AssignRole decide ->
@@ -132,6 +137,24 @@ final class EntryValidator {
           Entry.Scope _ ->
           Optional.of(Role.WRITE);
     };
+  }
+
+  /** Returns true if an entry takes rights from another member of its author's account. */
+  private boolean isAboutOwnAccount(Entry entry, Cid own, Role role) {
+    if (entry instanceof Entry.RemoveDevice removal) {
+      DeviceRecord device = before.devices().get(removal.device());
+      return removal.cutoff().has(CutoffMarker.OWN_ACCOUNT)
+          && device != null
+          && new Accounts(before).mayRestrict(own, role, device.member());
+    }
+    return entry instanceof Entry.AssignRole decide
+        && decide.cutoff().has(CutoffMarker.OWN_ACCOUNT)
+        && new Accounts(before).mayRestrict(own, role, decide.member())
+        && decide.scopes().isEmpty()
+        && decide
+            .role()
+            .map(next -> next.compareTo(roleOf(decide.member()).orElseThrow()) < 0)
+            .orElse(true);
   }
 
   private Optional<Role> requiredRoleFor(@Nullable DeviceRecord device, Cid own) {
@@ -227,8 +250,17 @@ final class EntryValidator {
     }
     PublicKey device = join.certificate().device();
     DeviceRecord known = before.devices().get(device);
-    if (known != null && known.isActive()) {
+    if (join.isRepeated()) {
+      if (known == null || before.authors().containsKey(author)) {
+        return reject("a repeated join needs a known device and a new author key");
+      }
+      if (before.ownerDevices().equals(Set.of(device))) {
+        return rejectNoOwner();
+      }
+    } else if (known != null && known.isActive()) {
       return reject("device " + device.hex() + " already belongs to a member");
+    } else if (known != null && !join.replaced().isEmpty()) {
+      return reject("only the first join of a device can replace other joins");
     }
     byte[] signedMessage = DeviceCertificate.signedBytes("pleach join 1", database, device.bytes());
     if (!invite.key().verifies(signedMessage, join.proof())) {
@@ -304,9 +336,13 @@ final class EntryValidator {
     return row != null && row.member().equals(member);
   }
 
-  private Optional<String> checkDeviceRemoval(Entry.RemoveDevice removal) {
+  private Optional<String> checkDeviceRemoval(Entry.RemoveDevice removal, Role own) {
     DeviceRecord device = before.devices().get(removal.device());
-    if (device == null || !device.isActive()) {
+    boolean isFinal = removal.cutoff().has(CutoffMarker.FINAL);
+    if (isFinal && (!own.mayInvite() || CutoffMarker.isVoluntary(removal))) {
+      return reject("only an admin's decision can be final");
+    }
+    if (device == null || !(device.isActive() || isFinal)) {
       return reject("no member has a device " + removal.device().hex());
     }
     return before.ownerDevices().equals(Set.of(removal.device())) ? rejectNoOwner() : VALID;

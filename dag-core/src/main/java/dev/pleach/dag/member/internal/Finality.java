@@ -5,10 +5,8 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,58 +35,51 @@ public final class Finality {
 
   /** Returns the reason why the removal of a device is not final, or empty. */
   public Optional<FinalityLimit> ofDevice(PublicKey device) {
-    return ofDeviceAndUsers(device, new HashSet<>(Set.of(device)));
-  }
-
-  /** A device that is out because of a junior admin's revocation can still write, too. */
-  private Optional<FinalityLimit> ofDeviceAndUsers(PublicKey device, Set<PublicKey> examined) {
-    Optional<FinalityLimit> limit = ofSingleDevice(device);
-    for (DeviceRecord invite : JuniorRevocations.findInvites(log, now, device)) {
-      for (PublicKey user : JuniorRevocations.usersOf(now, invite)) {
-        if (limit.isEmpty() && examined.add(user)) {
-          limit =
-              ofDeviceAndUsers(user, examined)
-                  .map(one -> one == FinalityLimit.LATER_CALLER ? limitOf(invite) : one);
-        }
-      }
-    }
-    return limit;
-  }
-
-  /** Returns the limit of a caller that has not repeated the entries that have closed an invite. */
-  private static FinalityLimit limitOf(DeviceRecord invite) {
-    if (!invite.joins().isEmpty()) {
-      return FinalityLimit.USED_CANCELLED_INVITE;
-    }
-    return JuniorRevocations.isCancelled(invite)
-        ? FinalityLimit.CANCELLED_INVITE
-        : FinalityLimit.LATER_CALLER;
-  }
-
-  private Optional<FinalityLimit> ofSingleDevice(PublicKey device) {
-    DeviceRecord row = Objects.requireNonNull(now.devices().get(device));
-    List<Authorization> open = findOpenAuthorizations(device, Role.RELAY);
-    List<DeviceRecord> invites = findUsableInvites(row);
-    if (open.isEmpty() && invites.isEmpty()) {
-      return Optional.empty();
+    List<PublicKey> devices = LogBranches.withFormerGuests(device, now);
+    List<Authorization> open =
+        devices.stream().flatMap(one -> findOpenAuthorizations(one, Role.RELAY).stream()).toList();
+    if (open.isEmpty()) {
+      return devices.stream().anyMatch(this::hasInviteOfSenior)
+          ? Optional.of(FinalityLimit.SENIOR_TARGET)
+          : Optional.empty();
     }
     Optional<Authorization> own = Authorization.find(now, caller, Role.ADMIN);
-    if (own.isEmpty()) {
-      boolean wasSenior = open.stream().anyMatch(one -> one.role().mayInvite());
-      return Optional.of(wasSenior ? FinalityLimit.SENIOR_TARGET : FinalityLimit.NOT_AN_ADMIN);
-    }
-    if (open.stream().anyMatch(one -> one.isSeniorTo(own.get()))) {
+    if (open.stream().anyMatch(one -> own.map(one::isSeniorTo).orElse(one.role().mayInvite()))) {
       return Optional.of(FinalityLimit.SENIOR_TARGET);
     }
-    Optional<DeviceRecord> unused =
-        invites.stream().filter(invite -> invite.joins().isEmpty()).findFirst();
-    if (open.isEmpty() && unused.isEmpty()) {
-      return Optional.of(FinalityLimit.RESTORED_BACKUP);
-    }
-    if (row.isActive()) {
-      return Optional.of(FinalityLimit.VOIDED);
-    }
-    return open.isEmpty() ? unused.map(Finality::limitOf) : Optional.of(FinalityLimit.LATER_CALLER);
+    boolean isOut = !Objects.requireNonNull(now.devices().get(device)).isActive();
+    return Optional.of(isOut && own.isEmpty() ? FinalityLimit.NOT_AN_ADMIN : FinalityLimit.VOIDED);
+  }
+
+  /**
+   * Returns true if a device has an unused invite whose user would be senior to everybody who has
+   * closed the invite. Such a user can have each role that its member had while the invite was
+   * open.
+   */
+  private boolean hasInviteOfSenior(PublicKey device) {
+    DeviceRecord row = Objects.requireNonNull(now.devices().get(device));
+    List<DeviceRecord> invites = new ArrayList<>();
+    now.invites().forEach(invites::add);
+    return invites.stream()
+        .filter(invite -> row.knowsSecretOf(invite) && !invite.isSpent() && !isVoid(invite))
+        .filter(invite -> invite.expiresMillis().orElse(1) > 0) // Extensions have no secret.
+        .anyMatch(invite -> closingEntries(invite, row).noneMatch(one -> voidsUsers(one, invite)));
+  }
+
+  private Stream<EntryNode> closingEntries(DeviceRecord invite, DeviceRecord holder) {
+    return Stream.of(
+            invite.removals().stream(),
+            decisionsAbout(Revocations.subjectOf(holder.key())),
+            decisionsAbout(invite.member().digest())
+                .filter(one -> one.entry() instanceof Entry.AssignRole to && to.role().isEmpty()))
+        .flatMap(entries -> entries);
+  }
+
+  private boolean voidsUsers(EntryNode closing, DeviceRecord invite) {
+    Authorization author = closing.authorization().orElseThrow();
+    return descendantsOf(invite.effectiveChange().invite().orElseThrow()).stream()
+        .filter(node -> !descendantsOf(closing).contains(node))
+        .allMatch(node -> author.isSeniorToUsersOf(log.at(List.of(node.cid())), invite));
   }
 
   /** Returns the reason why the assignment of a role to an account is not final, or empty. */
@@ -125,6 +116,13 @@ public final class Finality {
   private boolean isVoidAfter(EntryNode node, Authorization authorization) {
     Optional<DeviceRecord> invite = authorization.invite().map(one -> invite(one.cid()));
     return invite.filter(this::isVoid).isPresent()
+        || invite.stream()
+            .flatMap(one -> one.removals().stream())
+            .anyMatch(
+                entry ->
+                    entry.isFinalRemoval()
+                        && entry.authorization().orElseThrow().isSeniorTo(authorization)
+                        && !descendantsOf(authorization.deviceSince()).contains(entry))
         || Stream.of(
                 decisionsAbout(Revocations.subjectOf(authorization.device())),
                 decisionsAbout(authorization.member().digest()),
@@ -136,57 +134,6 @@ public final class Finality {
                     authorization.isRevokedBy(entry.entry())
                         && entry.authorization().orElseThrow().isSeniorTo(authorization)
                         && !descendantsOf(entry).contains(node));
-  }
-
-  /**
-   * Returns the invites with which a removed device could still add a device that writes effective
-   * entries. A removal alone deactivates such a device, but does not void its entries. Neither does
-   * the revocation of the invite by a junior admin.
-   */
-  private List<DeviceRecord> findUsableInvites(DeviceRecord device) {
-    Set<EntryNode> removals = device.removals();
-    List<EntryNode> revokedByJuniors =
-        JuniorRevocations.findInvites(log, now, device.key()).stream()
-            .map(JuniorRevocations::entryOf)
-            .toList();
-    List<DeviceRecord> found = new ArrayList<>();
-    now.invites()
-        .forEach(
-            invite -> {
-              if (device.knowsSecretOf(invite)
-                  && !invite.isSpent()
-                  && !isVoid(invite)
-                  && (isOnlyDeactivated(invite, removals)
-                      || revokedByJuniors.contains(JuniorRevocations.entryOf(invite)))
-                  && !isVoidedByOtherEntry(invite, device)) {
-                found.add(invite);
-              }
-            });
-    return found;
-  }
-
-  private static boolean isOnlyDeactivated(DeviceRecord invite, Set<EntryNode> deviceRemovals) {
-    return invite.revocations().findAny().isEmpty()
-        && !Collections.disjoint(invite.removals(), deviceRemovals);
-  }
-
-  /**
-   * Returns true if a recovered device has removed an owner's device, or if an admin has removed
-   * the member of an invite after the device. Both entries void the entries of added devices.
-   */
-  private boolean isVoidedByOtherEntry(DeviceRecord invite, DeviceRecord device) {
-    boolean isOutranked =
-        invite.effectiveChange().invite().flatMap(EntryNode::authorization).stream()
-                .anyMatch(one -> one.role() == Role.OWNER || invite.isUsedBy(device.key()))
-            && device.removals().stream().anyMatch(one -> RecoveryPrecedence.rankOf(one) > 0);
-    return isOutranked
-        || decisionsAbout(invite.member().digest())
-            .filter(one -> one.entry() instanceof Entry.AssignRole to && to.role().isEmpty())
-            .anyMatch(
-                one ->
-                    invite.removals().stream()
-                        .filter(removal -> !CutoffMarker.isVoluntary(removal.entry()))
-                        .anyMatch(removal -> descendantsOf(removal).contains(one)));
   }
 
   private boolean isVoid(DeviceRecord invite) {

@@ -6,14 +6,6 @@ public enum FinalityLimit {
   NOT_AN_ADMIN,
   /** An affected device is or was senior to the caller. */
   SENIOR_TARGET,
-  /** The caller was no admin device before the first removal, and so cannot repeat that removal. */
-  LATER_CALLER,
-  /** The device has the secret of a used reusable invite, which no entry can revoke any more. */
-  RESTORED_BACKUP,
   /** A concurrent decision about the caller has voided the entry. */
-  VOIDED,
-  /** A junior admin has cancelled an invite of the device, and the caller cannot repeat that. */
-  CANCELLED_INVITE,
-  /** A junior admin has revoked an invite of the device, which another device has used. */
-  USED_CANCELLED_INVITE
+  VOIDED
 }

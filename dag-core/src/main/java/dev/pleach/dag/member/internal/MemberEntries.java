@@ -228,6 +228,14 @@ public final class MemberEntries {
    * @throws IllegalStateException if the invite is not in the log, was already used, or was revoked
    */
   public byte[] join(MemberLog log, byte[] inviteSeed, String name) {
+    return join(log, inviteSeed, name, List.of());
+  }
+
+  /**
+   * Creates a join that wins against the first joins that this device has discarded. A device that
+   * the log already lists ends its earlier sign-in instead, if the device has a new author key.
+   */
+  public byte[] join(MemberLog log, byte[] inviteSeed, String name, List<Cid> discarded) {
     keys.addInvite(inviteSeed);
     keys.read(log);
     MemberState state = log.now();
@@ -239,9 +247,18 @@ public final class MemberEntries {
     WrappedKey wrappedKey = wrapCurrentKey(state, certificate.point());
     EntryValidator validator = new EntryValidator(database, state, author);
     Optional<String> rejection = Optional.empty();
+    boolean isKnown = state.devices().containsKey(certificate.device());
+    boolean isRepeated = isKnown && !state.authors().containsKey(author);
     for (Cid invite : state.invitesWith(key.publicKey())) {
       Entry join =
-          new Entry.Join(invite, key.sign(signedMessage), certificate, encryptedName, wrappedKey);
+          new Entry.Join(
+              isRepeated,
+              isKnown ? List.of() : discarded,
+              invite,
+              key.sign(signedMessage),
+              certificate,
+              encryptedName,
+              wrappedKey);
       rejection =
           validator
               .validate(join)
@@ -405,8 +422,7 @@ public final class MemberEntries {
    * @param nowMillis the current time, in milliseconds since 1970; expired invites receive no key
    */
   public Optional<byte[]> newKey(MemberState state, long nowMillis) {
-    // The author of a key has the key, so a leaving device could never finish a rotation.
-    if (!state.needsKey() || state.role(author).isEmpty() || state.isLeaving(author)) {
+    if (!state.needsKey() || state.role(author).isEmpty()) {
       return Optional.empty();
     }
     boolean mayWrite = state.role(author).orElseThrow().mayWrite();

@@ -9,6 +9,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.member.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -153,7 +154,8 @@ public final class MemberLog {
             changesPermissions
                 ? new EntryValidator(database, before, block.author()).authorization(entry)
                 : Optional.empty(),
-            AccountLink.decode(entry, before));
+            AccountLink.decode(entry, before),
+            entry instanceof Entry.Join join && invitesWriter(before, join.invite()));
     nodes.put(node.cid(), node);
     stateAfter.put(node.cid(), EntryApplier.apply(before, node, CausalContext.SEQUENTIAL));
     insertionOrder.add(node);
@@ -246,8 +248,8 @@ public final class MemberLog {
   /**
    * Returns true if a device has a role after some entries and the entry of an invite, or if an
    * entry that is not among their ancestors gives the device a role. Such an entry that removes the
-   * device without its request counts too, unless the entry repeats a known removal. So does an
-   * admin's removal of a device that has signed out. Entries that are not in the log are ignored.
+   * device counts too, unless the entry repeats a known removal. So does an admin's removal of a
+   * device that has signed out. Entries that are not in the log are ignored.
    */
   public boolean hadRoleSince(PublicKey device, List<Cid> entries, byte[] inviteSeed) {
     List<Cid> known = new ArrayList<>(entries);
@@ -260,7 +262,7 @@ public final class MemberLog {
     // Two admins may have removed the device before one of them has invited the device again.
     boolean isRemovalKnown =
         Optional.ofNullable(at(known).devices().get(device))
-            .filter(row -> isUnrequestedRemoval(row.effectiveChange().node(), device))
+            .filter(row -> isForcedRemoval(row.effectiveChange().node(), device))
             .isPresent();
     while (pending.containsValue(false)) {
       Map.Entry<EntryNode, Boolean> next = pending.pollLastEntry();
@@ -271,8 +273,7 @@ public final class MemberLog {
         return true;
       }
       if (!next.getValue()
-          && ((!isRemovalKnown && isUnrequestedRemoval(node, device))
-              || decidesSignOut(node, device))) {
+          && ((!isRemovalKnown && isForcedRemoval(node, device)) || decidesSignOut(node, device))) {
         return true;
       }
       node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));
@@ -292,14 +293,18 @@ public final class MemberLog {
             .anyMatch(listing -> listing.node().equals(node));
   }
 
-  private boolean isUnrequestedRemoval(EntryNode node, PublicKey device) {
+  private static boolean invitesWriter(MemberState state, Cid invite) {
+    return Optional.ofNullable(state.invites().get(invite))
+        .map(row -> state.memberRecords().get(row.member()))
+        .flatMap(MemberRecord::role)
+        .filter(Role::mayWrite)
+        .isPresent();
+  }
+
+  private static boolean isForcedRemoval(EntryNode node, PublicKey device) {
     return node.entry() instanceof Entry.RemoveDevice removal
         && removal.device().equals(device)
-        && !CutoffMarker.isVoluntary(removal)
-        && (removal.cutoff().has(CutoffMarker.REFUSES_JOIN)
-            || !new Accounts(at(node.links().stream().map(EntryNode::cid).toList()))
-                .removalRequests()
-                .contains(device));
+        && !CutoffMarker.isVoluntary(removal);
   }
 
   /**

@@ -206,8 +206,7 @@ public final class MemberState {
                     || ((row.isInvite()
                             ? countsArchives && row.isReusable()
                             : !row.key().equals(device))
-                        && mayRead(row)
-                        && !isLeaving(row)));
+                        && mayRead(row)));
     return !hasOther[0];
   }
 
@@ -386,14 +385,9 @@ public final class MemberState {
     List<DeviceRecord> devicesWithoutKey = new ArrayList<>();
     List<DeviceRecord> invitesWithoutKey = new ArrayList<>();
     List<DeviceRecord> limited = new ArrayList<>();
-    Set<Long> leaving = new HashSet<>();
     forEachActive(
         row -> {
           long recipientId = AgreementKey.recipientId(row.point());
-          if (!row.isSpent() && isLeaving(row)) {
-            leaving.add(recipientId);
-            return;
-          }
           if (isLimited(row) && !row.isSpent() && !hasExpired(row)) {
             limited.add(row);
           }
@@ -416,11 +410,6 @@ public final class MemberState {
     // A spent invite that was revoked may read again after its device has joined again.
     unauthorizedHolders.removeIf(
         id -> index.invitesWith(id).stream().map(this::requireInvite).anyMatch(this::mayRead));
-    // A writer of an earlier release gives each new key to a leaving device too. If such a later
-    // entry caused another rotation, the two writers would never stop.
-    unauthorizedHolders.removeAll(leaving);
-    leaving.retainAll(keys.firstHolders());
-    unauthorizedHolders.addAll(leaving);
     limited.sort(Comparator.comparing(row -> row.effectiveChange().node()));
     return new KeyDistributionProblems(
         !unauthorizedHolders.isEmpty() || collectionKeys.isKeyOutdated(),
@@ -430,15 +419,6 @@ public final class MemberState {
         limited.isEmpty()
             ? List.of()
             : collectionKeys.findMissingKeys(limited, members, keys.all()));
-  }
-
-  boolean isLeaving(AuthorId author) {
-    return device(author).map(devices::get).filter(this::isLeaving).isPresent();
-  }
-
-  /** Returns true if an open request ends the read access of a device or an invite. */
-  private boolean isLeaving(DeviceRecord row) {
-    return adminRecords.requests().endsReading(this, row);
   }
 
   /**
@@ -464,7 +444,7 @@ public final class MemberState {
     List<DeviceRecord> readers = new ArrayList<>();
     forEachActive(
         row -> {
-          if (!row.isSpent() && mayRead(row) && !isLeaving(row)) {
+          if (!row.isSpent() && mayRead(row)) {
             readers.add(row);
           }
         });

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tracks the devices that join again after a removal. Immutable.
+ * Tracks the devices that join again. Immutable.
  *
  * @param unadmittedAuthors the keys with which a device has written under a void join, before its
  *     first valid join. Their acts as an admin never count.
@@ -21,24 +21,26 @@ import java.util.Optional;
  */
 record Rejoins(
     PersistentHashMap<AuthorId, RetiredAuthor> retiredAuthors,
-    PersistentHashMap<PublicKey, Request> requests,
     PersistentHashMap<AuthorId, Boolean> unadmittedAuthors,
     PersistentHashMap<AuthorId, Boolean> revokedAuthors) {
   static final Rejoins NONE =
-      new Rejoins(
-          PersistentHashMap.empty(),
-          PersistentHashMap.empty(),
-          PersistentHashMap.empty(),
-          PersistentHashMap.empty());
+      new Rejoins(PersistentHashMap.empty(), PersistentHashMap.empty(), PersistentHashMap.empty());
 
   /**
    * An author key that stays with the member to which its device belonged before the removal.
    *
    * @param name the name that the device had as a device of that member
    * @param removals the number of decisions about the device when the key was retired
+   * @param repeatedJoin the repeated join that has retired the key; empty for a join of another
+   *     kind
    */
   record RetiredAuthor(
-      AuthorId author, PublicKey device, Cid member, SealedName name, int removals) {
+      AuthorId author,
+      PublicKey device,
+      Cid member,
+      SealedName name,
+      int removals,
+      Optional<Cid> repeatedJoin) {
     /** Returns true if a decision about the device only revokes the invite of a later sign-in. */
     boolean isExemptFrom(Decision decision) {
       return decision.subject().equals(Revocations.subjectOf(device))
@@ -47,12 +49,6 @@ record Rejoins(
               && removal.device().equals(device));
     }
   }
-
-  /**
-   * A request of a device for its own removal. The request ends with the next role assignment of
-   * the member.
-   */
-  record Request(PublicKey device, Cid member, List<RoleAssignment> assignments) {}
 
   /**
    * Retires the keys of a removed device if the device joins with a new key. Removals of earlier
@@ -66,6 +62,30 @@ record Rejoins(
             .noneMatch(one -> one.isCurrent() && context.happenedBefore(one.node(), join))) {
       return withUnadmittedAuthors(device, join);
     }
+    return withRetiredAuthors(device, removals.size(), Optional.empty());
+  }
+
+  /**
+   * Ends the earlier sign-in of a device. The writes under a void join take effect only if the
+   * device has now joined the same account as a writer.
+   */
+  Rejoins withRepeatedJoin(DeviceRecord device, EntryNode join, Cid member, MemberState before) {
+    Accounts accounts = new Accounts(before);
+    Rejoins next = withUnadmittedAuthors(device, join);
+    if (!device.wasActive()) {
+      if (join.joinsAsWriter() && accounts.idOf(member).equals(accounts.idOf(device.member()))) {
+        return next;
+      }
+      for (AuthorId author : device.authors()) {
+        next = next.withRevokedAuthor(author);
+      }
+    }
+    Revocations removals = before.adminRecords().about(Revocations.subjectOf(device.key()));
+    return next.withRetiredAuthors(device, removals.decisions().size(), Optional.of(join.cid()));
+  }
+
+  private Rejoins withRetiredAuthors(
+      DeviceRecord device, int removals, Optional<Cid> repeatedJoin) {
     PersistentHashMap<AuthorId, RetiredAuthor> all = retiredAuthors;
     for (AuthorId author : device.authors()) {
       if (!all.containsKey(author)) {
@@ -73,10 +93,10 @@ record Rejoins(
             all.put(
                 author,
                 new RetiredAuthor(
-                    author, device.key(), device.member(), device.name(), removals.size()));
+                    author, device.key(), device.member(), device.name(), removals, repeatedJoin));
       }
     }
-    return new Rejoins(all, requests, unadmittedAuthors, revokedAuthors);
+    return new Rejoins(all, unadmittedAuthors, revokedAuthors);
   }
 
   private Rejoins withUnadmittedAuthors(DeviceRecord device, EntryNode join) {
@@ -89,32 +109,14 @@ record Rejoins(
     for (AuthorId author : device.authors()) {
       all = all.put(author, true);
     }
-    return new Rejoins(retiredAuthors, requests, all, revokedAuthors);
-  }
-
-  /** Records a request if a device binds a known key again after the removal of its member. */
-  Rejoins withAuthorEntry(
-      DeviceRecord device, MemberRecord member, EntryNode entry, CausalContext context) {
-    boolean isRequest =
-        member.role().isEmpty()
-            && device.authors().contains(entry.author())
-            && member.assignments().stream()
-                .allMatch(one -> context.happenedBefore(one.node(), entry));
-    return isRequest
-        ? new Rejoins(
-            retiredAuthors,
-            requests.put(
-                device.key(), new Request(device.key(), device.member(), member.assignments())),
-            unadmittedAuthors,
-            revokedAuthors)
-        : this;
+    return new Rejoins(retiredAuthors, all, revokedAuthors);
   }
 
   /** Revokes all keys of the sign-in that has begun with a key. */
   Rejoins withRevokedSignIn(DeviceRecord device, AuthorId first) {
     Rejoins next = this;
     for (AuthorId author : device.authors()) {
-      if (removalsAtRetirement(author).equals(removalsAtRetirement(first))) {
+      if (retirementOf(author).equals(retirementOf(first))) {
         next = next.withRevokedAuthor(author);
       }
     }
@@ -122,8 +124,9 @@ record Rejoins(
   }
 
   /** The keys of one sign-in are retired together, and so have the same result. */
-  private Optional<Integer> removalsAtRetirement(AuthorId author) {
-    return Optional.ofNullable(retiredAuthors.get(author)).map(RetiredAuthor::removals);
+  private Optional<List<?>> retirementOf(AuthorId author) {
+    return Optional.ofNullable(retiredAuthors.get(author))
+        .map(one -> List.of(one.removals(), one.repeatedJoin()));
   }
 
   /** Revokes a key that a device binds concurrently with the end of a revoked sign-in. */
@@ -138,24 +141,7 @@ record Rejoins(
   }
 
   private Rejoins withRevokedAuthor(AuthorId author) {
-    return new Rejoins(
-        retiredAuthors, requests, unadmittedAuthors, revokedAuthors.put(author, true));
-  }
-
-  List<PublicKey> openRequests(MemberState state) {
-    List<PublicKey> found = new ArrayList<>();
-    requests.forEach(
-        request -> {
-          DeviceRecord device = Objects.requireNonNull(state.devices().get(request.device()));
-          MemberRecord member = Objects.requireNonNull(state.memberRecords().get(request.member()));
-          if (device.isActive()
-              && device.member().equals(request.member())
-              && member.assignments().equals(request.assignments())) {
-            found.add(device.key());
-          }
-        });
-    found.sort(Comparator.comparing(PublicKey::hex));
-    return found;
+    return new Rejoins(retiredAuthors, unadmittedAuthors, revokedAuthors.put(author, true));
   }
 
   /** Returns the devices that a member had before the devices joined another member. */

@@ -8,10 +8,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -31,6 +28,9 @@ public final class RevocationEntries {
           .with(CutoffMarker.CURRENT)
           .with(CutoffMarker.DECIDED)
           .with(CutoffMarker.VOLUNTARY);
+
+  /** The cutoff with which this release writes a voluntary removal or role assignment. */
+  static final RevocationCutoff OWN_ACCOUNT = VOLUNTARY.with(CutoffMarker.OWN_ACCOUNT);
 
   private final MemberEntries entries;
   private final MemberState state;
@@ -96,7 +96,7 @@ public final class RevocationEntries {
     }
     List<byte[]> decision =
         received.isEmpty()
-            ? entries.inParts(state, member, List.of(VOLUNTARY), entry)
+            ? entries.inParts(state, member, List.of(OWN_ACCOUNT), entry)
             : entries.inParts(
                 state,
                 member,
@@ -126,65 +126,16 @@ public final class RevocationEntries {
         .toList();
   }
 
-  /** Creates the entries that remove a device. */
+  /** Creates the entries with which an admin removes a device, even one that is out already. */
   public List<byte[]> removeDevice(PublicKey device, ReceivedBlocks received) {
-    // Earlier releases answer a request with the same entry, so a refusal needs a marker.
-    boolean refusesJoin = new Accounts(state).removalRequests().contains(device);
-    return removeDevice(
-        device,
-        CutoffEncoder.encode(received, _ -> false).stream()
-            .map(cutoff -> refusesJoin ? cutoff.with(CutoffMarker.REFUSES_JOIN) : cutoff)
-            .toList());
-  }
-
-  /**
-   * Creates the entries that revoke the unused invites of a device, and then remove the device. The
-   * removal alone would deactivate a device that uses such an invite concurrently, but would not
-   * void the entries of that device.
-   */
-  public List<byte[]> removeDeviceAndInvites(PublicKey device, ReceivedBlocks received) {
-    List<byte[]> removal = removeDevice(device, received);
-    Role own = state.role(author).orElseThrow();
-    List<byte[]> all = new ArrayList<>();
-    findUnusedInvites(state, device, own).forEach(invite -> all.add(revokeWithUsers(invite)));
-    all.addAll(removal);
-    return all;
-  }
-
-  /** Creates the entry that revokes an invite, and all writes of the devices that use it. */
-  public byte[] revokeWithUsers(Cid invite) {
-    RevocationCutoff noBlock =
-        CutoffEncoder.encode(new ReceivedBlocks(Map.of(), Optional.of(Set.of())), _ -> false)
-            .get(0)
-            .with(CutoffMarker.REVOKES_USERS);
-    return entries.validateAndEncode(state, new Entry.RevokeInvite(invite, noBlock));
-  }
-
-  /** Returns the unused invites of a device that an admin with a role may revoke, in log order. */
-  static List<Cid> findUnusedInvites(MemberState state, PublicKey device, Role admin) {
-    DeviceRecord row = Objects.requireNonNull(state.devices().get(device));
-    List<EntryNode> found = new ArrayList<>();
-    state
-        .index()
-        .activeInvites()
-        .forEach(
-            candidate -> {
-              EntryNode entry = candidate.effectiveChange().invite().orElseThrow();
-              DeviceRecord invite = Objects.requireNonNull(state.invites().get(entry.cid()));
-              Optional<Role> role = state.member(invite.member()).flatMap(Member::role);
-              if (invite.joins().isEmpty()
-                  && row.knowsSecretOf(invite)
-                  && role.map(one -> one.compareTo(admin) <= 0).orElse(true)) {
-                found.add(entry);
-              }
-            });
-    Collections.sort(found);
-    return found.stream().map(EntryNode::cid).toList();
+    List<RevocationCutoff> parts = new ArrayList<>(CutoffEncoder.encode(received, _ -> false));
+    parts.add(parts.remove(parts.size() - 1).with(CutoffMarker.FINAL));
+    return removeDevice(device, parts);
   }
 
   /** Creates the entry with which a member gives up a device. All its writes stay in effect. */
   public List<byte[]> removeDeviceVoluntarily(PublicKey device) {
-    return removeDevice(device, List.of(VOLUNTARY));
+    return removeDevice(device, List.of(OWN_ACCOUNT));
   }
 
   private List<byte[]> removeDevice(PublicKey device, List<RevocationCutoff> cutoffs) {
@@ -200,7 +151,7 @@ public final class RevocationEntries {
   public byte[] beginExtension(Extension.Type type) {
     Optional<Role> role = state.role(author);
     boolean isMove = type == Extension.Type.HOST && role.equals(Optional.of(Role.RELAY));
-    if (type != Extension.Type.REQUEST && !isMove && role.filter(Role::mayInvite).isEmpty()) {
+    if (!isMove && role.filter(Role::mayInvite).isEmpty()) {
       throw new IllegalStateException(
           "a member with the role '"
               + role.map(Role::word).orElse("none")

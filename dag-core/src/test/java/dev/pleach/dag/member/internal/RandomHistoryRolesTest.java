@@ -68,16 +68,23 @@ class RandomHistoryRolesTest {
                   Set.of(),
                   () -> ReceivedBlocks.UNDECIDED)
               .forEach(device::writeInChain);
-      case 3 ->
-          (random.nextBoolean()
-                  ? decisions.removeDevice(other.peerKey.publicKey(), ReceivedBlocks.UNDECIDED)
-                  : decisions.removeDeviceVoluntarily(other.peerKey.publicKey()))
-              .forEach(device::writeInChain);
+      case 3 -> removeAsThatCommit(device, other, random.nextBoolean());
       case 4 -> device.entries.newKey(state, TestDevice.NOW).ifPresent(device::writeInChain);
       case 5 -> device.role(device).ifPresent(any -> device.writeInChain(device.entries.author()));
       case 6, 7 -> device.syncWith(devices.toArray(TestDevice[]::new));
       default -> device.syncWith(other);
     }
+  }
+
+  /** Writes a removal without the markers that later releases have added. */
+  private static void removeAsThatCommit(TestDevice author, TestDevice device, boolean isDecision) {
+    RevocationCutoff cutoff =
+        isDecision
+            ? CutoffEncoder.encode(ReceivedBlocks.UNDECIDED, _ -> false).get(0)
+            : RevocationEntries.VOLUNTARY;
+    author.writeInChain(
+        author.entries.validateAndEncode(
+            author.state(), new Entry.RemoveDevice(device.peerKey.publicKey(), cutoff)));
   }
 
   private void addDevice(TestDevice inviter) {

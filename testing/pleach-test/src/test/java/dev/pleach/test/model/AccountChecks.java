@@ -1,13 +1,11 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
 import dev.pleach.test.model.SignIns.Invitation;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,35 +36,8 @@ final class AccountChecks {
     if (run.rights.hasSignedOut(peer)
         ? self.isPresent()
         : !isPerson && !(self.isEmpty() && run.rights.mayBeOut(peer))) {
-      fail(signIn, self.isEmpty(), "self() of " + signIn + " is " + self);
+      run.fail(Invariant.IDENTITY, Optional.empty(), "self() of " + signIn + " is " + self);
     }
-  }
-
-  private void fail(SignIn signIn, boolean isOut, String message) {
-    boolean isKnown =
-        isOut
-            && wasRemovedBySecondAnswer(signIn)
-            && signIn.peer().database().members().joinFailure().orElse("").contains("new invite");
-    run.fail(
-        Invariant.IDENTITY,
-        Cause.SECOND_ANSWER
-            .when(isKnown)
-            .or(() -> run.rights.causeOfVoidedSignIn(signIn, any -> true).filter(any -> isOut)),
-        message);
-  }
-
-  /** Returns true if a removal without a call is concurrent with the join of a sign-in. */
-  private boolean wasRemovedBySecondAnswer(SignIn signIn) {
-    String key = signIn.peer().device.peerId().key().hex();
-    return run.recorder.blocksSince(0).stream()
-        .filter(EntryKind.REMOVAL::matches)
-        .filter(block -> HexFormat.of().formatHex(block.payload()).contains(key))
-        .map(Block::cid)
-        .filter(entry -> !run.rights.removalsOf(signIn.peer()).contains(entry))
-        .anyMatch(
-            entry ->
-                !run.signIns.follows(signIn, entry)
-                    && !run.signIns.isAmong(signIn, run.signIns.ancestorsOf(entry)));
   }
 
   /** Checks that no device has joined with an invite that it had presented before its removal. */
@@ -94,9 +65,9 @@ final class AccountChecks {
       if (isActive
           ? run.rights.isOut(signIn, known) || run.rights.hasSignedOut(peer)
           : !mayBeMissing(signIn, known)) {
-        fail(
-            signIn,
-            !isActive,
+        run.fail(
+            Invariant.IDENTITY,
+            Optional.empty(),
             signIn + (isActive ? " is a member after its removal" : " is no member"));
       }
     }

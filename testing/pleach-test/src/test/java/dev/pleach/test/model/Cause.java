@@ -21,24 +21,6 @@ enum Cause {
   EVICTED_DELETE,
 
   /**
-   * Two devices that are not connected have answered one request for the removal of a device, and
-   * the second answer has removed the device after its new join.
-   */
-  SECOND_ANSWER,
-
-  /**
-   * The removal of a member has voided the concurrent sign-out of its device, and so also applies
-   * to the next sign-in of the device.
-   */
-  VOIDED_SIGN_OUT,
-
-  /**
-   * A device whose invite was voided has joined again, and its earlier write takes effect although
-   * its member was demoted in the meantime.
-   */
-  VOIDED_INVITE_WRITE,
-
-  /**
    * A new invite has replaced a late join through a folder, which has hidden the documents without
    * an event of the replica.
    */
@@ -66,11 +48,6 @@ enum Cause {
    * parent.
    */
   ORPHANED_NODE,
-  /**
-   * An admin device that lacked the removal of a lost phone has executed that phone's request to
-   * remove the member's other phone, or to lower the member's role.
-   */
-  EXECUTED_REQUEST,
   /**
    * A subscriber beside a member reports a complete coverage, although a host has a further
    * matching document. An exhausted quota has interrupted the first sync of that host.

@@ -32,13 +32,6 @@ enum ExpectedFinality {
     if (!roleOf(run, caller).mayInvite() || seniority(run).compare(target, caller) < 0) {
       return isSimple ? LIMITED : UNKNOWN;
     }
-    if (caller.kind() != SignIn.Kind.RECOVERY
-        && removals.stream().anyMatch(one -> run.signIns.follows(caller, one.entry()))) {
-      return isSimple && !hasLinkedPhone(run, theft) ? LIMITED : UNKNOWN;
-    }
-    if (hasUsedBackupInvite(run, theft, known)) {
-      return isSimple && caller.kind() != SignIn.Kind.RECOVERY ? LIMITED : UNKNOWN;
-    }
     return FINAL;
   }
 
@@ -49,23 +42,6 @@ enum ExpectedFinality {
         && !run.rights.mayLoseInvite(signIn)
         && !run.rights.mayHaveCancelledInvite(signIn)
         && run.rights.about(signIn).noneMatch(one -> known.contains(one.entry()));
-  }
-
-  /** A member removes a linked phone by a request, which an admin device executes at any time. */
-  private static boolean hasLinkedPhone(Run run, Theft theft) {
-    return List.of(theft.lostPhone, theft.otherPhone).stream()
-        .anyMatch(phone -> run.signIns.current(phone).kind() == SignIn.Kind.ADDED_DEVICE);
-  }
-
-  private static boolean hasUsedBackupInvite(Run run, Theft theft, Set<Cid> known) {
-    return theft.backupInvite.stream()
-        .anyMatch(
-            invite ->
-                run.signIns.all().stream()
-                    .anyMatch(
-                        one ->
-                            one.invite().equals(invite.entry())
-                                && run.signIns.isAmong(one, known)));
   }
 
   /**

@@ -211,34 +211,6 @@ final class Rights {
                     edit + " is still revoked after its acceptance on " + decider));
   }
 
-  /**
-   * Returns a cause if the previous member of a device was removed beside the device's sign-out.
-   *
-   * @param isCause selects the removals that explain the violation
-   */
-  Optional<Cause> causeOfVoidedSignIn(SignIn signIn, Predicate<Decision> isCause) {
-    SignIn previous = previousOf(signIn);
-    return Cause.VOIDED_SIGN_OUT.when(
-        !previous.equals(signIn)
-            && about(previous)
-                .filter(end -> end.isAboutDevice() && run.signIns.follows(signIn, end.entry()))
-                .anyMatch(
-                    end ->
-                        about(previous)
-                            .anyMatch(
-                                removal ->
-                                    isCause.test(removal)
-                                        && !removal.isAboutDevice()
-                                        && removal.role() == Role.RELAY
-                                        && !removal.received().contains(end.entry())
-                                        && !run.signIns.follows(signIn, removal.entry()))));
-  }
-
-  private SignIn previousOf(SignIn signIn) {
-    return run.signIns.latest(
-        signIn.peer().name(), join -> run.recorder.positionOf(join) < signIn.position());
-  }
-
   private boolean covers(Acceptance acceptance, Edit edit) {
     return acceptance.member.equals(run.signIns.of(edit.cid).member())
         && acceptance.received.contains(edit.cid);
@@ -551,21 +523,14 @@ final class Rights {
                 isInRevokedPurge(view, edit) && (!isSettled || reportsRevokedPurge(view)))) {
           run.fail(
               Invariant.RIGHTS,
-              causeOfVoidedSignIn(signIn, removal -> !removal.isVoluntary()),
+              Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
           && !known.isEmpty()
           && !isAccepted(edit)
           && known.stream().allMatch(decision -> mustRevoke(view.peer(), decision, edit))) {
-        run.fail(
-            Invariant.RIGHTS,
-            Cause.VOIDED_INVITE_WRITE.when(
-                signIn.kind() == SignIn.Kind.ADDED_DEVICE
-                    && known.stream().allMatch(decision -> decision.role() == Role.READ)
-                    && mayLoseInvite(signIn)
-                    && !run.signIns.current(signIn.peer()).equals(signIn)),
-            view + ": " + edit + " is not revoked");
+        run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
       }
     }
   }

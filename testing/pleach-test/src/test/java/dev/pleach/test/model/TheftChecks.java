@@ -1,7 +1,5 @@
 package dev.pleach.test.model;
 
-import dev.pleach.dag.Cid;
-import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Checks that an admin's removal of a stolen device is final on each device that the removal has
@@ -232,29 +229,8 @@ final class TheftChecks {
     if (!roles.equals(List.of(phone.initialRole))) {
       run.fail(
           Invariant.OTHER_PHONE_STAYS,
-          Cause.EXECUTED_REQUEST.when(hasExecutedRequest(viewer)),
+          Optional.empty(),
           viewer + " lists " + phone + " with the roles " + roles);
     }
-  }
-
-  /**
-   * Returns true if a device has an entry about the other phone or a member that no call has
-   * written, and whose author had received a decision of the thief but no final removal.
-   */
-  private boolean hasExecutedRequest(Peer viewer) {
-    List<Decision> requests = run.rights.about(run.signIns.current(theft.otherPhone)).toList();
-    Set<Cid> stored = run.ledger.blocksOn(viewer.device);
-    return run.recorder.blocksSince(0).stream()
-        .filter(
-            block ->
-                EntryKind.removes(block, theft.otherPhone.device) || EntryKind.ROLE.matches(block))
-        .map(Block::cid)
-        .filter(entry -> stored.contains(entry) && !run.rights.isEntryOfCall(entry))
-        .map(run.signIns::ancestorsOf)
-        .anyMatch(
-            past ->
-                requests.stream().anyMatch(request -> past.contains(request.entry()))
-                    && finalRemovalsOn(viewer).stream()
-                        .noneMatch(removal -> past.containsAll(removal.log())));
   }
 }

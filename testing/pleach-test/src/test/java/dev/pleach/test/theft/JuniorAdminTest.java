@@ -125,13 +125,9 @@ class JuniorAdminTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "true, false, before the cancellation",
-    "true, true, has used a cancelled invite",
-    "false, true, has used a cancelled invite"
-  })
-  void removeDevice_cancellationCannotBeRepeated_namesTheRemedy(
-      boolean isCallerNew, boolean hasReceivedTheJoin, String reason) {
+  @CsvSource({"true, false", "true, true", "false, true"})
+  void removeDevice_eveHasCancelledAUsedInvite_isFinal(
+      boolean isCallerNew, boolean hasReceivedTheJoin) {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice eve = theft.addAdmin();
       TestDevice added = useInviteThatEveCancels(theft, eve);
@@ -142,11 +138,6 @@ class JuniorAdminTest {
       TestDevice caller = isCallerNew ? theft.addOwnDevice("newPhone", theft.ann) : theft.ann;
       theft.sync(theft.ann, caller);
 
-      RevocationResult result = theft.remove(caller, theft.lost);
-
-      assertThat(result.isFinal()).isFalse();
-      assertThat(result.warnings()).anyMatch(one -> one.contains(reason));
-      removeAndGrantAgain(caller);
       assertThat(theft.remove(caller, theft.lost).isFinal()).isTrue();
       assertFinalAgainst(theft, added, eve, caller);
     }
@@ -157,9 +148,6 @@ class JuniorAdminTest {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice eve = theft.addAdmin();
       TestDevice dan = joinAfterCancellation(theft, useInviteThatEveCancels(theft, eve));
-
-      theft.remove(theft.ann, theft.lost);
-      removeAndGrantAgain(theft.ann);
 
       assertThat(theft.remove(theft.ann, theft.lost).isFinal()).isTrue();
       theft.sync(theft.carl);
@@ -179,11 +167,6 @@ class JuniorAdminTest {
       TestDevice dan = theft.join("dan", theft.ann, forDan);
       theft.sync(theft.ann, dan);
 
-      RevocationResult result = theft.remove(theft.ann, theft.lost);
-
-      assertThat(result.isFinal()).isFalse();
-      assertThat(result.warnings()).anyMatch(one -> one.contains("has used a cancelled invite"));
-      removeAndGrantAgain(theft.ann);
       assertThat(theft.remove(theft.ann, theft.lost).isFinal()).isTrue();
       theft.thieves.add(tablet);
       assertFinalAgainst(theft, tablet, eve, theft.ann);
@@ -191,9 +174,8 @@ class JuniorAdminTest {
     }
   }
 
-  /** Reproduces KF-169. */
   @Test
-  void removeDevice_ofTheUserOfACancelledInvite_alsoRemovesItsGuest() {
+  void removeDevice_ofTheUserOfACancelledInvite_keepsItsGuest() {
     try (Theft theft = new Theft(Role.ADMIN)) {
       TestDevice tablet = useInviteThatEveCancels(theft, theft.addAdmin());
       TestDevice dan = joinAfterCancellation(theft, tablet);
@@ -203,8 +185,9 @@ class JuniorAdminTest {
       RevocationResult result = theft.remove(theft.ann, tablet);
 
       theft.sync(theft.carl);
-      assertThat(theft.isMember(dan)).isFalse();
-      assertThat(result.warnings()).anyMatch(one -> one.contains(dan.peerId().toString()));
+      assertThat(theft.isMember(dan)).isTrue();
+      assertThat(result.isFinal()).isTrue();
+      assertThat(result.warnings()).isEmpty();
     }
   }
 
@@ -216,11 +199,6 @@ class JuniorAdminTest {
     TestDevice dan = theft.join("dan", theft.ann, forDan);
     theft.sync(theft.ann, dan);
     return dan;
-  }
-
-  private static void removeAndGrantAgain(TestDevice admin) {
-    members(admin).revoke("bob", Duration.ZERO);
-    members(admin).grant("bob", Role.ADMIN, List.of(), Duration.ZERO);
   }
 
   /** Only the stolen phone has the join and the write of the returned device. */

@@ -74,29 +74,21 @@ class RemovalLimitsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"earlier admin", "readmission", "recovery"})
-  void removeDevice_callerHasJoinedAfterTheFirstRemoval_isFinalAfterARemedy(String remedy) {
+  @ValueSource(strings = {"earlier admin", "later admin", "recovery"})
+  void removeDevice_afterTheRemovalByTheMember_isFinalOnEachAdminDevice(String kind) {
     try (Theft theft = new Theft(Role.WRITE)) {
       theft.remove(theft.bob, theft.lost);
       theft.sync(theft.ann);
-      TestDevice caller = theft.addAdmin();
-      assertNotFinal(
-          theft.remove(caller, theft.lost), "admin device before", "recovery link", "grant");
-
-      switch (remedy) {
-        case "earlier admin" -> caller = theft.ann;
-        case "recovery" -> caller = theft.join("recovered", theft.host, theft.recoveryLink());
-        default -> readmitBob(caller);
-      }
+      TestDevice caller =
+          switch (kind) {
+            case "earlier admin" -> theft.ann;
+            case "recovery" -> theft.join("recovered", theft.host, theft.recoveryLink());
+            default -> theft.addAdmin();
+          };
 
       assertFinal(theft.remove(caller, theft.lost));
       theft.assertFinalAgainst(INVITE_AND_REMOVE, caller);
     }
-  }
-
-  private static void readmitBob(TestDevice admin) {
-    members(admin).revoke("bob", Duration.ZERO);
-    members(admin).grant("bob", Role.WRITE, List.of());
   }
 
   @ParameterizedTest
@@ -169,19 +161,14 @@ class RemovalLimitsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void removeDevice_backupOfThePhone_needsAReadmissionOnlyAfterARestore(boolean wasRestored)
-      throws IOException {
+  void removeDevice_backupOfThePhone_addsNoDevice(boolean wasRestored) throws IOException {
     try (Theft theft = new Theft(Role.WRITE)) {
       ByteArrayOutputStream backup = new ByteArrayOutputStream();
       database(theft.lost).backup(backup);
       if (wasRestored) {
         restore(theft, "tablet", backup);
-        theft.sync(theft.lost);
-        assertNotFinal(theft.remove(theft.ann, theft.lost), "backup", "revoke", "grant");
-        readmitBob(theft.ann);
-      } else {
-        theft.sync(theft.lost);
       }
+      theft.sync(theft.lost);
       assertFinal(theft.remove(theft.ann, theft.lost));
 
       // These entries put the thief's join after the removal in the order of the log.

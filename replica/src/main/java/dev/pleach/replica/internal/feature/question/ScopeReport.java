@@ -63,8 +63,8 @@ public record ScopeReport(
      */
     HOSTS_ATTACHMENTS,
     /**
-     * The scope is a member log, and the sender of the question lacks a content key or waits to
-     * join again. The receiver writes the entries that it owes before it answers.
+     * The scope is a member log, and the sender of the question lacks a content key. The receiver
+     * writes the entries that it owes before it answers.
      */
     NEEDS_KEY,
     /**

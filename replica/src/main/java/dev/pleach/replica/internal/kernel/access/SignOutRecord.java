@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.internal.Accounts;
@@ -9,6 +10,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -47,6 +49,18 @@ public final class SignOutRecord {
     store.commit(
         Batch.ofStates(
             List.of(StateRecord.put(replacedPrefix + join.digest().hex(), new byte[] {1}))));
+  }
+
+  /** Returns the joins that {@link #putReplaced} has recorded. */
+  List<Cid> replacedJoins() {
+    List<Cid> joins = new ArrayList<>();
+    store
+        .states()
+        .forEach(
+            replacedPrefix,
+            (key, _) ->
+                joins.add(Cid.ofBlock(Digest.parse(key.substring(replacedPrefix.length())))));
+    return joins;
   }
 
   /** Returns true if the log lists this device as active in a sign-in that has ended. */
