@@ -21,12 +21,6 @@ enum Cause {
   EVICTED_DELETE,
 
   /**
-   * A new invite has replaced a late join through a folder, which has hidden the documents without
-   * an event of the replica.
-   */
-  REPLACED_LATE_JOIN,
-
-  /**
    * A decision has revoked the erasure of a collection and a later write to the new collection.
    * Accepting the writes does not restore that write.
    */

@@ -122,4 +122,41 @@ class JoinScriptsTest {
     }
     run.network.disconnectAll();
   }
+
+  @Test
+  void expiredInvite_newInviteDiscardsTheJoin_listenersGetEveryChange() {
+    assertNoViolation(
+        "LIVE_QUERIES+LONG_PAUSES+FOLDER_JOINS", JoinScriptsTest::observeAfterLateJoin);
+  }
+
+  private static Peer observeAfterLateJoin(Script script) {
+    Run run = script.run;
+    SignIns.Invitation expired = JoinActions.invite(run, script.admin, Duration.ofHours(2));
+    DeviceActions.pause(run, 3);
+    Peer guest = JoinActions.join(run, expired);
+    JoinActions.shareFolder(run, guest, script.admin);
+    script.meet(guest, script.owner);
+    run.observe(guest);
+    return guest;
+  }
+
+  @Test
+  void expiredInvite_newInviteDiscardsTheJoin_queriesFollowAcrossARestart() {
+    assertNoViolation(
+        "LONG_PAUSES+FOLDER_JOINS",
+        script -> {
+          Run run = script.run;
+          Peer guest = observeAfterLateJoin(script);
+          assertThat(guest.database().collection(DocumentLocation.JOBS).find().toList())
+              .isNotEmpty();
+          String member = run.signIns.current(guest).member();
+          AccountActions.signIn(run, guest, AccountActions.inviteDevice(run, script.owner, member));
+          run.network.settle();
+          assertThat(guest.database().collection(DocumentLocation.JOBS).find().toList()).isEmpty();
+          guest.device.restart();
+          script.meet(guest, script.owner);
+          assertThat(guest.database().collection(DocumentLocation.JOBS).find().toList())
+              .isNotEmpty();
+        });
+  }
 }

@@ -2,7 +2,6 @@ package dev.pleach.test.model;
 
 import dev.pleach.docdb.Filter;
 import dev.pleach.test.NetworkInspector;
-import java.time.Duration;
 import java.util.List;
 
 /** Reproduces the known failures that have no seed in {@code known-failures.txt}. */
@@ -12,7 +11,6 @@ final class KnownFailureScripts {
   static void perform(Cause cause, Script script) {
     switch (cause) {
       case COPIED_CHARACTER -> revertDeletionTwice(script);
-      case REPLACED_LATE_JOIN -> useExpiredInviteThroughFolder(script);
       case UNSCANNED_HOST -> subscribeBesideFullHost(script);
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
@@ -40,15 +38,5 @@ final class KnownFailureScripts {
     NetworkInspector.connect(run.network, subscriber.device, run.host());
     HostScanActions.checkQuietConnection(run, subscriber, true);
     run.resetLinks();
-  }
-
-  private static void useExpiredInviteThroughFolder(Script script) {
-    Run run = script.run;
-    SignIns.Invitation expired = JoinActions.invite(run, script.admin, Duration.ofHours(2));
-    DeviceActions.pause(run, 3);
-    Peer guest = JoinActions.join(run, expired);
-    JoinActions.shareFolder(run, guest, script.admin);
-    script.meet(guest, script.owner);
-    run.observe(guest);
   }
 }

@@ -38,7 +38,7 @@ final class LiveQueries {
   private final Collection collection;
   private final Map<Value, Document> watched = new HashMap<>();
   private final Map<DocumentId, DocumentSnapshot> states = new HashMap<>();
-  private final Map<Optional<Cause>, String> wrongChanges = new LinkedHashMap<>();
+  private final List<String> wrongChanges = new ArrayList<>();
   private final List<Document> list = new ArrayList<>();
 
   /** The texts that the patches of {@link Collection#watchText} have built, by {@code _id}. */
@@ -130,12 +130,7 @@ final class LiveQueries {
     Optional<Value> last = content(states.put(change.document(), change.after()));
     Optional<Value> before = content(change.before());
     if (!last.equals(before) && change.cause() != ChangeCause.REPLACED) {
-      wrongChanges.putIfAbsent(
-          Cause.REPLACED_LATE_JOIN.when(
-              before.isEmpty()
-                  && change.cause() == ChangeCause.REEVALUATED
-                  && hasReplacedLateJoin()),
-          peer + " had " + last + ", and gets " + change.cause() + " from " + before);
+      wrongChanges.add(peer + " had " + last + ", and gets " + change.cause() + " from " + before);
     }
     if ((change.cause() == ChangeCause.COMMITTED || change.cause() == ChangeCause.RELEASED)
         && !run.isPrivate()
@@ -157,14 +152,8 @@ final class LiveQueries {
             .readOnLane(change.document(), change.headsBefore())
             .flatMap(LiveQueries::content);
     if (!merged.equals(before)) {
-      wrongChanges.putIfAbsent(
-          Optional.empty(), peer + " merges the earlier state " + before + " again as " + merged);
+      wrongChanges.add(peer + " merges the earlier state " + before + " again as " + merged);
     }
-  }
-
-  private boolean hasReplacedLateJoin() {
-    List<SignIn> signIns = run.signIns.ofDevice(peer.name());
-    return run.usesFolder() && signIns.size() > 1 && run.expiries.mayHaveExpired(signIns.get(0));
   }
 
   /**
@@ -172,7 +161,9 @@ final class LiveQueries {
    * events.
    */
   private void checkChanges() {
-    wrongChanges.forEach((cause, message) -> run.fail(Invariant.EVENT_SEQUENCE, cause, message));
+    wrongChanges.stream()
+        .limit(1)
+        .forEach(message -> run.fail(Invariant.EVENT_SEQUENCE, Optional.empty(), message));
   }
 
   private static Optional<Value> content(DocumentSnapshot state) {

@@ -61,6 +61,24 @@ record MissingKeys(Set<ScopeId> scopesWithNewKeys, Optional<StateRecord> record)
         stillMissing.equals(before) ? Optional.empty() : Optional.of(record(name, stillMissing)));
   }
 
+  /**
+   * Returns the result for a log that is about to be discarded with all its keys. The collections
+   * must be merged again after the discard, and once more when a new join brings a key back. The
+   * catalogue keeps its state meanwhile, so that the collections stay open.
+   */
+  static MissingKeys afterDiscard(LocalMemberLog log, List<ScopeId> scopes) {
+    Set<Key> lost = new LinkedHashSet<>();
+    for (ScopeId scope : scopes) {
+      log.missingWithoutJoin(scope).stream()
+          .limit(KEYS_MAX - lost.size())
+          .forEach(id -> lost.add(new Key(scope, id)));
+    }
+    Set<ScopeId> collections = new TreeSet<>(scopes);
+    log.findCatalogue().ifPresent(collections::remove);
+    return new MissingKeys(
+        collections, Optional.of(record(RECORD + log.name().scope().hex(), lost)));
+  }
+
   private static Set<Key> read(byte[] bytes) {
     Set<Key> keys = new LinkedHashSet<>();
     for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.remaining() >= KEY_BYTES; ) {

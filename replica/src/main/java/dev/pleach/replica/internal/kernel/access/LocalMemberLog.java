@@ -324,6 +324,11 @@ public final class LocalMemberLog {
     return keys;
   }
 
+  /** Returns the ids of the keys of a scope that this device lacks once the log is discarded. */
+  public List<Integer> missingWithoutJoin(ScopeId scope) {
+    return unreadKeys.copyOfUnread().missing(state(), scope);
+  }
+
   /** Returns the id of the catalogue's scope in a database with a key per collection. */
   public ScopeId catalogue() {
     return catalogue;
