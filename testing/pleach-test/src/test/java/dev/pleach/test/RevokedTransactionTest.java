@@ -305,6 +305,28 @@ class RevokedTransactionTest {
     assertThat(Set.copyOf(firstWrites.values())).hasSize(1);
   }
 
+  @Test
+  void revocation_subscriberLacksTheFirstPart_hidesTheSubscribedPart() {
+    team.database(cat).subscriptions("till").subscribe("x", X);
+    team.database(bob)
+        .runInTransaction(
+            tx -> {
+              tx.collection("till").insertOne(Document.of("_id", "receipt"));
+              tx.collection("till").updateOne(X, Update.inc("sum", -40));
+              tx.collection("bank").updateOne(X, Update.inc("sum", 40));
+            });
+    network.meet(bob, cat);
+    assertSums(60, 40);
+
+    team.database(ann).members().grant("bob", Role.WRITE, List.of("till"));
+    network.meet(ann, cat);
+    assertSums(100, 0);
+
+    network.meet(bob, ann);
+    team.database(ann).members().acceptWrites("bob");
+    assertFinalSums(60, 40);
+  }
+
   /** Adds an admin, and leaves the owner only the till. */
   private TestDevice addOffice(String collections) {
     TestDevice office = team.join("office", Role.ADMIN, collections);

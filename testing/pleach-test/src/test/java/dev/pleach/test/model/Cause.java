@@ -30,11 +30,6 @@ enum Cause {
    * restore has discarded. A peer with that commit does not wait for the part.
    */
   FORKED_PART,
-  /**
-   * A subscriber shows a part of a transaction, and does not report that another part is revoked,
-   * because a third part is outside its subscriptions.
-   */
-  UNSUBSCRIBED_PART,
   /** A removed admin has erased a part of its own transaction, and the other parts keep waiting. */
   ERASED_PART,
   /**

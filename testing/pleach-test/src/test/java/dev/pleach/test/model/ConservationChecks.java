@@ -205,21 +205,9 @@ final class ConservationChecks {
     }
     if (!isExempt) {
       Optional<Cause> cause =
-          revoking.isPresent()
-              ? Cause.UNSUBSCRIBED_PART.when(cannotWait && lacksPartBesides(peer, part))
-              : Cause.FORKED_PART.when(!isSettled && isBehindFork(peer, part.call));
+          Cause.FORKED_PART.when(revoking.isEmpty() && !isSettled && isBehindFork(peer, part.call));
       run.fail(Invariant.ATOMICITY, cause, message + (isSettled ? ", and is silent" : ""));
     }
-  }
-
-  /** Returns true if a subscriber lacks a further part in the collection of a part. */
-  private boolean lacksPartBesides(Peer peer, Edit part) {
-    String collection = part.location().collection();
-    Set<Edit> stored = run.ledger.editsOn(peer.device);
-    return peer.mayLack(collection)
-        && part.call.stream()
-            .anyMatch(
-                one -> one.location().collection().equals(collection) && !stored.contains(one));
   }
 
   /** Returns true if a device lacks a part, and has an edit that a restore took from its author. */

@@ -1,8 +1,10 @@
 package dev.pleach.replica.internal.kernel.commit;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +37,11 @@ final class SplitTransactions {
   private final Set<Cid> checked;
   private final Map<DocumentId, List<Block>> cachedHistories = new HashMap<>();
   private final Map<Cid, List<Block>> cachedTransactions = new HashMap<>();
+  private final Map<Writes, Map<Long, List<Block>>> cachedParts = new HashMap<>();
   private final Map<DocumentId, Set<Cid>> hidden = new TreeMap<>();
   private final Set<DocumentId> exposed = new TreeSet<>();
+
+  private record Writes(ScopeId scope, AuthorId author) {}
 
   SplitTransactions(
       LocalStore local, HistoryReader histories, TransactionGate gate, Set<Cid> checked) {
@@ -56,7 +62,7 @@ final class SplitTransactions {
     List<DocumentId> documents = new ArrayList<>();
     for (Block changed : parts.withChangedEffect(name, wasListed)) {
       if (!checked.contains(changed.cid()) && !TransactionMarker.partsIn(changed).isEmpty()) {
-        List<Block> transaction = parts.reachableFrom(changed);
+        List<Block> transaction = partsOf(changed);
         transaction.forEach(part -> checked.add(part.cid()));
         transaction.forEach(part -> documents.add(part.document()));
         List<TransactionMarker.Dependency> lacking =
@@ -76,10 +82,36 @@ final class SplitTransactions {
     return documents;
   }
 
+  /**
+   * Returns the stored parts of the transaction of a block. The markers do not lead to all parts in
+   * a partial scope, because the unsubscribed parts interrupt the ring.
+   */
+  private List<Block> partsOf(Block block) {
+    Set<Block> found = new LinkedHashSet<>(parts.reachableFrom(block));
+    long nonce = TransactionMarker.read(block).orElseThrow().nonce();
+    found.stream()
+        .flatMap(part -> TransactionMarker.dependenciesIn(part).stream())
+        .filter(this::mayBeUnsubscribed)
+        .map(part -> new Writes(part.part().scope(), part.author()))
+        .distinct()
+        .toList()
+        .forEach(
+            writes ->
+                found.addAll(
+                    cachedParts
+                        .computeIfAbsent(
+                            writes, _ -> parts.byNonce(writes.scope(), writes.author()))
+                        .getOrDefault(nonce, List.of())));
+    return List.copyOf(found);
+  }
+
+  private boolean mayBeUnsubscribed(TransactionMarker.Dependency part) {
+    return gate.isMissing(part) && PartialScopeRecord.exists(local.store(), part.part().scope());
+  }
+
   /** A part that is absent from a partial scope may be outside the subscriptions. */
   private boolean isLostByDecision(TransactionMarker.Dependency part) {
-    return gate.isLostByDecision(part)
-        && !(gate.isMissing(part) && PartialScopeRecord.exists(local.store(), part.part().scope()));
+    return gate.isLostByDecision(part) && !mayBeUnsubscribed(part);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.internal.Seen;
@@ -118,6 +119,24 @@ final class StoredParts {
               .filter(block -> nonceOf(block).equals(nonceOf(first)))
               .ifPresent(found::add);
         }
+      }
+    }
+    return found;
+  }
+
+  /** Returns the readable blocks with a marker that an author has in a scope, by their nonce. */
+  Map<Long, List<Block>> byNonce(ScopeId scope, AuthorId author) {
+    Map<Long, List<Block>> found = new HashMap<>();
+    for (DocumentId document : local.documentsOf(scope)) {
+      if (local.rows().seq(document, author) > 0 && !local.corruption().isCorrupt(document)) {
+        histories.read(document).stream()
+            .filter(block -> block.author().equals(author))
+            .forEach(
+                block ->
+                    nonceOf(block)
+                        .ifPresent(
+                            nonce ->
+                                found.computeIfAbsent(nonce, _ -> new ArrayList<>()).add(block)));
       }
     }
     return found;

@@ -27,9 +27,9 @@ import java.util.Set;
  * (docs/spec/data.md#transactions). The first block that a transaction writes to a document
  * contains the marker.
  *
- * <p>The documents of one scope form a ring, in which each document refers to the next one. The
- * first document of each ring also refers to the first document of every other ring. All documents
- * are therefore reachable from each document, even on a device that has only some of the scopes.
+ * <p>The documents of one scope form a ring, in which each document refers to the next one. Each
+ * document also refers to the first document of every other ring, so a device that has only some of
+ * the scopes or documents still knows all scopes of the transaction.
  *
  * <p>Each block of a large edit, except the last block, refers to the next block of its own
  * document.
@@ -69,9 +69,9 @@ public final class TransactionMarker {
     for (List<Part> ring : rings.values()) {
       for (int i = 0; i < ring.size(); i++) {
         Set<Part> referenced = new LinkedHashSet<>(List.of(ring.get((i + 1) % ring.size())));
-        if (i == 0) {
-          rings.values().forEach(other -> referenced.add(other.get(0)));
-        }
+        rings.values().stream()
+            .filter(other -> !other.get(0).scope().equals(ring.get(0).scope()))
+            .forEach(other -> referenced.add(other.get(0)));
         referenced.remove(ring.get(i));
         if (!referenced.isEmpty()) {
           markers.put(ring.get(i).document(), encode(nonce, referenced));
