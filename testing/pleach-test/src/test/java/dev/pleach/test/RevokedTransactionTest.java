@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -325,6 +326,34 @@ class RevokedTransactionTest {
     network.meet(bob, ann);
     team.database(ann).members().acceptWrites("bob");
     assertFinalSums(60, 40);
+  }
+
+  @Test
+  void readById_diskIsFullBeforeTheReevaluation_seesTheWholeTransaction() {
+    team.transfer(bob);
+    network.meet(bob, cat);
+    team.database(ann).members().grant("bob", Role.WRITE, List.of("till"));
+    Replica replica = cat.pleach().replica();
+    DocumentId account = team.collection(cat, "bank").documentId("x");
+    byte[] whole = network.await(replica.read(account)).orElseThrow().canonicalBytes();
+    assertSums(60, 40);
+    AtomicBoolean isArmed = new AtomicBoolean(true);
+    NetworkInspector.onCommit(
+        network,
+        (disk, batch) -> {
+          if (disk.equals(cat.disk()) && !batch.blocks().isEmpty() && isArmed.getAndSet(false)) {
+            cat.fillDisk();
+          }
+        });
+    network.meet(ann, cat, 200);
+    NetworkInspector.emptyCache(replica);
+
+    assertSums(60, 40);
+    assertThat(network.await(replica.read(account)).orElseThrow().canonicalBytes())
+        .isEqualTo(whole);
+    cat.freeDisk();
+    network.pass(Duration.ofMinutes(2));
+    assertSums(100, 0);
   }
 
   /** Adds an admin, and leaves the owner only the till. */

@@ -1,8 +1,6 @@
 package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.internal.MemberState;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,17 +13,10 @@ import java.util.Map;
  */
 public final class RightsTransition {
   private final RightsSnapshot initial;
-  private final Map<ScopeId, Published> scopes = new HashMap<>();
+  private final Map<DocumentId, RightsSnapshot> published = new HashMap<>();
   private int runningScans;
   private boolean needsScan;
   private MemberState lastScanned;
-
-  /** The rights of some documents of a scope, and of all its other documents. */
-  private record Published(Map<DocumentId, RightsSnapshot> documents, RightsSnapshot others) {
-    Published(RightsSnapshot all) {
-      this(new HashMap<>(), all);
-    }
-  }
 
   RightsTransition(RightsSnapshot initial) {
     this.initial = initial;
@@ -33,22 +24,13 @@ public final class RightsTransition {
   }
 
   /** Returns the rights with which a document was last published. */
-  public RightsSnapshot publishedRights(DocumentName name) {
-    Published scope = scopes.get(name.scope());
-    return scope == null ? initial : scope.documents.getOrDefault(name.documentId(), scope.others);
+  public RightsSnapshot publishedRights(DocumentId document) {
+    return published.getOrDefault(document, initial);
   }
 
   /** Records that a document was published with the given rights. */
-  public void advance(DocumentName name, RightsSnapshot rights) {
-    scopes
-        .computeIfAbsent(name.scope(), _ -> new Published(initial))
-        .documents
-        .put(name.documentId(), rights);
-  }
-
-  /** Gives the rights to all documents of a scope that has no subscriber. */
-  public void advance(ScopeId scope, RightsSnapshot rights) {
-    scopes.put(scope, new Published(rights));
+  public void advance(DocumentId document, RightsSnapshot rights) {
+    published.put(document, rights);
   }
 
   void onLogChanged() {

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 /**
  * Provides the state that subscribers last received, for a document whose stored blocks give
  * another state by now. The state does not depend on the {@link DocumentCache}
- * (docs/design/0023-commit-pipeline.md). Nothing is recorded for a scope without subscribers. Must
- * be used only on the engine thread.
+ * (docs/design/0023-commit-pipeline.md). Reads keep the former rights of a document until its
+ * reevaluation, also without subscribers, so that a transaction changes as a whole. Must be used
+ * only on the engine thread.
  */
 public final class PublishedStates {
   private final HistoryReader histories;
@@ -67,9 +68,9 @@ public final class PublishedStates {
   boolean isOutdated(DocumentName name) {
     DocumentId id = name.documentId();
     ScopeAccess access = histories.access(name.scope());
-    boolean isRecorded = retained.containsKey(id) || postponed.containsKey(id);
+    boolean isRecorded =
+        (retained.containsKey(id) || postponed.containsKey(id)) && !resetIfUnwatched(name);
     return (isRecorded || access.transition().isPresent())
-        && !resetIfUnwatched(name)
         && !histories.local().hidden().contains(id)
         && (isRecorded || !access.hasSameEffect(publishedRights(name).orElseThrow(), id));
   }
@@ -88,7 +89,7 @@ public final class PublishedStates {
     ScopeAccess access = histories.access(name.scope());
     return access
         .transition()
-        .map(transition -> transition.publishedRights(name))
+        .map(transition -> transition.publishedRights(name.documentId()))
         .or(access::rights);
   }
 
@@ -150,13 +151,15 @@ public final class PublishedStates {
    * Records that the published state is the one that the stored blocks and the current rights give.
    */
   void reset(DocumentName name) {
-    if (!resetIfUnwatched(name)) {
-      ScopeAccess access = histories.access(name.scope());
-      access
-          .transition()
-          .ifPresent(transition -> transition.advance(name, access.rights().orElseThrow()));
-      remove(name.documentId());
-    }
+    reset(name.scope(), name.documentId());
+  }
+
+  private void reset(ScopeId scope, DocumentId id) {
+    ScopeAccess access = histories.access(scope);
+    access
+        .transition()
+        .ifPresent(transition -> transition.advance(id, access.rights().orElseThrow()));
+    remove(id);
   }
 
   /**
@@ -172,11 +175,7 @@ public final class PublishedStates {
     if (listeners.hasActiveListener(scope, id)) {
       return false;
     }
-    ScopeAccess access = histories.access(scope);
-    access
-        .transition()
-        .ifPresent(transition -> transition.advance(scope, access.rights().orElseThrow()));
-    remove(id);
+    reset(scope, id);
     return true;
   }
 
