@@ -356,6 +356,24 @@ class RevokedTransactionTest {
     assertSums(100, 0);
   }
 
+  @Test
+  void acceptWrites_removedAdminHasErasedAPart_showsTheOtherPart() {
+    TestDevice dan = team.join("dan", Role.ADMIN, "*");
+    team.transfer(dan);
+    team.collection(dan, "till").erase(X);
+    team.database(ann).members().grant("dan", Role.READ, List.of());
+    network.meet(dan, ann);
+    dan.stop();
+    assertThat(team.sum(ann, "bank")).isZero();
+
+    team.database(ann).members().acceptWrites("dan");
+    network.pass(Duration.ofSeconds(1));
+
+    assertThat(team.sum(ann, "bank")).isEqualTo(40);
+    network.meet(ann, cat);
+    assertSums(100, 40);
+  }
+
   /** Adds an admin, and leaves the owner only the till. */
   private TestDevice addOffice(String collections) {
     TestDevice office = team.join("office", Role.ADMIN, collections);

@@ -30,8 +30,6 @@ enum Cause {
    * restore has discarded. A peer with that commit does not wait for the part.
    */
   FORKED_PART,
-  /** A removed admin has erased a part of its own transaction, and the other parts keep waiting. */
-  ERASED_PART,
   /**
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.

@@ -174,10 +174,7 @@ final class FinalChecks {
     for (Peer peer : compared) {
       checkErased(peer, compared);
       if (areAllWritesAuthorized && Checks.hasHiddenChanges(run, peer)) {
-        run.fail(
-            Invariant.CONVERGENCE,
-            Cause.ERASED_PART.when(LargeCallActions.waitsOnlyForErasedParts(run, peer)),
-            peer + " still " + peer.device.waitingFor());
+        run.fail(Invariant.CONVERGENCE, Optional.empty(), peer + " still " + peer.device.waitingFor());
       }
       if (areAllWritesAuthorized) {
         SyncStateChecks.checkFinal(run, peer);

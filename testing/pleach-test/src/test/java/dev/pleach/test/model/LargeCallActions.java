@@ -74,9 +74,6 @@ final class LargeCallActions {
     try {
       if (erases) {
         collection.eraseById(ids.get(0));
-        if (fillersOf(run.model.fillerParts, peer).contains(documents.get(0))) {
-          fillersOf(run.model.partlyErased, peer).addAll(documents);
-        }
       } else {
         EditActions.update(
             run,
@@ -117,15 +114,6 @@ final class LargeCallActions {
 
   private static Set<DocumentId> fillersOf(Map<String, Set<DocumentId>> byDevice, Peer peer) {
     return byDevice.computeIfAbsent(peer.name(), any -> new HashSet<>());
-  }
-
-  /** Returns true if a former admin has erased a part of each transaction that a device awaits. */
-  static boolean waitsOnlyForErasedParts(Run run, Peer peer) {
-    return run.model.partlyErased.entrySet().stream()
-        .filter(entry -> run.rights.hasLostAdminRole(entry.getKey()))
-        .flatMap(entry -> entry.getValue().stream())
-        .toList()
-        .containsAll(run.ask(peer, Replica::documentsAwaitingTransactions));
   }
 
   /** Increments three fillers in a bulk write whose commit is stored, but reports a failure. */

@@ -81,9 +81,6 @@ final class Model {
   /** For each device, the fillers that the device has updated in a transaction. */
   final Map<String, Set<DocumentId>> fillerParts = new HashMap<>();
 
-  /** For each device, the fillers of its transactions from which the device has erased a part. */
-  final Map<String, Set<DocumentId>> partlyErased = new HashMap<>();
-
   final List<Purge> purges = new ArrayList<>();
 
   /** For each device, the number of times that the device has discarded data. */

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.feature.erasure;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
@@ -81,6 +82,20 @@ public record SeenBlockSet(byte[] bytes) {
         }
       }
       at = end;
+    }
+    return false;
+  }
+
+  /** Returns true if a chain of an author in this set reaches a sequence number. */
+  public boolean reaches(AuthorId author, long seq) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    for (int at = 0;
+        at + HEADER_BYTES <= bytes.length;
+        at += HEADER_BYTES + Integer.BYTES * (bytes[at + HEADER_BYTES - 1] & 0xff)) {
+      if (in.getInt(at) == first4(author.prefix64())
+          && (in.getInt(at + Integer.BYTES) & 0xffff_ffffL) >= seq) {
+        return true;
+      }
     }
     return false;
   }
