@@ -374,6 +374,23 @@ class RevokedTransactionTest {
     assertSums(100, 40);
   }
 
+  @Test
+  void newTransactionAtTheAwaitedPosition_staysRevoked() {
+    TestDevice office = addOffice("bank");
+    DeviceSnapshot backup = bob.snapshot();
+    team.transfer(bob);
+    deposit(bob, "till");
+    network.meet(bob, ann);
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    network.meet(ann, office);
+    bob.restore(backup);
+    team.transfer(bob);
+
+    network.meet(bob, office);
+
+    assertThat(team.sum(office, "bank")).isZero();
+  }
+
   /** Adds an admin, and leaves the owner only the till. */
   private TestDevice addOffice(String collections) {
     TestDevice office = team.join("office", Role.ADMIN, collections);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,14 @@ public final class AwaitedParts {
   public record Chain(long document, short scope, short author) {
     public static Chain of(DocumentId document, ScopeId scope, AuthorId author) {
       return new Chain(document.prefix64(), start(scope.prefix64()), start(author.prefix64()));
+    }
+
+    /**
+     * Returns the key under which a listing records the nonce of a transaction that awaits a part
+     * of this chain. The sequence number of that key is 0.
+     */
+    public Chain withNonce(long nonce) {
+      return new Chain(nonce, scope, author);
     }
 
     /** Returns true if the chain may belong to a collection and an author. */
@@ -122,17 +131,36 @@ public final class AwaitedParts {
   /** Decodes the sequence number of the last awaited part of each chain. */
   public Map<Chain, Long> seqs() {
     Map<Chain, Long> seqs = new HashMap<>();
-    for (Listing listing : listings) {
-      ByteBuffer in =
-          ByteBuffer.wrap(listing.cutoff().items(CutoffMarker.AWAITED).orElse(new byte[0]));
-      while (in.hasRemaining()) {
-        seqs.merge(
-            new Chain(in.getLong(), in.getShort(), in.getShort()),
-            Integer.toUnsignedLong(in.getInt()),
-            Math::max);
-      }
-    }
+    listings.forEach(one -> decode(one).forEach((chain, seq) -> seqs.merge(chain, seq, Math::max)));
+    seqs.values().removeIf(seq -> seq == 0);
     return seqs;
+  }
+
+  /**
+   * Returns a test of whether a chain awaits a part of the transaction with a nonce. A listing
+   * without nonces awaits a part of any transaction.
+   */
+  public BiPredicate<Chain, Long> transactions() {
+    Set<Chain> nonces = new HashSet<>();
+    Set<Chain> unchecked = new HashSet<>();
+    for (Listing listing : listings) {
+      Map<Chain, Long> items = decode(listing);
+      (items.containsValue(0L) ? nonces : unchecked).addAll(items.keySet());
+    }
+    return (chain, nonce) -> unchecked.contains(chain) || nonces.contains(chain.withNonce(nonce));
+  }
+
+  private static Map<Chain, Long> decode(Listing listing) {
+    Map<Chain, Long> items = new HashMap<>();
+    ByteBuffer in =
+        ByteBuffer.wrap(listing.cutoff().items(CutoffMarker.AWAITED).orElse(new byte[0]));
+    while (in.hasRemaining()) {
+      items.merge(
+          new Chain(in.getLong(), in.getShort(), in.getShort()),
+          Integer.toUnsignedLong(in.getInt()),
+          Math::max);
+    }
+    return items;
   }
 
   /** Returns the number of acceptances that a device has written since the last other listing. */

@@ -26,11 +26,6 @@ enum Cause {
    */
   RECREATED_COLLECTION,
   /**
-   * A restored device has written a part of a transaction at the position of a commit that the
-   * restore has discarded. A peer with that commit does not wait for the part.
-   */
-  FORKED_PART,
-  /**
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.
    */

@@ -204,25 +204,8 @@ final class ConservationChecks {
               || views.stream().anyMatch(view -> followsRevokedErasure(view, other));
     }
     if (!isExempt) {
-      Optional<Cause> cause =
-          Cause.FORKED_PART.when(revoking.isEmpty() && !isSettled && isBehindFork(peer, part.call));
-      run.fail(Invariant.ATOMICITY, cause, message + (isSettled ? ", and is silent" : ""));
+      run.fail(Invariant.ATOMICITY, Optional.empty(), message + (isSettled ? ", and is silent" : ""));
     }
-  }
-
-  /** Returns true if a device lacks a part, and has an edit that a restore took from its author. */
-  private boolean isBehindFork(Peer peer, List<Edit> parts) {
-    Set<Edit> stored = run.ledger.editsOn(peer.device);
-    return parts.stream()
-        .filter(part -> !stored.contains(part) && run.model.restored.contains(part.author))
-        .anyMatch(
-            part ->
-                stored.stream()
-                    .anyMatch(
-                        edit ->
-                            edit.document.equals(part.document)
-                                && edit.author.equals(part.author)
-                                && edit.isConcurrentWith(part)));
   }
 
   private boolean awaitsRebase(DocumentView view, Edit edit) {

@@ -8,6 +8,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.internal.Seen;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.kernel.scope.BlockOpener;
 import dev.pleach.replica.internal.kernel.scope.HistoryReader;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
@@ -54,6 +55,50 @@ final class StoredParts {
             .filter(block -> block.author().equals(dependency.author()))
             .noneMatch(block -> block.seq() >= part.seq() && listed.names(block.cid()))
         && !isListed(part.document(), dependency.author(), part.seq(), listed);
+  }
+
+  /**
+   * Returns true if the position of a part has only blocks of other edits. A device that is
+   * restored from a snapshot reuses the positions of the commits that the restore has discarded.
+   *
+   * @param nonce the nonce of the transaction
+   * @param pending the unwritten blocks of the part's document
+   */
+  boolean hasOnlyOtherEdits(
+      TransactionMarker.Dependency dependency, long nonce, List<Block> pending) {
+    TransactionMarker.Part part = dependency.part();
+    Set<Cid> candidates =
+        new HashSet<>(local.rows().blocksAt(part.document(), dependency.author(), part.seq()));
+    pending.stream()
+        .filter(block -> block.seq() == part.seq() && block.author().equals(dependency.author()))
+        .forEach(block -> candidates.add(block.cid()));
+    return !candidates.isEmpty()
+        && candidates.stream().noneMatch(last -> mayEndPart(part, last, nonce, pending));
+  }
+
+  /** Searches backwards for the marker, which is in the first block of a part. */
+  private boolean mayEndPart(
+      TransactionMarker.Part part, Cid last, long nonce, List<Block> pending) {
+    BlockOpener opener = histories.opener(part.scope());
+    try {
+      for (Optional<Cid> next = Optional.of(last); next.isPresent(); ) {
+        Cid cid = next.orElseThrow();
+        Block block =
+            opener.open(
+                pending.stream()
+                    .filter(one -> one.cid().equals(cid))
+                    .findFirst()
+                    .orElseGet(() -> local.blocks().require(part.document(), cid).block()));
+        Optional<Long> found = nonceOf(block);
+        if (found.isPresent() || TransactionMarker.mayBeAbsentFrom(block)) {
+          return found.orElse(nonce) == nonce;
+        }
+        next = block.back();
+      }
+      return false;
+    } catch (CorruptDataException _) {
+      return true;
+    }
   }
 
   /** Returns false if a stored block is excluded because its author has lost write access. */

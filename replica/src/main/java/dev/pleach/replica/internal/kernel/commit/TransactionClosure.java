@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.internal.AwaitedParts;
 import dev.pleach.dag.member.internal.AwaitedParts.Chain;
 import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.dag.member.internal.ReceivedBlocks;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Extends the list of blocks that a removal keeps, so that the list contains whole transactions.
@@ -42,11 +44,6 @@ import java.util.function.BiPredicate;
  * <p>Must be used only on the engine thread, and for one list.
  */
 final class TransactionClosure {
-  /** An edit continues in another block only if both blocks together exceed one of these sizes. */
-  private static final int SPLIT_OPS_MIN = Block.OPS_MAX / 2;
-
-  private static final int SPLIT_BYTES_MIN = 240_000;
-
   /** Listed blocks whose markers are unread: a block and its chain down to a sequence number. */
   private record Range(DocumentName name, Cid last, long afterSeq) {}
 
@@ -97,19 +94,26 @@ final class TransactionClosure {
   }
 
   /**
-   * Lists the stored parts that earlier listings await from some authors.
+   * Lists the stored parts that earlier listings await.
    *
    * @return the collections that the listing may contain, and that still lack such a part
    */
-  Set<ScopeId> addAwaited(Map<Chain, Long> seqs, List<ScopeId> scopes, Set<AuthorId> authors) {
+  Set<ScopeId> addAwaited(AwaitedParts awaitedParts, List<ScopeId> scopes) {
+    Map<Chain, Long> seqs = awaitedParts.seqs();
+    BiPredicate<Chain, Long> transactions = awaitedParts.transactions();
     Set<ScopeId> lacking = new TreeSet<>();
     for (ScopeId scope : scopes) {
-      for (AuthorId author : authors) {
+      for (AuthorId author : awaitedParts.authors()) {
         seqs.forEach(
             (chain, seq) -> {
               if (chain.matches(scope, author)
                   && mayList.test(author, scope)
-                  && !extend(scope, chain.document(), seq, author)) {
+                  && !extend(
+                      scope,
+                      chain.document(),
+                      seq,
+                      author,
+                      nonce -> transactions.test(chain, nonce))) {
                 lacking.add(scope);
               }
             });
@@ -118,11 +122,12 @@ final class TransactionClosure {
     return lacking;
   }
 
-  private boolean extend(ScopeId scope, long documentPrefix, long seq, AuthorId author) {
+  private boolean extend(
+      ScopeId scope, long documentPrefix, long seq, AuthorId author, Predicate<Long> isKept) {
     byte[] from = ByteBuffer.allocate(Long.BYTES).putLong(documentPrefix).array();
     return local.rows().pageOfScope(scope, from, 1).stream()
             .filter(document -> document.prefix64() == documentPrefix)
-            .anyMatch(document -> extend(new Part(scope, document, seq), author))
+            .anyMatch(document -> extend(new Part(scope, document, seq), author, isKept))
         || local.tombstones().hasIdPrefix(scope, documentPrefix);
   }
 
@@ -157,11 +162,13 @@ final class TransactionClosure {
         // Another listing may contain the part now, and lose the part by a withdrawal.
         boolean isElsewhere =
             !part.scope().equals(range.name().scope()) && !decided.contains(part.scope());
+        Long nonce = nonceOf(block).orElseThrow();
         if (part.seq() <= Block.SEQ_MAX
             && !local.tombstones().isErased(part.scope(), part.document())
-            && (!extend(part, block.author()) || isElsewhere)) {
-          awaited.merge(
-              Chain.of(part.document(), part.scope(), block.author()), part.seq(), Math::max);
+            && (!extend(part, block.author(), nonce::equals) || isElsewhere)) {
+          Chain chain = Chain.of(part.document(), part.scope(), block.author());
+          awaited.merge(chain, part.seq(), Math::max);
+          awaited.putIfAbsent(chain.withNonce(nonce), 0L);
         }
       }
       next =
@@ -178,7 +185,7 @@ final class TransactionClosure {
       // A block of the maximum size has no space for its marker.
       if (block.payloadType() == Block.TYPE_SEALED
           || block.payloadType() == Block.TYPE_STUB
-          || block.payload().length > SPLIT_BYTES_MIN) {
+          || block.payload().length > TransactionMarker.FULL_BYTES_MIN) {
         unreadable.add(name.scope());
       }
       return Optional.of(block);
@@ -188,8 +195,12 @@ final class TransactionClosure {
     }
   }
 
-  /** Lists the stored blocks of a part. Returns false if the part still needs a listing. */
-  private boolean extend(Part part, AuthorId author) {
+  /**
+   * Lists the stored blocks of a part. Returns false if the part still needs a listing.
+   *
+   * @param isKept tests whether the transaction with a nonce stays in effect
+   */
+  private boolean extend(Part part, AuthorId author, Predicate<Long> isKept) {
     Chain chain = Chain.of(part.document(), part.scope(), author);
     if (listedSeqs.getOrDefault(chain, 0L) >= part.seq()) {
       return true;
@@ -203,22 +214,25 @@ final class TransactionClosure {
     long listed = inEffect.isAll() ? 0 : parts.lastListedSeq(part.document(), author, inEffect);
     listed = listedSeqs.merge(chain, listed, Math::max);
     if (listed < part.seq() && mayList.test(author, part.scope())) {
-      addBlocks(name.orElseThrow(), author, listed, part.seq());
+      addBlocks(name.orElseThrow(), author, listed, part.seq(), isKept);
     }
     return listedSeqs.getOrDefault(chain, 0L) >= part.seq();
   }
 
   /**
-   * Lists a chain up to a part. Lists nothing if no block belongs to a transaction, because an
-   * author who has discarded a part can write other blocks with the same sequence numbers.
+   * Lists a chain up to a part. The list ends with a block of a kept transaction, because an author
+   * who has discarded a part can write other blocks with the same sequence numbers.
    */
-  private void addBlocks(DocumentName name, AuthorId author, long listed, long partSeq) {
+  private void addBlocks(
+      DocumentName name, AuthorId author, long listed, long partSeq, Predicate<Long> isKept) {
     Set<Long> nonces = new HashSet<>();
     Optional<Block> last = Optional.empty();
     // The sequence number in a marker counts one block for each edit of an earlier build, whose
     // large edits have no continued blocks.
     long further = 0;
     boolean isExact = false;
+    Optional<Block> lastKept = Optional.empty();
+    boolean isInKeptPart = false;
     for (long seq = Math.max(1, listed); ; seq++) {
       Block block = readAt(name, author, seq).orElse(null);
       if (block == null) {
@@ -241,12 +255,15 @@ final class TransactionClosure {
         isExact = true;
       }
       last = Optional.of(block);
+      isInKeptPart = nonce.map(isKept::test).orElse(isInKeptPart);
+      // A block of the maximum size has no space for its marker.
+      if (isInKeptPart
+          || (nonce.isEmpty() && block.payload().length > TransactionMarker.FULL_BYTES_MIN)) {
+        lastKept = last;
+      }
     }
-    // A block of the maximum size has no space for its marker.
-    if (last.filter(block -> block.seq() > listed)
-        .filter(block -> !nonces.isEmpty() || block.payload().length > SPLIT_BYTES_MIN)
-        .isPresent()) {
-      add(name, last.orElseThrow().tip(), listed);
+    if (lastKept.filter(block -> block.seq() > listed).isPresent()) {
+      add(name, lastKept.orElseThrow().tip(), listed);
       addDeleteOverrides(name, author, nonces);
     }
   }
@@ -278,7 +295,7 @@ final class TransactionClosure {
   }
 
   private static boolean continuesEdit(Block before, Block block) {
-    return before.opCount() + block.opCount() > SPLIT_OPS_MIN
-        || before.payload().length + block.payload().length > SPLIT_BYTES_MIN;
+    return before.opCount() + block.opCount() > TransactionMarker.FULL_OPS_MIN
+        || before.payload().length + block.payload().length > TransactionMarker.FULL_BYTES_MIN;
   }
 }

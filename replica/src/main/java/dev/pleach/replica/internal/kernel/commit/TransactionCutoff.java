@@ -159,7 +159,7 @@ public final class TransactionCutoff {
     if (!revokesWrites) {
       return new ReceivedBlocks(listing.tips(decided), Optional.of(undecided));
     }
-    listing.addAwaited(seqs, decided, authors);
+    awaited.values().forEach(parts -> listing.addAwaited(parts, decided));
     return listing.close(decided, Optional.of(undecided));
   }
 
@@ -171,7 +171,7 @@ public final class TransactionCutoff {
   public ReceivedBlocks acceptAwaited(
       MemberState members, List<ScopeId> scopes, AwaitedParts parts, Consumer<ScopeId> onLacking) {
     TransactionClosure listing = newAcceptance(members);
-    listing.addAwaited(parts.seqs(), scopes, parts.authors()).forEach(onLacking);
+    listing.addAwaited(parts, scopes).forEach(onLacking);
     return listing.close(List.of(), Optional.empty());
   }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,9 @@ final class TransactionDependencies {
 
     /** The parts that have not arrived, including those for which the block no longer waits. */
     final List<Dependency> absent = new ArrayList<>(0);
+
+    /** The nonce of the block's marker, if the block refers to a part. */
+    private long nonce;
 
     private boolean isRemoved;
 
@@ -121,8 +125,14 @@ final class TransactionDependencies {
    * @param isAwaited true if the part is absent, and is expected to arrive
    */
   void addDependency(
-      DocumentId document, Cid block, Dependency part, boolean isAbsent, boolean isAwaited) {
+      DocumentId document,
+      Cid block,
+      long nonce,
+      Dependency part,
+      boolean isAbsent,
+      boolean isAwaited) {
     Node node = Objects.requireNonNull(nodesOf(document).get(block));
+    node.nonce = nonce;
     if (isAbsent) {
       node.absent.add(part);
     }
@@ -184,6 +194,13 @@ final class TransactionDependencies {
     return missingIn(part.part().document()).containsKey(part);
   }
 
+  /** Returns the nonces of the transactions that lack a part. */
+  List<Long> noncesAwaiting(Dependency part) {
+    return missingIn(part.part().document()).getOrDefault(part, Set.of()).stream()
+        .map(node -> node.nonce)
+        .toList();
+  }
+
   List<Dependency> missingParts() {
     return missing.values().stream().flatMap(parts -> parts.keySet().stream()).toList();
   }
@@ -231,15 +248,15 @@ final class TransactionDependencies {
 
   /** Records that a part has arrived or is no longer expected. */
   void resolve(Dependency part) {
-    replace(part, List.of(), _ -> false);
+    replace(part, List.of(), (_, _) -> false);
   }
 
   /** Makes the blocks that lack a part depend on other parts instead. */
-  void replace(Dependency part, List<Dependency> others, Predicate<Dependency> isMissing) {
+  void replace(Dependency part, List<Dependency> others, BiPredicate<Dependency, Long> isMissing) {
     for (Node node : List.copyOf(missingIn(part.part().document()).getOrDefault(part, Set.of()))) {
       removeMissing(node, part);
       requireIfWaiting(node, part);
-      others.forEach(other -> addDependency(node, other, isMissing.test(other)));
+      others.forEach(other -> addDependency(node, other, isMissing.test(other, node.nonce)));
     }
   }
 

@@ -43,6 +43,11 @@ public final class TransactionMarker {
   private static final int ID_BYTES = 32;
   private static final int PART_BYTES = 2 * ID_BYTES + Long.BYTES;
 
+  /** A block has space for a marker unless the block exceeds one of these sizes. */
+  static final int FULL_OPS_MIN = Block.OPS_MAX / 2;
+
+  static final int FULL_BYTES_MIN = 240_000;
+
   private TransactionMarker() {}
 
   /**
@@ -102,6 +107,17 @@ public final class TransactionMarker {
   /** Returns true if the next block of the author continues the edit of a decrypted block. */
   public static boolean isContinued(Block decrypted) {
     return documentsIn(decrypted).contains(decrypted.document());
+  }
+
+  /**
+   * Returns true if a decrypted block may begin a part although it shows no marker: the block is
+   * unreadable, only joins heads, or has no space for the marker.
+   */
+  static boolean mayBeAbsentFrom(Block decrypted) {
+    return decrypted.payloadType() != Block.TYPE_OPS
+        || decrypted.opCount() == 0
+        || decrypted.opCount() > FULL_OPS_MIN
+        || decrypted.payload().length > FULL_BYTES_MIN;
   }
 
   private static byte[] encode(byte[] nonce, Set<Part> referenced) {

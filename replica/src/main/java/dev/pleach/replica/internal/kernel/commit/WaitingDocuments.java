@@ -143,7 +143,7 @@ public final class WaitingDocuments {
             dependencies.addBlocks(write.blocks(), nowMillis);
           }
           for (Dependency part : dependencies.missingPartsIn(id)) {
-            if (!isLacking(part, writes)) {
+            if (hasArrived(part, writes)) {
               dependencies.onArrived(part);
             }
           }
@@ -162,7 +162,7 @@ public final class WaitingDocuments {
    */
   void recheckMissingParts() {
     for (Dependency part : dependencies().missingParts()) {
-      if (!isLacking(part, Map.of())
+      if (hasArrived(part, Map.of())
           || !(isJoined(part)
               || expected.get().mayJoin(part.part().scope())
               || dependencies.missingPartsOf(part.part().document()).contains(part))) {
@@ -172,19 +172,21 @@ public final class WaitingDocuments {
   }
 
   /** A part that the marker of a block in a scope refers to. */
-  private record PartReference(ScopeId scope, DocumentId document, Cid block, Dependency part) {}
+  private record PartReference(
+      ScopeId scope, DocumentId document, Cid block, long nonce, Dependency part) {}
 
   private void addDependency(
       PartReference reference,
       Map<DocumentId, WriteBatch.DocumentWrite> writes,
       Optional<PeerId> sender) {
     Dependency part = reference.part();
-    boolean isAbsent = isLacking(part, writes);
+    boolean isAbsent = isLacking(part, writes) || isReplaced(part, reference.nonce(), writes);
     // The rest of a large edit is awaited from any sender, also if an import delivers the blocks.
     boolean isOwnBlock = part.part().document().equals(reference.document());
     dependencies.addDependency(
         reference.document(),
         reference.block(),
+        reference.nonce(),
         part,
         isAbsent,
         isAbsent && (isOwnBlock || expected.get().expect(part, reference.scope(), sender)));
@@ -239,19 +241,22 @@ public final class WaitingDocuments {
     ScopeAccess access = histories.access(name.scope());
     Optional<Set<Cid>> revoked = Optional.empty();
     for (Block block : blocks) {
-      List<TransactionMarker.Part> parts = TransactionMarker.partsIn(opener.open(block));
-      if (!parts.isEmpty() && revoked.isEmpty() && !access.isFullyAuthorized(block.author())) {
+      TransactionMarker.Marker marker = TransactionMarker.read(opener.open(block)).orElse(null);
+      if (marker != null && revoked.isEmpty() && !access.isFullyAuthorized(block.author())) {
         revoked = Optional.of(revokedBlocks(name, blocks));
       }
-      if (!parts.isEmpty() && !revoked.orElse(Set.of()).contains(block.cid())) {
-        parts.forEach(
-            part ->
-                required.add(
-                    new PartReference(
-                        name.scope(),
-                        block.document(),
-                        block.cid(),
-                        new Dependency(part, block.author()))));
+      if (marker != null && !revoked.orElse(Set.of()).contains(block.cid())) {
+        marker
+            .parts()
+            .forEach(
+                part ->
+                    required.add(
+                        new PartReference(
+                            name.scope(),
+                            block.document(),
+                            block.cid(),
+                            marker.nonce(),
+                            new Dependency(part, block.author()))));
       }
     }
     return required;
@@ -267,6 +272,11 @@ public final class WaitingDocuments {
   /** Returns true if a part of a joined scope is not erased, and is absent or revoked. */
   boolean isMissingOrRevoked(Dependency part) {
     return isJoined(part) && isLacking(part, Map.of());
+  }
+
+  /** Also returns true if another edit than the given transaction has the position of the part. */
+  boolean isMissingOrRevoked(Dependency part, long nonce) {
+    return isMissingOrRevoked(part) || isReplaced(part, nonce, Map.of());
   }
 
   /** Returns true if a part of a joined scope is neither stored nor erased. */
@@ -287,6 +297,19 @@ public final class WaitingDocuments {
         (write != null && write.seq(part.author()) >= part.part().seq()) || isStored(part);
     return (!isPresent || storedParts.isRevoked(part, write == null ? List.of() : write.blocks()))
         && !isErased(part);
+  }
+
+  private boolean hasArrived(Dependency part, Map<DocumentId, WriteBatch.DocumentWrite> writes) {
+    return !isLacking(part, writes)
+        && dependencies.noncesAwaiting(part).stream()
+            .noneMatch(nonce -> isReplaced(part, nonce, writes));
+  }
+
+  private boolean isReplaced(
+      Dependency part, long nonce, Map<DocumentId, WriteBatch.DocumentWrite> writes) {
+    WriteBatch.DocumentWrite write = writes.get(part.part().document());
+    return isJoined(part)
+        && storedParts.hasOnlyOtherEdits(part, nonce, write == null ? List.of() : write.blocks());
   }
 
   private boolean isStored(Dependency part) {

@@ -62,7 +62,7 @@ class TransactionDependenciesProperties {
           .forEach(
               part ->
                   dependencies.addDependency(
-                      id, block.cid(), part, isMissing.test(part), isMissing.test(part)));
+                      id, block.cid(), 0, part, isMissing.test(part), isMissing.test(part)));
       dependencies.takeReady().forEach(node -> visible.merge(node.document(), 1L, Long::sum));
 
       assertThat(visible).isEqualTo(completeTransactions(transactions, stored));
