@@ -31,11 +31,6 @@ enum Cause {
    */
   ORPHANED_NODE,
   /**
-   * A subscriber beside a member reports a complete coverage, although a host has a further
-   * matching document. An exhausted quota has interrupted the first sync of that host.
-   */
-  UNSCANNED_HOST,
-  /**
    * A subscriber has evicted some parts of its own transaction that only the host has. The other
    * parts wait on a connected member and on the subscriber, whose coverage stays incomplete.
    */

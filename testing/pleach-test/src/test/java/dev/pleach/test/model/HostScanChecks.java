@@ -95,7 +95,7 @@ final class HostScanChecks {
           && !Exemption.WAITING.covers(full.waiting().contains(id))) {
         run.fail(
             Invariant.SCAN_FINDS_ALL,
-            Cause.UNSCANNED_HOST.when(hasMember && isHostFull() && isHostLoading()),
+            Optional.empty(),
             peer + " shows " + withId(shown, expected) + " instead of " + expected);
       }
     }
@@ -103,10 +103,6 @@ final class HostScanChecks {
 
   private boolean isHostFull() {
     return run.host().pleach().hostedUsers().stream().anyMatch(HostedUser::isFull);
-  }
-
-  private boolean isHostLoading() {
-    return run.host().pleach().databases().stream().anyMatch(one -> one.syncState().isLoading());
   }
 
   private void checkNoOther(Peer peer, String name) {

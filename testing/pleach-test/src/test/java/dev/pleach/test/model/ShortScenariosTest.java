@@ -2,6 +2,8 @@ package dev.pleach.test.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.Filter;
+import dev.pleach.test.NetworkInspector;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +54,30 @@ class ShortScenariosTest {
     assertThat(Stream.concat(commonScenarios().stream(), otherScenarios().stream()))
         .flatMap(Scenario::features)
         .contains(Feature.values());
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("extended")
+  void subscriber_fullHostRefusesTheScanBesideAMember_claimsNoCompleteCoverage() {
+    Outcome outcome =
+        Script.execute(
+            Feature.parse("SUBSCRIPTIONS+HOSTING+PRIVATE_HOST+HOST_SCANS"),
+            script -> {
+              Run run = script.run;
+              Peer subscriber = script.writer;
+              subscriber
+                  .database()
+                  .subscriptions(DocumentLocation.JOBS)
+                  .subscribe("a", Filter.eq("rank", 0));
+              script.write(script.admin);
+              script.meet(script.admin, subscriber);
+              NetworkInspector.connect(run.network, subscriber.device, script.admin.device);
+              NetworkInspector.connect(run.network, subscriber.device, run.host());
+              HostScanActions.checkQuietConnection(run, subscriber, true);
+            });
+
+    assertThat(outcome.violations()).isEmpty();
   }
 
   @ParameterizedTest(name = "{index}")
