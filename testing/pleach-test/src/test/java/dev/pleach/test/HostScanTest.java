@@ -305,11 +305,10 @@ class HostScanTest extends HostScanFixture {
     assertScanFinds("a", "b");
   }
 
-  /** Reproduces KF-164, and follows its precaution. */
   @Test
-  void scan_hostRefusesAWriteOfThePhone_waitsUntilTheHostStoresTheWrite() {
+  void scan_hostRefusesAWriteOfThePhone_findsTheMatchesAndUploadsLater() {
     addOthers(100);
-    jobs(office).insertOne(job("a", "bob"));
+    jobs(office).insertMany(List.of(job("a", "bob"), job("c", "bob")));
     subscribe(Filter.in("_id", "a", "b"));
     assertScanFinds("a");
     setQuota(1_000);
@@ -317,12 +316,16 @@ class HostScanTest extends HostScanFixture {
     subscriptions().subscribe("mine", MINE);
     connectOnly(phone, host);
 
-    assertThat(subscriptions().awaitComplete(TIMEOUT)).isEqualTo(Coverage.SYNCING);
-    assertThat(subscriptions().scanProgress().orElseThrow().checked()).isZero();
+    assertThat(subscriptions().awaitComplete(TIMEOUT)).isEqualTo(Coverage.COMPLETE);
+    assertThat(shownJobs()).containsExactly("a", "b", "c");
+    assertThat(storedDocuments()).isLessThan(10);
+    assertThat(phone.pleach().sync(TIMEOUT).isDelivered()).isFalse();
     assertThat(database(phone).syncState().reason()).contains(SyncReason.QUOTA);
 
     setQuota(1L << 30);
-    assertScanFinds("a", "b");
+    assertScanFinds("a", "b", "c");
+    upload(office);
+    assertThat(jobs(office).findById("b")).isPresent();
   }
 
   @Test

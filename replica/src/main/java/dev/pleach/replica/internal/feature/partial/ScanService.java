@@ -233,6 +233,11 @@ public final class ScanService {
     }
 
     @Override
+    public long askedSince() {
+      return limits.find(scope).map(LimitedScope::askedSince).orElse(0L);
+    }
+
+    @Override
     public boolean isEnabled() {
       return ScanService.this.isEnabled();
     }

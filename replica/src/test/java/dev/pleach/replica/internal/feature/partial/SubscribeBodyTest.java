@@ -28,7 +28,7 @@ class SubscribeBodyTest {
 
   @Test
   void encode_scanRequest_appendsTheCursorAndTheMaximum() {
-    var request = new ScanMessages.Request(bytes("aa"), 32);
+    var request = new ScanMessages.Request(bytes("aa"), 32, false);
 
     assertEncoding(Optional.of(request), Optional.empty(), "87 02 f6 01 00 f4 82 41aa 1820 f6");
   }
