@@ -29,12 +29,7 @@ enum Cause {
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.
    */
-  ORPHANED_NODE,
-  /**
-   * A subscriber has evicted some parts of its own transaction that only the host has. The other
-   * parts wait on a connected member and on the subscriber, whose coverage stays incomplete.
-   */
-  EVICTED_OWN_PART;
+  ORPHANED_NODE;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -204,7 +204,8 @@ final class ConservationChecks {
               || views.stream().anyMatch(view -> followsRevokedErasure(view, other));
     }
     if (!isExempt) {
-      run.fail(Invariant.ATOMICITY, Optional.empty(), message + (isSettled ? ", and is silent" : ""));
+      run.fail(
+          Invariant.ATOMICITY, Optional.empty(), message + (isSettled ? ", and is silent" : ""));
     }
   }
 

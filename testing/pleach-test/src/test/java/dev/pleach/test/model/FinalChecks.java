@@ -174,7 +174,8 @@ final class FinalChecks {
     for (Peer peer : compared) {
       checkErased(peer, compared);
       if (areAllWritesAuthorized && Checks.hasHiddenChanges(run, peer)) {
-        run.fail(Invariant.CONVERGENCE, Optional.empty(), peer + " still " + peer.device.waitingFor());
+        run.fail(
+            Invariant.CONVERGENCE, Optional.empty(), peer + " still " + peer.device.waitingFor());
       }
       if (areAllWritesAuthorized) {
         SyncStateChecks.checkFinal(run, peer);

@@ -193,15 +193,8 @@ final class HostScanChecks {
             coverage == Coverage.MISSING_KEY && run.rights.mayLackKey(peer))) {
       run.fail(
           Invariant.SCAN_FINISHES,
-          Cause.EVICTED_OWN_PART.when(
-              hasMember && coverage == Coverage.SYNCING && waitsOnlyForOwnParts(peer)),
+          Optional.empty(),
           "the coverage of " + name + " on " + peer + " stays " + coverage);
     }
-  }
-
-  private boolean waitsOnlyForOwnParts(Peer peer) {
-    var waiting = run.ask(peer, Replica::documentsAwaitingTransactions);
-    return !waiting.isEmpty()
-        && run.model.fillerParts.getOrDefault(peer.name(), Set.of()).containsAll(waiting);
   }
 }

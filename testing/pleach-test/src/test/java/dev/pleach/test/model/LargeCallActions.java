@@ -1,6 +1,5 @@
 package dev.pleach.test.model;
 
-import dev.pleach.dag.DocumentId;
 import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
@@ -16,11 +15,8 @@ import dev.pleach.replica.Replica;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.OtherThread;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -63,10 +59,6 @@ final class LargeCallActions {
         collection.find(IS_FILLER).sort(Sort.ascending("_id")).toList().stream()
             .<Object>map(filler -> filler.id().orElseThrow())
             .toList();
-    List<DocumentId> documents = ids.stream().map(collection::documentId).toList();
-    if (isTransaction) {
-      fillersOf(run.model.fillerParts, peer).addAll(documents);
-    }
     CompletionStage<?> call = startUpdate(peer, collection, Update.inc(field, 1), isTransaction);
     for (int tasks = random.nextInt(8); tasks > 0; tasks--) {
       run.ask(peer, Replica::scopes);
@@ -110,10 +102,6 @@ final class LargeCallActions {
                 collection.bulkWriteAsync(
                     List.of(WriteModel.updateMany(IS_FILLER, update)), BulkWriteOptions.atomic()))
         : OtherThread.start(peer.device, () -> collection.updateManyAsync(IS_FILLER, update));
-  }
-
-  private static Set<DocumentId> fillersOf(Map<String, Set<DocumentId>> byDevice, Peer peer) {
-    return byDevice.computeIfAbsent(peer.name(), any -> new HashSet<>());
   }
 
   /** Increments three fillers in a bulk write whose commit is stored, but reports a failure. */

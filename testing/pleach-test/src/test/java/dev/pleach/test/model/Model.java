@@ -78,9 +78,6 @@ final class Model {
   /** For each device, the incarnations whose erasure the device has acknowledged. */
   final Map<String, Set<TrackedDocument>> erased = new HashMap<>();
 
-  /** For each device, the fillers that the device has updated in a transaction. */
-  final Map<String, Set<DocumentId>> fillerParts = new HashMap<>();
-
   final List<Purge> purges = new ArrayList<>();
 
   /** For each device, the number of times that the device has discarded data. */

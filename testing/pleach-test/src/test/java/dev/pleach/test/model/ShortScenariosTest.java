@@ -59,6 +59,20 @@ class ShortScenariosTest {
   @Test
   @Tag("long")
   @Tag("extended")
+  void subscriber_memberReturnsPartsOfAnEvictedTransaction_finishesTheScan() {
+    Scenario scenario =
+        draw(
+            41081967,
+            "TEXTS+TRANSACTIONS+SUBSCRIPTIONS+INDEXES+ATTACHMENTS+COPIED_STORES+CLOCKS+LARGE_CALLS"
+                + "+ADDED_DEVICES+SIGN_OUTS+DEVICE_REMOVALS+LEAVING+PRIVATE_HOST+HOST_LOSS"
+                + "+DELAYED_JOINS+FOLDER_JOINS+HOST_SCANS");
+
+    assertThat(Run.execute(scenario).violations()).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("extended")
   void subscriber_fullHostRefusesTheScanBesideAMember_claimsNoCompleteCoverage() {
     Outcome outcome =
         Script.execute(
