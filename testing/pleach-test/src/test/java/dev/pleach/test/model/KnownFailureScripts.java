@@ -24,5 +24,4 @@ final class KnownFailureScripts {
     UndoActions.revert(script.run, script.owner, deletion);
     UndoActions.revert(script.run, script.writer, deletion);
   }
-
 }
