@@ -82,7 +82,7 @@ final class TransactionDependencies {
     }
 
     private boolean isInOwnDocument(Dependency part) {
-      return part.part().document().equals(document());
+      return part.part().document().equals(document()) && !PurgeHeads.isFor(part);
     }
 
     private void require(Node other) {
@@ -154,6 +154,11 @@ final class TransactionDependencies {
   }
 
   private void requireIfWaiting(Node node, Dependency part) {
+    if (PurgeHeads.isFor(part)) { // The heads of a purge may themselves wait for a transaction.
+      Map<Cid, Node> heads = new LinkedHashMap<>(nodesOf(node.document()));
+      nodesOf(node.document()).values().forEach(one -> one.links.forEach(heads::remove));
+      heads.values().forEach(node::require);
+    }
     var position = new ChainPosition(part.part().document(), part.author(), part.part().seq());
     byPosition.getOrDefault(position, List.of()).forEach(node::require);
   }

@@ -50,6 +50,7 @@ public final class WaitingDocuments {
   private final Scopes scopes;
   private final HistoryReader histories;
   private final StoredParts storedParts;
+  private final PurgeHeads purgeHeads;
   private final Supplier<ExpectedParts> expected;
   private final Map<DocumentId, WaitState> waiting = new HashMap<>();
   private TransactionDependencies dependencies = new TransactionDependencies();
@@ -70,6 +71,7 @@ public final class WaitingDocuments {
     this.scopes = scopes;
     this.histories = histories;
     this.storedParts = new StoredParts(local, histories);
+    this.purgeHeads = new PurgeHeads(local, histories);
     this.expected = expected;
   }
 
@@ -188,7 +190,7 @@ public final class WaitingDocuments {
         reference.block(),
         reference.nonce(),
         part,
-        isAbsent,
+        isAbsent && !PurgeHeads.isFor(part), // Missing heads split no transaction.
         isAbsent && (isOwnBlock || expected.get().expect(part, reference.scope(), sender)));
   }
 
@@ -259,6 +261,18 @@ public final class WaitingDocuments {
                             new Dependency(part, block.author()))));
       }
     }
+    purgeHeads
+        .firstWaitingStub(name, blocks)
+        .map(
+            stub ->
+                new PartReference(
+                    name.scope(),
+                    stub.document(),
+                    stub.cid(),
+                    0,
+                    PurgeHeads.dependencyOf(name, stub)))
+        // The stub keeps the nonce of its last reference, which must be that of its transaction.
+        .ifPresent(reference -> required.add(0, reference));
     return required;
   }
 
@@ -293,6 +307,9 @@ public final class WaitingDocuments {
 
   private boolean isLacking(Dependency part, Map<DocumentId, WriteBatch.DocumentWrite> writes) {
     WriteBatch.DocumentWrite write = writes.get(part.part().document());
+    if (PurgeHeads.isFor(part)) {
+      return purgeHeads.areLacking(part.part(), write == null ? List.of() : write.blocks());
+    }
     boolean isPresent =
         (write != null && write.seq(part.author()) >= part.part().seq()) || isStored(part);
     return (!isPresent || storedParts.isRevoked(part, write == null ? List.of() : write.blocks()))
